@@ -1,5 +1,7 @@
 package dev.kafkarecovery.lab;
 
+import java.util.Set;
+
 /**
  * What happened to a cluster. It is brought about once, and later labs start on the disks that it
  * left: {@link Lab#start(LabSpec, Incident, Progress)}.
@@ -19,6 +21,11 @@ public interface Incident {
   /** True if it has more logs than one process may open files. */
   default boolean large() {
     return false;
+  }
+
+  /** Brokers that it kills while others run, and that need a JVM of their own for that. */
+  default Set<Integer> ownJvms() {
+    return Set.of();
   }
 
   /** Brings it about on a healthy cluster. Brokers that run at the end run in later labs too. */

@@ -74,12 +74,17 @@ final class Jvm {
    * @param attributes of the jar's manifest
    */
   static Path jar(Class<?> type, Map<String, String> attributes, Path folder) {
-    Path jar = folder.resolve(type.getSimpleName() + ".jar");
-    String entry = type.getName().replace('.', '/') + ".class";
+    return jar(type.getName(), attributes, folder);
+  }
+
+  /** The same by name, for a class that this JVM cannot load. */
+  static Path jar(String type, Map<String, String> attributes, Path folder) {
+    Path jar = folder.resolve(type.substring(type.lastIndexOf('.') + 1) + ".jar");
+    String entry = type.replace('.', '/') + ".class";
     Manifest manifest = new Manifest();
     manifest.getMainAttributes().put(Attributes.Name.MANIFEST_VERSION, "1.0");
     attributes.forEach(manifest.getMainAttributes()::putValue);
-    try (InputStream code = Objects.requireNonNull(type.getResourceAsStream("/" + entry));
+    try (InputStream code = Objects.requireNonNull(Jvm.class.getResourceAsStream("/" + entry));
         OutputStream file = Files.newOutputStream(jar);
         JarOutputStream out = new JarOutputStream(file, manifest)) {
       out.putNextEntry(new JarEntry(entry));

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.Uuid;
@@ -117,6 +118,11 @@ public final class Lab implements AutoCloseable {
     }
   }
 
+  /** Gives these brokers of a prepared lab a JVM each. */
+  void separate(Set<Integer> brokers) {
+    nodes.separate(brokers);
+  }
+
   /** Formats and starts all nodes of a prepared lab. */
   void boot(Progress progress) {
     List<Integer> ids = brokerIds();
@@ -213,6 +219,11 @@ public final class Lab implements AutoCloseable {
   /** The truth about the incident that was brought about; see {@link Expected#load}. */
   public Expected expected() {
     return Expected.load(dir);
+  }
+
+  /** Every record that was acknowledged in the scenario {@code production}. */
+  public List<AcknowledgedRecord> acknowledged() {
+    return AcknowledgedRecord.load(dir);
   }
 
   /** The log directories of a broker. */

@@ -35,9 +35,16 @@ final class LabLayout {
   static LabFile lay(LabSpec spec, Path dir, Path jars) {
     LabFile lab = new LabFile(lines(spec, dir, jars));
     lab.store(dir);
-    NodeFolder.of(dir, Lab.CONTROLLER_ID).writeController(lab);
+    NodeFolder.of(dir, Lab.CONTROLLER_ID).writeController(lab, spec.tieredStorage());
+    Map<String, String> tiered =
+        spec.tieredStorage() ? TieredStorage.install(dir, spec.brokers()) : Map.of();
     for (LabNode broker : lab.brokers()) {
-      NodeFolder.of(dir, broker.id()).writeBroker(broker, lab, spec.brokerConfig());
+      Map<String, String> settings = new TreeMap<>(tiered);
+      if (spec.racks() > 0) {
+        settings.put("broker.rack", "rack-" + (1 + (broker.id() - 1) % spec.racks()));
+      }
+      settings.putAll(spec.brokerConfig());
+      NodeFolder.of(dir, broker.id()).writeBroker(broker, lab, settings);
     }
     return lab;
   }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.apache.kafka.common.errors.CorruptRecordException;
 import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
@@ -31,6 +32,11 @@ public record LogBatch(
                 batch.partitionLeaderEpoch(),
                 (int) batch.checksum(),
                 batch.countOrNull()));
+      }
+    } catch (CorruptRecordException e) {
+      // A preallocated segment goes on with zeros, which read as a batch of size 0.
+      if (!String.valueOf(e.getMessage()).contains("size 0 ")) {
+        throw e;
       }
     }
     return batches;

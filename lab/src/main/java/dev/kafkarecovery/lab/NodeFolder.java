@@ -109,7 +109,7 @@ record NodeFolder(Path path) {
         .collect(Collectors.joining(","));
   }
 
-  void writeController(LabFile lab) {
+  void writeController(LabFile lab, boolean tieredStorage) {
     LabNode node = lab.controller();
     write(
         lab.zooKeeper()
@@ -117,6 +117,7 @@ record NodeFolder(Path path) {
             : common(node)
                 + KRAFT.formatted("controller", node.id(), node.address())
                 + CONTROLLER.formatted(node.address())
+                + (tieredStorage ? TieredStorage.ENABLE + "=true\n" : "")
                 + (lab.securedServers().isEmpty() ? "" : Secured.RIGHTS));
   }
 

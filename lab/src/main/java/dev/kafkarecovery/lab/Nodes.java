@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -23,6 +24,7 @@ final class Nodes {
   private final Path dir;
   private final Map<Integer, Long> logsBefore = new ConcurrentHashMap<>();
   private @Nullable SharedJvm shared;
+  private Set<Integer> ownJvms = Set.of();
   private boolean ended;
 
   Nodes(Path dir) {
@@ -38,9 +40,15 @@ final class Nodes {
     shared = new SharedJvm(LabFile.load(dir).jars(), folder(Lab.CONTROLLER_ID));
   }
 
+  /** Keeps further brokers out of the shared JVM; to be called before they start. */
+  void separate(Set<Integer> brokers) {
+    ownJvms = brokers;
+  }
+
   /** The JVM that a node shares with others; empty for one that has its own. */
   private Optional<SharedJvm> sharedBy(int id) {
     return Optional.ofNullable(shared)
+        .filter(jvm -> !ownJvms.contains(id))
         .filter(jvm -> id < FIRST_WITH_OWN_JVM || id == Lab.CONTROLLER_ID);
   }
 

@@ -6,6 +6,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -13,7 +14,8 @@ import java.util.stream.Stream;
  * One replica's log as its files tell it, read without any broker.
  *
  * @param logEndOffset the offset after the last record
- * @param lastWrittenEpoch the leader epoch of the last batch; -1 for a log without records
+ * @param lastWrittenEpoch the leader epoch of the last batch, local or offloaded; -1 for a log
+ *     without records
  */
 public record ReplicaLog(long logEndOffset, int lastWrittenEpoch) {
 
@@ -74,6 +76,10 @@ public record ReplicaLog(long logEndOffset, int lastWrittenEpoch) {
       String base = segments.get(n).getFileName().toString().replace(SUFFIX, "");
       end = Math.max(end, Long.parseLong(base));
     }
-    return new ReplicaLog(end, -1);
+    Map.Entry<Long, Integer> offloaded =
+        segments.isEmpty()
+            ? null
+            : EpochCheckpoint.read(segments.get(0).resolveSibling("")).lowerEntry(end);
+    return new ReplicaLog(end, offloaded == null ? -1 : offloaded.getValue());
   }
 }

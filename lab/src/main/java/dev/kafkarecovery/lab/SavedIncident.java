@@ -122,6 +122,7 @@ public final class SavedIncident {
     Lab lab = Lab.prepare(spec, progress);
     owner.accept(lab);
     try {
+      lab.separate(incident.ownJvms());
       lab.boot(progress);
       incident.bringAbout(lab, progress);
       pack(lab, file);
@@ -149,13 +150,13 @@ public final class SavedIncident {
     write(dir.resolve(RUNNING), lab.brokerIds().stream().filter(lab::isRunning).toList());
     lab.stopAll();
     List<String> command = new ArrayList<>(List.of("-cSzf", file.toString(), RUNNING));
-    if (Files.exists(dir.resolve(Expected.NAME))) {
-      command.add(Expected.NAME);
-    }
+    Stream.of(Expected.NAME, AcknowledgedRecord.FILE)
+        .filter(truth -> Files.exists(dir.resolve(truth)))
+        .forEach(command::add);
     try (Stream<Path> all = Files.walk(dir, 2)) {
       all.filter(Files::isDirectory)
           .map(dir::relativize)
-          // The folders in a node's folder are its disks.
+          // The folders in a node's folder are its disks; those in remote/ hold offloaded segments.
           .filter(folder -> folder.getNameCount() == 2)
           .forEach(disk -> command.add(disk.toString()));
     }

@@ -21,6 +21,7 @@ import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeProducersOptions;
 import org.apache.kafka.clients.admin.DescribeProducersResult.PartitionProducerState;
 import org.apache.kafka.clients.admin.ListTopicsOptions;
+import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
 import org.apache.kafka.common.ElectionType;
@@ -154,6 +155,20 @@ public final class Topics {
     }
   }
 
+  /** Moves partitions, once they have a leader, and waits until all new replicas are in sync. */
+  public void reassign(Map<TopicPartition, List<Integer>> targets) {
+    await("leaders of the partitions to move", targets.keySet(), info -> info.leader() != null);
+    Map<TopicPartition, Optional<NewPartitionReassignment>> moves = new HashMap<>();
+    targets.forEach((tp, to) -> moves.put(tp, Optional.of(new NewPartitionReassignment(to))));
+    get("reassign partitions", admin.alterPartitionReassignments(moves).all());
+    targets.forEach(
+        (tp, to) ->
+            await(
+                tp + " to move to " + to,
+                List.of(tp),
+                info -> ids(info.replicas()).equals(to) && ids(info.isr()).containsAll(to)));
+  }
+
   /** Deletes the records of partitions before these offsets. */
   public void deleteBefore(Map<TopicPartition, Long> offsets) {
     Map<TopicPartition, RecordsToDelete> wanted = new HashMap<>();
@@ -163,12 +178,21 @@ public final class Topics {
 
   /** Changes one setting of a topic. */
   public void configure(String topic, String name, String value) {
+    set(new ConfigResource(ConfigResource.Type.TOPIC, topic), name, value);
+  }
+
+  /** Changes the cluster-wide default of one broker setting. */
+  public void configureCluster(String name, String value) {
+    set(new ConfigResource(ConfigResource.Type.BROKER, ""), name, value);
+  }
+
+  private void set(ConfigResource resource, String name, String value) {
     get(
-        "configure " + topic,
+        "set " + name + " of " + (resource.isDefault() ? "the cluster" : resource.name()),
         admin
             .incrementalAlterConfigs(
                 Map.of(
-                    new ConfigResource(ConfigResource.Type.TOPIC, topic),
+                    resource,
                     List.of(
                         new AlterConfigOp(new ConfigEntry(name, value), AlterConfigOp.OpType.SET))))
             .all());

@@ -14,7 +14,7 @@ final class LabOptions {
       names = "--scenario",
       paramLabel = "NAME",
       description =
-          "The incident: none, lost-isr, wide, slow-recovery or diverged."
+          "The incident: none, lost-isr, wide, slow-recovery, diverged or production."
               + " Default: ${DEFAULT-VALUE}.",
       defaultValue = "lost-isr")
   private String scenario = "lost-isr";
@@ -33,7 +33,7 @@ final class LabOptions {
       paramLabel = "N",
       description =
           "How many partitions go offline. Default: 48, for wide 3000, for slow-recovery 100, for"
-              + " diverged 42.")
+              + " diverged 42, for production 34.")
   private @Nullable Integer partitions;
 
   @Option(

@@ -97,12 +97,16 @@ abstract class IncidentScript {
       Integer count = plan.written().get(phase);
       if (count != null) {
         records.put(plan.partition(), count);
-        Objects.requireNonNull(histories.get(plan.partition())).wrote(count);
+        history(plan.partition()).wrote(count);
       }
     }
     send(phase, records);
     histories.forEach(
         (partition, history) -> history.ends().forEach((id, end) -> awaitEnd(partition, id, end)));
+  }
+
+  final LogHistory history(TopicPartition partition) {
+    return Objects.requireNonNull(histories.get(partition));
   }
 
   /** How the records of a phase are written. */

@@ -92,6 +92,11 @@ final class LogHistory {
     return log.isEmpty() ? 0 : log.lastKey();
   }
 
+  /** Stops predicting the log of a replica that is down for good. */
+  void forget(int replica) {
+    logs.remove(replica);
+  }
+
   /** The log ends of all replicas. */
   Map<Integer, Long> ends() {
     Map<Integer, Long> ends = new TreeMap<>();

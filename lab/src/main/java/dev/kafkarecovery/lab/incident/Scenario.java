@@ -7,6 +7,7 @@ import dev.kafkarecovery.lab.LabException;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.Progress;
 import java.util.List;
+import java.util.Set;
 
 /**
  * The incidents that come with the lab.
@@ -32,7 +33,11 @@ public record Scenario(String name, int partitions, int fewestPartitions) implem
   /** Brokers 1, 2 and 3 hold logs that several unclean elections made diverge, broker 4 is dead. */
   public static final Scenario DIVERGED = new Scenario("diverged", 42, 42);
 
-  private static final List<Scenario> ALL = List.of(NONE, LOST_ISR, WIDE, SLOW_RECOVERY, DIVERGED);
+  /** Brokers 3 and 4 died under load, in a cluster with the settings of a production cluster. */
+  public static final Scenario PRODUCTION = new Scenario("production", 34, 34);
+
+  private static final List<Scenario> ALL =
+      List.of(NONE, LOST_ISR, WIDE, SLOW_RECOVERY, DIVERGED, PRODUCTION);
 
   /** The scenario of a name in its usual size; throws {@link LabException} that lists the names. */
   public static Scenario named(String name) {
@@ -60,6 +65,7 @@ public record Scenario(String name, int partitions, int fewestPartitions) implem
     return switch (name) {
       case "slow-recovery" -> SlowRecovery.fit(wanted);
       case "diverged" -> Diverged.fit(wanted);
+      case "production" -> Production.fit(wanted);
       default -> wanted;
     };
   }
@@ -67,6 +73,11 @@ public record Scenario(String name, int partitions, int fewestPartitions) implem
   @Override
   public boolean large() {
     return partitions > 5_000;
+  }
+
+  @Override
+  public Set<Integer> ownJvms() {
+    return name.equals(PRODUCTION.name) ? Production.DEAD : Set.of();
   }
 
   /** Produces the incident, checks it, and writes {@code expected.json}. */
@@ -78,6 +89,7 @@ public record Scenario(String name, int partitions, int fewestPartitions) implem
           case "wide" -> new Wide(lab, progress, partitions).play();
           case "slow-recovery" -> new SlowRecovery(lab, progress, partitions).play();
           case "diverged" -> new Diverged(lab, progress, partitions).play();
+          case "production" -> new Production(lab, progress, partitions).play();
           default -> new Expected(List.of());
         };
     expected.store(lab.dir());
