@@ -24,8 +24,9 @@ final class ArchitectureTest {
     "cluster, ''",
     "plan, cluster",
     "execute, cluster plan",
-    "files, cluster plan execute",
-    "salvage, cluster plan execute",
+    "legacy, cluster plan",
+    "files, cluster plan execute legacy",
+    "salvage, cluster plan execute files legacy",
     "progress, cluster",
     "disk, cluster",
     "kafka, cluster plan execute progress disk"
@@ -47,7 +48,7 @@ final class ArchitectureTest {
 
   @Test
   void a_library_is_known_where_it_is_needed() {
-    onlyIn("com.fasterxml.jackson..", "..files..", "..salvage..");
+    onlyIn("com.fasterxml.jackson..", "..files..", "..legacy..", "..salvage..");
     onlyIn("org.apache.kafka..", "..kafka..", "..salvage..", "..disk..");
   }
 

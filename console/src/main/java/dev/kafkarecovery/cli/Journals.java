@@ -60,16 +60,18 @@ public final class Journals {
     List<String> sentences = new ArrayList<>();
     Instant now = environment.clock().instant();
     List<UnfinishedRun> runs =
-        new ArrayList<>(JournalFolder.unfinished(stateFolder(environment), now));
+        new ArrayList<>(JournalFolder.unfinished(stateFolder(environment), now, sentences::add));
     try {
-      if (asked != null && Files.isRegularFile(asked)) {
-        runs.addAll(JournalReader.unfinished(asked));
+      if (asked != null && Files.isRegularFile(asked) && asked.toFile().length() > 0) {
+        JournalReader.Findings findings = JournalReader.read(asked);
+        runs.addAll(findings.unfinished());
+        findings.warning().ifPresent(sentences::add);
       }
-    } catch (FileException unreadable) {
-      // Opening it says so, if anything is to be written.
+    } catch (FileException e) {
+      sentences.add("An earlier journal was not checked: " + e.getMessage());
     }
     for (UnfinishedRun run : runs) {
-      if (run.clusterId().equals(clusterId)) {
+      if (run.clusterId().isEmpty() || run.clusterId().equals(clusterId)) {
         sentences.add(
             "%s left %s with a changed order of replicas. To put it back:"
                     .formatted(

@@ -109,9 +109,7 @@ final class ProduceRun {
   /** Kafka has in memory what its own topics hold, and would not read what is added. */
   private static Salvage withoutInternal(Salvage all, Output output) {
     Salvage others =
-        new Salvage(
-            all.directory(),
-            all.clusterId(),
+        all.with(
             all.ranges().stream().filter(saved -> !saved.range().partition().internal()).toList());
     int left = all.ranges().size() - others.ranges().size();
     if (left > 0) {

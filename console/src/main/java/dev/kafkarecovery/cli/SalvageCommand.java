@@ -88,7 +88,7 @@ public final class SalvageCommand implements Callable<Integer> {
             "%1$s holds nothing of this --topic, --partition and --broker; to see what it holds: bin/kafka-salvage list %1$s"
                 .formatted(directory));
       }
-      return new Salvage(directory, all.clusterId(), chosen);
+      return all.with(chosen);
     }
 
     private boolean includes(TruncatedRange range) {

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.terminal;
 
 import dev.kafkarecovery.files.FileException;
-import java.io.IOException;
-import java.io.Reader;
+import dev.kafkarecovery.files.SettingsFile;
+import dev.kafkarecovery.legacy.ThemeV1;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumMap;
@@ -29,11 +29,7 @@ public final class ThemeFile {
 
   private ThemeFile(Path file) {
     this.file = file;
-    try (Reader reader = Files.newBufferedReader(file)) {
-      properties.load(reader);
-    } catch (IOException | IllegalArgumentException e) {
-      throw new FileException("the theme %s cannot be read: %s".formatted(file, e.getMessage()), e);
-    }
+    properties.putAll(ThemeV1.convert(SettingsFile.read(file)));
   }
 
   /**

@@ -24,6 +24,7 @@ public final class GapText {
   public static String sentence(Gap gap) {
     String detail = gap.detail().isEmpty() ? "" : " (%s)".formatted(gap.detail());
     return switch (gap.kind()) {
+      case OTHER -> "The snapshot notes a problem with %s%s.".formatted(gap.subject(), detail);
       case BROKER_LOGS ->
           "Broker %s does not say what its logs hold%s.".formatted(gap.subject(), detail);
       case TOPIC ->

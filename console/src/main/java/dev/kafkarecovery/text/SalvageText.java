@@ -74,6 +74,7 @@ public final class SalvageText {
                           case DUPLICATE -> " that another replica held too";
                           case CLOSED -> " of partitions without enough in-sync replicas";
                           case PRODUCED -> " that are there already";
+                          case BEFORE_RESUME -> " up to --resume-after";
                           case NEWER_VALUE -> " of keys with a newer value";
                           case MARKER -> " that Kafka wrote for itself";
                           case NOT_TRUNCATED -> " before the truncation offset";

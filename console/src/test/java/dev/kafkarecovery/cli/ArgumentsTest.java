@@ -56,7 +56,7 @@ final class ArgumentsTest {
         "--snapshot @s --automated-recovery --all-offline-partitions|elections need the cluster itself",
         "--snapshot @s --show-replica-info|s cannot be read: it does not exist",
         "--show-replica-info --path-to-json-file @none.json|none.json cannot be read",
-        "--show-replica-info --path-to-json-file @broken.json|broken.json, line 2, column 1: there is a comma before ']'",
+        "--show-replica-info --path-to-json-file @broken.json|broken.json, line 2, column 1: not JSON",
         "--all-offline-partitions --manual-recovery-output-file @broken.json|--overwrite replaces it",
         "--all-offline-partitions --manual-recovery-output-file @no/plan|the folder no does not exist",
         "--show-replica-info --bootstrap-server host|must be host:port",
@@ -65,7 +65,7 @@ final class ArgumentsTest {
         "--show-replica-info --command-config @none|--command-config: none does not exist",
       })
   void wrong_option_or_file_gives_one_clear_sentence_and_status_2(String line, String sentence) {
-    rig.file("broken.json", "{\"partitions\":[{\"topic\":\"a\",\"partition\":0},\n]}");
+    rig.file("broken.json", "{\"partitions\":[{\"topic\":\"a\",\"partition\":0}\n{}]}");
     Rig.Run run = rig.recovery(line.split(" "));
     assertThat(run.status()).as(run.err()).isEqualTo(2);
     assertThat(run.err().lines()).last().asString().contains(sentence);

@@ -9,6 +9,8 @@ package dev.kafkarecovery.cluster;
 public record Gap(Kind kind, String subject, String detail) {
   /** What is missing. */
   public enum Kind {
+    /** A problem that a saved snapshot describes only in words. */
+    OTHER,
     /** A live broker did not say what its logs hold. */
     BROKER_LOGS,
     /** The right DESCRIBE on a topic is missing. */

@@ -56,6 +56,9 @@ public final class FileJournal implements Journal, AutoCloseable {
       if (!made && Files.isRegularFile(file) && !isJournal(file)) {
         throw new FileException("%s is no journal: name another file".formatted(file));
       }
+      if (Files.isRegularFile(file)) {
+        FileKind.JOURNAL.checkSize(file, Files.size(file));
+      }
       boolean torn = endsInMidLine(file);
       FileOutputStream output = new FileOutputStream(file.toFile(), /* append= */ true);
       if (torn) {

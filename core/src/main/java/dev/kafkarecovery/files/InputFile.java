@@ -30,7 +30,9 @@ public final class InputFile {
    */
   public static Set<TopicPartition> read(Path file) {
     Set<TopicPartition> partitions = new TreeSet<>();
-    List<Entry> entries = Json.read(file, Document.class).partitions();
+    JsonFile json = new JsonFile(file, FileKind.PLAN);
+    json.version(PlanFile.VERSION, "version");
+    List<Entry> entries = json.read(Document.class).partitions();
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
       String place = "%s, partitions[%d]: ".formatted(file, i);
@@ -48,7 +50,7 @@ public final class InputFile {
 
   static TopicPartition partition(String topic, int number, String place) {
     try {
-      return new TopicPartition(topic, number);
+      return new TopicPartition(PastedText.name(topic), number);
     } catch (IllegalArgumentException e) {
       throw new FileException(place + e.getMessage(), e);
     }

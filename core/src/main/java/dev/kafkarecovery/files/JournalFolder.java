@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiPredicate;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -48,31 +49,40 @@ public final class JournalFolder {
 
   /**
    * What runs of processes that live no more left unfinished, newest journal first. Looks at no
-   * more than the newest 20 journals of the last 14 days and at 64 MiB of them; what cannot be read
-   * is left out.
+   * more than the newest 20 journals of the last 14 days and at 64 MiB of them.
+   *
+   * @param warnings told of each of these journals that was not read in full
    */
-  public static List<UnfinishedRun> unfinished(Path folder, Instant now) {
-    return unfinished(folder, now, JournalFolder::lives);
+  public static List<UnfinishedRun> unfinished(
+      Path folder, Instant now, Consumer<String> warnings) {
+    return unfinished(folder, now, warnings, JournalFolder::lives);
   }
 
   /**
    * @param lives whether the process with this id that began a journal at this time still lives
    */
   static List<UnfinishedRun> unfinished(
-      Path folder, Instant now, BiPredicate<Long, Instant> lives) {
+      Path folder, Instant now, Consumer<String> warnings, BiPredicate<Long, Instant> lives) {
     List<UnfinishedRun> runs = new ArrayList<>();
     long left = MOST_BYTES;
     for (Named journal : newest(folder, now)) {
       try {
-        left -= Files.size(journal.file());
-        if (left < 0) {
-          break;
+        long size = Files.size(journal.file());
+        if (size == 0 || lives.test(journal.pid(), journal.begun())) {
+          continue;
         }
-        if (!lives.test(journal.pid(), journal.begun())) {
-          runs.addAll(JournalReader.unfinished(journal.file()));
+        if (size > left) {
+          warnings.accept(
+              "%s is too large to check at every start: check it with --restore-order."
+                  .formatted(journal.file()));
+          continue;
         }
-      } catch (IOException | FileException unreadable) {
-        // Another user's, or gone in between: nothing that could be put back from here.
+        left -= size;
+        JournalReader.Findings findings = JournalReader.read(journal.file());
+        runs.addAll(findings.unfinished());
+        findings.warning().ifPresent(warnings);
+      } catch (IOException | FileException e) {
+        warnings.accept("An earlier journal was not checked: " + e.getMessage());
       }
     }
     return runs;

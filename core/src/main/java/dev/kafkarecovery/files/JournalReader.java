@@ -3,132 +3,208 @@ package dev.kafkarecovery.files;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.OrderChange;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
+import dev.kafkarecovery.legacy.JournalV1;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
-import java.util.function.BiConsumer;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
- * Finds what runs left unfinished, as one that was killed, by what {@link FileJournal} wrote. A
- * line that was cut short counts as not written: then nothing was sent, or nothing answered.
+ * Finds the replica orders that runs left changed, from what {@link FileJournal} wrote. A line that
+ * was cut short counts as not written. Any other line that is not understood is reported.
  */
 public final class JournalReader {
+  private static final int VERSION = 2;
+  private static final Pattern PARTITION = Pattern.compile("(.+)-(\\d{1,9})");
+  private static final Set<String> NO_ORDER_CHANGE =
+      Set.of("election-sent", "election-answered", "replicas-sent", "replicas-answered");
+
+  /**
+   * What a journal says.
+   *
+   * @param unfinished oldest first
+   * @param warning names the first line that was not understood; more orders may be changed then
+   */
+  public record Findings(List<UnfinishedRun> unfinished, Optional<String> warning) {}
+
   private static final class Run {
-    private final String id;
     private final String clusterId;
     private final Map<TopicPartition, OrderChange> orders = new TreeMap<>();
+    private final Map<TopicPartition, List<Integer>> restoring = new HashMap<>();
 
-    Run(String id, String clusterId) {
-      this.id = id;
+    Run(String clusterId) {
       this.clusterId = clusterId;
     }
   }
 
-  private final List<Run> runs = new ArrayList<>();
+  private final Path file;
+  private final List<Run> runs = new ArrayList<>(List.of(new Run("")));
+  private final Map<String, Run> runsById = new HashMap<>();
+  private boolean hasEvents;
+  private Optional<String> warning = Optional.empty();
 
-  private JournalReader() {}
+  private JournalReader(Path file) {
+    this.file = file;
+  }
+
+  /**
+   * Reads a journal of any release.
+   *
+   * @throws FileException if it cannot be read, or is no journal
+   */
+  public static Findings read(Path file) {
+    JournalReader reader = new JournalReader(file);
+    FileContent.of(file, FileKind.JOURNAL).forEachLine(reader::takeLine);
+    if (!reader.hasEvents) {
+      throw reader.notAJournal();
+    }
+    return new Findings(
+        reader.runs.stream()
+            .filter(run -> !run.orders.isEmpty())
+            .map(run -> new UnfinishedRun(file, run.clusterId, run.orders))
+            .toList(),
+        reader.warning);
+  }
 
   /**
    * The unfinished runs of a journal, oldest first.
    *
-   * @throws FileException if it cannot be read, or is no journal
+   * @throws FileException unless every line is understood
    */
   public static List<UnfinishedRun> unfinished(Path file) {
-    JournalReader reader = new JournalReader();
-    if (Files.isDirectory(file)) {
-      throw new FileException("%s is a directory, not a journal".formatted(file));
+    Findings findings = read(file);
+    if (findings.warning().isPresent()) {
+      throw new FileException(findings.warning().get());
     }
-    // Not strict about bytes: what a torn line holds does not matter.
-    try (BufferedReader text =
-        new BufferedReader(
-            new InputStreamReader(Files.newInputStream(file), StandardCharsets.UTF_8))) {
-      for (String line = text.readLine(); line != null; line = text.readLine()) {
-        Json.parse(line).ifPresent(reader::take);
+    return findings.unfinished();
+  }
+
+  private FileException notAJournal() {
+    return new FileException("%s is not a journal of this tool".formatted(file));
+  }
+
+  private void takeLine(String text, int number) {
+    try {
+      Json.parse(text)
+          .ifPresent(
+              line -> {
+                hasEvents |= line.has("event");
+                if (line.has("version") && !line.path("partitions").isArray()) {
+                  FileKind.JOURNAL.checkVersion(file, line.path("version").asText(), VERSION);
+                }
+                JournalV1.convert(line).ifPresent(this::take);
+              });
+    } catch (IllegalArgumentException e) {
+      if (!hasEvents && number > 1_000) {
+        throw notAJournal();
       }
-    } catch (IOException e) {
-      throw new FileException(
-          "the journal %s cannot be read: %s".formatted(file, TextFile.why(e)), e);
+      if (warning.isEmpty()) {
+        warning =
+            Optional.of(
+                ("Line %d of %s is not understood (%s). Replica orders may still be changed:"
+                        + " use the release that wrote it, or compare it with kafka-topics.sh --describe.")
+                    .formatted(number, file, e.getMessage()));
+      }
     }
-    if (reader.runs.isEmpty()) {
-      throw new FileException("%s is not a journal of this tool".formatted(file));
-    }
-    return reader.runs.stream()
-        .filter(run -> !run.orders.isEmpty())
-        .map(run -> new UnfinishedRun(file, run.clusterId, run.orders))
-        .toList();
   }
 
   private void take(JsonNode line) {
     String event = line.path("event").asText();
-    String id = line.path("run").asText();
-    if (event.equals("run-started")) {
-      runs.add(new Run(id, line.path("clusterId").asText()));
-    } else if (!runs.isEmpty()) {
-      // What only puts orders back begins no run of its own.
-      Run last = runs.get(runs.size() - 1);
-      Run own =
-          runs.stream().filter(run -> run.id.equals(id)).reduce((one, next) -> next).orElse(last);
-      take(event, line.path("partitions"), own);
-    }
-  }
-
-  private void take(String event, JsonNode partitions, Run run) {
+    String runId = line.path("run").asText();
+    // What only puts orders back begins no run of its own.
+    Run run = runsById.getOrDefault(runId, runs.get(runs.size() - 1));
     switch (event) {
-      case "order-sent" ->
-          each(
-              partitions,
-              (id, node) ->
-                  Json.value(node, OrderChange.class)
-                      .ifPresent(change -> run.orders.merge(id, change, OrderChange::then)));
-      case "restore-order-answered" ->
-          each(
-              partitions,
-              (id, answer) -> {
-                if (answer.asText().equals("NONE")) {
-                  settle(id, run);
-                }
-              });
-      case "order-left" -> each(partitions, (id, code) -> settle(id, run));
-      // The end names the orders that stay changed.
-      case "run-ended" -> {
-        Set<TopicPartition> left = new TreeSet<>();
-        each(partitions, (id, code) -> left.add(id));
-        run.orders.keySet().retainAll(left);
+      case "run-started" -> {
+        Run started = new Run(line.path("clusterId").asText());
+        runs.add(started);
+        runsById.put(runId, started);
       }
+      case "order-sent" ->
+          partitions(line)
+              .forEach((id, node) -> run.orders.merge(id, change(node), OrderChange::then));
+      case "order-answered" -> {
+        if (!run.orders.keySet().containsAll(partitions(line).keySet())) {
+          throw new IllegalArgumentException("it answers a request that is not in the journal");
+        }
+      }
+      case "restore-order-sent" ->
+          partitions(line)
+              .forEach(
+                  (id, node) -> run.restoring.put(id, Json.value(node, OrderChange.class).set()));
+      case "restore-order-answered" ->
+          partitions(line)
+              .forEach(
+                  (id, answer) -> {
+                    if (answer.asText().equals("NONE")) {
+                      restored(id, run);
+                    }
+                  });
+      case "order-left" ->
+          partitions(line)
+              .keySet()
+              .forEach(id -> sameCluster(run).forEach(one -> one.orders.remove(id)));
+      // The end names the orders that stay changed.
+      case "run-ended" -> run.orders.keySet().retainAll(partitions(line).keySet());
       default -> {
-        // Other events leave nothing over.
+        if (!NO_ORDER_CHANGE.contains(event)) {
+          throw new IllegalArgumentException("unknown event '%.60s'".formatted(event));
+        }
       }
     }
   }
 
-  /** A later run can put back what an earlier one left. */
-  private void settle(TopicPartition id, Run run) {
-    runs.stream()
-        .filter(one -> one.clusterId.equals(run.clusterId))
-        .forEach(one -> one.orders.remove(id));
+  /** Settles the change that began at the restored order, and all changes made on top of it. */
+  private void restored(TopicPartition id, Run by) {
+    List<Integer> order = by.restoring.remove(id);
+    boolean undone = false;
+    for (Run run : sameCluster(by)) {
+      OrderChange change = run.orders.get(id);
+      undone |= change != null && change.before().equals(order);
+      if (undone) {
+        run.orders.remove(id);
+      }
+    }
   }
 
-  private static void each(JsonNode partitions, BiConsumer<TopicPartition, JsonNode> action) {
-    partitions
-        .properties()
-        .forEach(
-            entry -> {
-              int dash = entry.getKey().lastIndexOf('-');
-              String number = entry.getKey().substring(dash + 1);
-              if (dash > 0 && number.matches("\\d{1,9}")) {
-                String topic = entry.getKey().substring(0, dash);
-                action.accept(
-                    new TopicPartition(topic, Integer.parseInt(number)), entry.getValue());
-              }
-            });
+  /** A run of a hand-written plan may have no cluster ID. */
+  private List<Run> sameCluster(Run run) {
+    return runs.stream()
+        .filter(
+            one ->
+                one.clusterId.isEmpty()
+                    || run.clusterId.isEmpty()
+                    || one.clusterId.equals(run.clusterId))
+        .toList();
+  }
+
+  /** Restoring a damaged order could drop replicas. */
+  private static OrderChange change(JsonNode node) {
+    OrderChange change = Json.value(node, OrderChange.class);
+    if (change.before().isEmpty() || !change.before().containsAll(change.set())) {
+      throw new IllegalArgumentException("the two orders name different brokers");
+    }
+    return change;
+  }
+
+  private static Map<TopicPartition, JsonNode> partitions(JsonNode line) {
+    if (!line.path("partitions").isObject()) {
+      throw new IllegalArgumentException("its partitions are missing");
+    }
+    Map<TopicPartition, JsonNode> partitions = new HashMap<>();
+    for (Map.Entry<String, JsonNode> entry : line.path("partitions").properties()) {
+      Matcher name = PARTITION.matcher(entry.getKey());
+      if (!name.matches()) {
+        throw new IllegalArgumentException("'%.60s' is not a partition".formatted(entry.getKey()));
+      }
+      partitions.put(
+          new TopicPartition(name.group(1), Integer.parseInt(name.group(2))), entry.getValue());
+    }
+    return partitions;
   }
 }

@@ -8,19 +8,19 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonGenerator;
-import com.fasterxml.jackson.core.JsonLocation;
 import com.fasterxml.jackson.core.JsonParser;
 import com.fasterxml.jackson.core.JsonProcessingException;
+import com.fasterxml.jackson.core.JsonToken;
 import com.fasterxml.jackson.core.StreamReadFeature;
-import com.fasterxml.jackson.core.exc.InputCoercionException;
+import com.fasterxml.jackson.core.StreamWriteFeature;
+import com.fasterxml.jackson.core.async.ByteArrayFeeder;
 import com.fasterxml.jackson.core.util.DefaultPrettyPrinter;
 import com.fasterxml.jackson.databind.DeserializationContext;
 import com.fasterxml.jackson.databind.DeserializationFeature;
 import com.fasterxml.jackson.databind.JsonDeserializer;
-import com.fasterxml.jackson.databind.JsonMappingException;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.JsonSerializer;
-import com.fasterxml.jackson.databind.MapperFeature;
+import com.fasterxml.jackson.databind.ObjectReader;
 import com.fasterxml.jackson.databind.ObjectWriter;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import com.fasterxml.jackson.databind.SerializerProvider;
@@ -28,9 +28,6 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
-import com.fasterxml.jackson.databind.exc.InvalidFormatException;
-import com.fasterxml.jackson.databind.exc.InvalidNullException;
-import com.fasterxml.jackson.databind.exc.MismatchedInputException;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
@@ -38,11 +35,12 @@ import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.plan.DataLoss;
 import java.io.IOException;
-import java.nio.file.Path;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Reads and writes records as JSON, and says in plain words what is wrong with a file. */
+/** Reads and writes records as JSON. */
 public final class Json {
   @JsonTypeInfo(use = JsonTypeInfo.Id.DEDUCTION)
   @JsonSubTypes({
@@ -82,7 +80,7 @@ public final class Json {
         throws IOException {
       return json.getText().equals(UNKNOWN)
           ? OptionalLong.empty()
-          : OptionalLong.of(json.getLongValue());
+          : OptionalLong.of(context.readValue(json, long.class));
     }
 
     @Override
@@ -109,7 +107,13 @@ public final class Json {
           .enable(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
           .enable(StreamReadFeature.STRICT_DUPLICATE_DETECTION)
           .enable(StreamReadFeature.INCLUDE_SOURCE_IN_LOCATION)
-          .disable(MapperFeature.ALLOW_COERCION_OF_SCALARS)
+          .withCoercionConfig(
+              LogicalType.Integer,
+              numbers ->
+                  numbers
+                      .setCoercion(CoercionInputShape.EmptyString, CoercionAction.Fail)
+                      .setAcceptBlankAsEmpty(true))
+          .enable(DeserializationFeature.FAIL_ON_NUMBERS_FOR_ENUMS)
           .withCoercionConfig(
               LogicalType.Textual,
               texts ->
@@ -164,123 +168,66 @@ public final class Json {
     }
   }
 
-  /** A line of a journal; empty if it was cut short. */
-  static Optional<JsonNode> parse(String line) {
+  /** Streams a document and a final newline. The writer stays open. */
+  public static void writeTo(Writer out, Object value, boolean indented) throws IOException {
+    (indented ? FOR_PEOPLE : MAPPER.writer())
+        .without(StreamWriteFeature.AUTO_CLOSE_TARGET)
+        .writeValue(out, value);
+    out.write('\n');
+    out.flush();
+  }
+
+  static ObjectReader reader() {
+    return MAPPER.reader();
+  }
+
+  /**
+   * Parses a line of a journal or manifest; empty if the writer died in the middle of it.
+   *
+   * @throws IllegalArgumentException if it is neither a JSON object nor the start of one
+   */
+  public static Optional<JsonNode> parse(String line) {
+    if (!line.startsWith("{")) {
+      throw new IllegalArgumentException("it is not a JSON object");
+    }
     try {
-      return Optional.of(MAPPER.readTree(line)).filter(JsonNode::isObject);
+      return Optional.of(MAPPER.readTree(line));
     } catch (JsonProcessingException e) {
-      return Optional.empty();
+      if (isTorn(line)) {
+        return Optional.empty();
+      }
+      throw new IllegalArgumentException(JsonMistake.describe(e), e);
     }
   }
 
-  /** The value of a part of a journal's line. */
-  static <T> Optional<T> value(JsonNode node, Class<T> type) {
-    try {
-      return Optional.ofNullable(MAPPER.treeToValue(node, type));
-    } catch (JsonProcessingException e) {
-      return Optional.empty();
+  private static boolean isTorn(String line) {
+    byte[] bytes = line.getBytes(StandardCharsets.UTF_8);
+    try (JsonParser parser = MAPPER.createNonBlockingByteArrayParser()) {
+      ((ByteArrayFeeder) parser.getNonBlockingInputFeeder()).feedInput(bytes, 0, bytes.length);
+      while (parser.nextToken() != JsonToken.NOT_AVAILABLE) {
+        if (parser.getParsingContext().inRoot()) {
+          return false;
+        }
+      }
+      return true;
+    } catch (IOException e) {
+      return false;
     }
   }
 
   /**
-   * Reads a file.
+   * Converts a part of such a line.
    *
-   * @throws FileException naming the place and what to correct
+   * @throws IllegalArgumentException naming the field that does not fit
    */
-  static <T> T read(Path file, Class<T> type) {
-    String text = TextFile.read(file);
-    if (text.isBlank()) {
-      throw new FileException("%s is empty; it must hold a JSON object".formatted(file));
+  public static <T> T value(JsonNode node, Class<T> type) {
+    if (!node.isObject()) {
+      throw new IllegalArgumentException("an object is missing");
     }
     try {
-      T value = MAPPER.readValue(text, type);
-      if (value == null) {
-        throw new FileException("%s must hold a JSON object, not null".formatted(file));
-      }
-      return value;
+      return MAPPER.treeToValue(node, type);
     } catch (JsonProcessingException e) {
-      JsonLocation at = e.getLocation();
-      String place =
-          at == null ? "" : ", line %d, column %d".formatted(at.getLineNr(), at.getColumnNr());
-      throw new FileException("%s%s: %s".formatted(file, place, mistake(e, text)), e);
+      throw new IllegalArgumentException(JsonMistake.describe(e), e);
     }
-  }
-
-  private static String mistake(JsonProcessingException e, String text) {
-    if (e instanceof InputCoercionException || e.getCause() instanceof InputCoercionException) {
-      return (e instanceof JsonMappingException mapping ? field(mapping) : "a number ")
-          + "is too large";
-    }
-    if (e instanceof MismatchedInputException mismatched) {
-      return field(mismatched) + expected(mismatched);
-    }
-    if (e.getCause() instanceof IllegalArgumentException invalid) {
-      return (e instanceof JsonMappingException mapping ? field(mapping) : "")
-          + invalid.getMessage();
-    }
-    return syntax(e, text);
-  }
-
-  /** Such as {@code partitions[1].partition }. */
-  private static String field(JsonMappingException e) {
-    StringBuilder path = new StringBuilder();
-    for (JsonMappingException.Reference part : e.getPath()) {
-      if (part.getFieldName() == null) {
-        path.append("[%d]".formatted(part.getIndex()));
-      } else {
-        path.append(path.isEmpty() ? "" : ".").append(part.getFieldName());
-      }
-    }
-    return path.isEmpty() ? "the file " : path + " ";
-  }
-
-  private static String expected(MismatchedInputException e) {
-    String message = String.valueOf(e.getOriginalMessage());
-    if (message.startsWith("Missing") || message.startsWith("Null value for creator")) {
-      return "is missing";
-    }
-    if (message.startsWith("Trailing token")) {
-      return "holds something after the end of its object";
-    }
-    if (e instanceof InvalidNullException) {
-      return "must not be null";
-    }
-    Class<?> type = e.getTargetType();
-    if (type == int.class || type == Integer.class || type == long.class) {
-      return "must be an integer";
-    }
-    if (type == String.class) {
-      return "must be a string in double quotes";
-    }
-    if (e instanceof InvalidFormatException invalid) {
-      return "cannot be " + invalid.getValue();
-    }
-    return type != null && Iterable.class.isAssignableFrom(type)
-        ? "must be an array"
-        : "must be an object";
-  }
-
-  /** The usual mistakes in plain words, by what stands where the parser stopped. */
-  private static String syntax(JsonProcessingException e, String text) {
-    JsonLocation at = e.getLocation();
-    int offset = at == null ? text.length() : (int) Math.min(at.getCharOffset(), text.length());
-    String before = text.substring(0, Math.max(0, offset)).stripTrailing();
-    char found = offset < text.length() ? text.charAt(offset) : 0;
-    if (before.endsWith("\\")) {
-      return "a backslash in a text must be written twice";
-    }
-    if (found == 0) {
-      return "the file ends too early; a bracket, brace or quote is not closed";
-    }
-    if (before.endsWith(",") && (found == '}' || found == ']')) {
-      return "there is a comma before '%s'; JSON allows none there".formatted(found);
-    }
-    if (found == '/' || found == '#') {
-      return "JSON allows no comments";
-    }
-    if (found == '\'' || Character.isJavaIdentifierStart(found)) {
-      return "names and texts must be in double quotes";
-    }
-    return "not JSON: " + String.valueOf(e.getOriginalMessage()).replaceAll("(?s)\\n.*", "");
   }
 }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.files;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.legacy.PlanV1;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.PlannedElection.Basis;
 import dev.kafkarecovery.plan.RecoveryPlan;
@@ -20,7 +21,7 @@ import java.util.Set;
  * the designated leader.
  */
 public final class PlanFile {
-  private static final int VERSION = 2;
+  static final int VERSION = 2;
 
   private record Document(
       Optional<Integer> version,
@@ -53,16 +54,10 @@ public final class PlanFile {
    * @throws FileException naming the mistake
    */
   public static RecoveryPlan read(Path file) {
-    Document document = Json.read(file, Document.class);
-    document
-        .version()
-        .filter(version -> version != VERSION)
-        .ifPresent(
-            version -> {
-              throw new FileException(
-                  "%s is a plan of version %d, and this tool reads version %d: make it anew"
-                      .formatted(file, version, VERSION));
-            });
+    JsonFile json = new JsonFile(file, FileKind.PLAN);
+    int version = json.version(VERSION, "version").orElse(1);
+    Document document = json.read(Document.class);
+    Optional<PlanV1> old = version == 1 ? Optional.of(json.read(PlanV1.class)) : Optional.empty();
     Map<TopicPartition, Integer> leaders = new HashMap<>();
     List<PlannedElection> elections = new ArrayList<>();
     for (int i = 0; i < document.partitions().size(); i++) {
@@ -79,12 +74,15 @@ public final class PlanFile {
                 + "%s is planned twice, with the leaders %d and %d"
                     .formatted(id, before, entry.designatedLeader()));
       }
+      Optional<Basis> basis = entry.validBasis();
+      if (basis.isEmpty() && old.isPresent()) {
+        basis = old.get().partitions().get(i).basis();
+      }
       elections.add(
-          new PlannedElection(
-              id, entry.designatedLeader(), entry.validBasis(), entry.note().orElse("")));
+          new PlannedElection(id, entry.designatedLeader(), basis, entry.note().orElse("")));
     }
     return new RecoveryPlan(
-        document.clusterId(),
+        document.clusterId().map(PastedText::name),
         document.created(),
         document.lostBrokers().orElse(Set.of()),
         elections);
@@ -96,26 +94,29 @@ public final class PlanFile {
    * @throws FileException if it cannot be written, or exists and must not be overwritten
    */
   public static void write(Path file, RecoveryPlan plan, boolean overwrite) {
-    TextFile.write(file, text(plan), overwrite);
+    TextFile.writeJson(file, FileKind.PLAN, document(plan), /* indented= */ true, overwrite);
   }
 
   public static String text(RecoveryPlan plan) {
-    return Json.text(
-        new Document(
-            Optional.of(VERSION),
-            plan.clusterId(),
-            plan.created(),
-            Optional.of(plan.declaredLost()).filter(lost -> !lost.isEmpty()),
-            plan.elections().stream()
-                .map(
-                    one ->
-                        new Entry(
-                            one.id().topic(),
-                            one.id().partition(),
-                            one.leader(),
-                            one.basis().map(any -> one.leader()),
-                            one.basis(),
-                            Optional.of(one.note()).filter(note -> !note.isEmpty())))
-                .toList()));
+    return Json.text(document(plan));
+  }
+
+  private static Document document(RecoveryPlan plan) {
+    return new Document(
+        Optional.of(VERSION),
+        plan.clusterId(),
+        plan.created(),
+        Optional.of(plan.declaredLost()).filter(lost -> !lost.isEmpty()),
+        plan.elections().stream()
+            .map(
+                one ->
+                    new Entry(
+                        one.id().topic(),
+                        one.id().partition(),
+                        one.leader(),
+                        one.basis().map(any -> one.leader()),
+                        one.basis(),
+                        Optional.of(one.note()).filter(note -> !note.isEmpty())))
+            .toList());
   }
 }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.files;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.legacy.SnapshotV1;
 import java.nio.file.Path;
 
 /** What was seen of a cluster, to be looked at later. */
@@ -17,16 +18,13 @@ public final class SnapshotFile {
   /**
    * Reads a snapshot.
    *
-   * @throws FileException if it is none, or of another version
+   * @throws FileException if it is none, or of a newer version
    */
   public static ClusterSnapshot read(Path file) {
-    Document document = Json.read(file, Document.class);
-    if (document.snapshotVersion() != VERSION) {
-      throw new FileException(
-          "%s is a snapshot of version %d, and this tool reads version %d"
-              .formatted(file, document.snapshotVersion(), VERSION));
-    }
-    return document.cluster();
+    JsonFile json = new JsonFile(file, FileKind.SNAPSHOT);
+    return json.version(VERSION, "snapshotVersion", "version").orElse(VERSION) == 1
+        ? json.read(SnapshotV1.class).convert()
+        : json.read(Document.class).cluster();
   }
 
   /**
@@ -35,6 +33,7 @@ public final class SnapshotFile {
    * @throws FileException if it cannot be written, or exists and must not be overwritten
    */
   public static void write(Path file, ClusterSnapshot snapshot, boolean overwrite) {
-    TextFile.write(file, Json.line(new Document(VERSION, snapshot)) + "\n", overwrite);
+    TextFile.writeJson(
+        file, FileKind.SNAPSHOT, new Document(VERSION, snapshot), /* indented= */ false, overwrite);
   }
 }

@@ -1,10 +1,9 @@
 package dev.kafkarecovery.files;
 
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.ByteBuffer;
+import java.io.OutputStreamWriter;
+import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
-import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.FileAlreadyExistsException;
@@ -16,46 +15,15 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 
-/** Whole files of text: read strictly, written wholly or not at all. */
+/** Writes files of text, wholly or not at all. */
 public final class TextFile {
   public static final Path STANDARD_INPUT = Path.of("/dev/stdin");
 
-  private static final int LIMIT_BYTES = 128 * 1024 * 1024;
-  private static final String BYTE_ORDER_MARK = "\ufeff";
+  private interface Content {
+    void writeTo(FileChannel channel) throws IOException;
+  }
 
   private TextFile() {}
-
-  /** The file's text, without a byte order mark. A pipe will do as well. */
-  static String read(Path file) {
-    if (Files.isDirectory(file)) {
-      throw new FileException("%s is a directory, not a file".formatted(file));
-    }
-    byte[] bytes;
-    try {
-      bytes = bytes(file);
-    } catch (IOException failure) {
-      throw new FileException("%s cannot be read: %s".formatted(file, why(failure)), failure);
-    }
-    if (bytes.length > LIMIT_BYTES) {
-      throw new FileException("%s is larger than 128 MiB".formatted(file));
-    }
-    try {
-      String text = StandardCharsets.UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-      return text.startsWith(BYTE_ORDER_MARK) ? text.substring(1) : text;
-    } catch (CharacterCodingException malformed) {
-      throw new FileException("%s is not text in UTF-8".formatted(file), malformed);
-    }
-  }
-
-  private static byte[] bytes(Path file) throws IOException {
-    if (file.equals(STANDARD_INPUT)) {
-      // Opened by its name, a pipe of another user would be refused, as with sudo.
-      return System.in.readNBytes(LIMIT_BYTES + 1);
-    }
-    try (InputStream input = Files.newInputStream(file)) {
-      return input.readNBytes(LIMIT_BYTES + 1);
-    }
-  }
 
   /**
    * Says beforehand what would keep {@link #write} from working, as far as it can be seen.
@@ -91,19 +59,40 @@ public final class TextFile {
    * @throws FileException in a plain sentence; then the file is as it was before
    */
   public static void write(Path file, String text, boolean overwrite) {
+    write(
+        file,
+        channel -> Channels.newOutputStream(channel).write(text.getBytes(StandardCharsets.UTF_8)),
+        overwrite);
+  }
+
+  /** The same for a JSON document. One that would be too large to read again is refused. */
+  static void writeJson(
+      Path file, FileKind kind, Object document, boolean indented, boolean overwrite) {
+    write(
+        file,
+        channel -> {
+          Json.writeTo(
+              new OutputStreamWriter(Channels.newOutputStream(channel), StandardCharsets.UTF_8),
+              document,
+              indented);
+          try {
+            kind.checkSize(file, channel.size());
+          } catch (FileException e) {
+            throw new FileException("nothing was written: " + e.getMessage(), e);
+          }
+        },
+        overwrite);
+  }
+
+  private static void write(Path file, Content content, boolean overwrite) {
     checkWritable(file, overwrite);
-    if (text.length() > LIMIT_BYTES) {
-      throw new FileException(
-          "%s is not written: it would be larger than 128 MiB, and could not be read again"
-              .formatted(file));
-    }
     Path target = realTarget(file);
     Path beside =
         folder(target)
             .resolve(".%s.%d.part".formatted(target.getFileName(), ProcessHandle.current().pid()));
     try {
       try {
-        writeAndForce(beside, text);
+        writeAndForce(beside, content);
         move(beside, target, overwrite);
       } finally {
         Files.deleteIfExists(beside);
@@ -113,17 +102,14 @@ public final class TextFile {
     }
   }
 
-  private static void writeAndForce(Path beside, String text) throws IOException {
+  private static void writeAndForce(Path beside, Content content) throws IOException {
     try (FileChannel channel =
         FileChannel.open(
             beside,
             StandardOpenOption.CREATE,
             StandardOpenOption.TRUNCATE_EXISTING,
             StandardOpenOption.WRITE)) {
-      ByteBuffer bytes = StandardCharsets.UTF_8.encode(text);
-      while (bytes.hasRemaining()) {
-        channel.write(bytes);
-      }
+      content.writeTo(channel);
       channel.force(/* metaData= */ true);
     }
   }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.salvage;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
+import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.salvage.Salvage.Header;
 import dev.kafkarecovery.salvage.SavedRange.SavedFile;
 import java.io.IOException;
@@ -14,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 
@@ -43,12 +45,13 @@ final class Manifest implements AutoCloseable {
       throw unusable(e);
     }
     try {
-      length = Salvage.wholeLines(directory).length();
+      Optional<Salvage> existing = ManifestReader.read(directory);
       file = new RandomAccessFile(directory.resolve(Salvage.MANIFEST).toFile(), "rw");
-      if (length == 0) {
+      if (existing.isEmpty()) {
         append(new Header(Header.FORMAT, clusterId));
       } else {
-        ranges.addAll(Salvage.read(directory).ranges());
+        ranges.addAll(existing.get().ranges());
+        length = endOfWholeLines();
       }
     } catch (IOException e) {
       Utils.closeQuietly(lock, "lock");
@@ -56,14 +59,34 @@ final class Manifest implements AutoCloseable {
     }
   }
 
+  /** Where the next line goes. A last line that lacks only its newline gets one. */
+  private long endOfWholeLines() throws IOException {
+    long start = file.length();
+    for (; start > 0; start--) {
+      file.seek(start - 1);
+      if (file.read() == '\n') {
+        break;
+      }
+    }
+    file.seek(start);
+    String last = file.readLine();
+    if (last == null || last.isBlank() || Json.parse(last.strip()).isEmpty()) {
+      return start;
+    }
+    file.write('\n');
+    return file.length();
+  }
+
   private SalvageException unusable(IOException cause) {
     return new SalvageException("%s cannot be used".formatted(directory), cause);
   }
 
   private void checkContent(String clusterId) throws IOException {
-    if (!Salvage.wholeLines(directory).isEmpty()) {
-      String known = Salvage.read(directory).clusterId();
-      if (!known.equals(clusterId)) {
+    Optional<Salvage> existing = ManifestReader.read(directory);
+    if (existing.isPresent()) {
+      String known = existing.get().clusterId();
+      // Without a cluster ID, the topic ID in each replica's directory keeps clusters apart.
+      if (!known.isEmpty() && !known.equals(clusterId)) {
         throw new SalvageException(
             "%s holds records of the cluster %s, and this is the cluster %s: name a new directory"
                 .formatted(directory, known, clusterId));
@@ -106,9 +129,9 @@ final class Manifest implements AutoCloseable {
   }
 
   private void append(Object line) throws IOException {
-    byte[] bytes =
-        (Salvage.JSON.writeValueAsString(line) + "\n").getBytes(StandardCharsets.ISO_8859_1);
+    byte[] bytes = (Json.line(line) + "\n").getBytes(StandardCharsets.UTF_8);
     // Over what a write that failed has left of its line.
+    file.setLength(length);
     file.seek(length);
     file.write(bytes);
     length += bytes.length;

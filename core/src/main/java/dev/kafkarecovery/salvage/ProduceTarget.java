@@ -1,10 +1,12 @@
 package dev.kafkarecovery.salvage;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.legacy.SalvageV1;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.SalvagedRecords.LeftOut;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -27,8 +29,10 @@ import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.errors.UnknownTopicOrPartitionException;
 import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.Headers;
 import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Where saved records are produced to, and what is there already. Each produced record has a header
@@ -53,6 +57,11 @@ public final class ProduceTarget {
    */
   private final Map<TopicPartition, Map<ByteBuffer, Optional<Position>>> keys = new HashMap<>();
 
+  /** From which offset a value in a partition is newer than the saved ones. */
+  private final Map<TopicPartition, Long> newerFrom = new HashMap<>();
+
+  private String clusterId = "";
+  private Optional<Position> resumeAfter = Optional.empty();
   private final Set<String> compacted;
   private final Map<TopicPartition, String> closed = new TreeMap<>();
 
@@ -89,23 +98,34 @@ public final class ProduceTarget {
     try (Admin admin = Admin.create(client);
         Consumer<byte[], byte[]> consumer = new KafkaConsumer<>(config, bytes, bytes)) {
       String cluster = admin.describeCluster().clusterId().get();
-      if (topic.isEmpty() && !salvage.clusterId().equals(cluster)) {
+      if (topic.isEmpty()
+          && !salvage.clusterId().isEmpty()
+          && !salvage.clusterId().equals(cluster)) {
         throw new SalvageException(
             "the records are of the cluster %s, and this is %s: name another topic with --to-topic"
                 .formatted(salvage.clusterId(), cluster));
       }
       Map<String, TopicDescription> found = describe(admin, topics);
+      if (topic.isEmpty() && salvage.clusterId().isEmpty()) {
+        checkTopicIds(salvage, found);
+      }
       Map<String, Config> settings = settings(admin, topics);
       Map<String, Integer> partitions = new HashMap<>();
       found.forEach((name, one) -> partitions.put(name, one.partitions().size()));
       ProduceTarget target =
           new ProduceTarget(topic, partitions, olderValues ? Set.of() : compacted(settings));
+      target.clusterId = cluster;
       target.closed.putAll(closed(found, settings));
       Map<TopicPartition, Long> from = new TreeMap<>();
       for (SavedRange saved : salvage.ranges()) {
+        TruncatedRange range = saved.range();
+        TopicPartition into = target.of(range.partition());
+        boolean source = into.equals(range.partition()) && hasTopic(found, range);
         // What came since is behind what the leader had, and what both had in common.
-        long start = Math.min(saved.range().from(), saved.range().leaderEnd());
-        from.merge(target.of(saved.range().partition()), topic.isPresent() ? 0 : start, Math::min);
+        long start = source ? Math.min(range.from(), range.leaderEnd().orElse(range.from())) : 0;
+        target.newerFrom.merge(into, start, Math::min);
+        // If the end of the elected log is unknown, produced records can be at any offset.
+        from.merge(into, range.leaderEnd().isPresent() ? start : 0, Math::min);
       }
       target.closed.keySet().retainAll(from.keySet());
       from.keySet().removeAll(target.closed.keySet());
@@ -114,6 +134,21 @@ public final class ProduceTarget {
     } catch (ExecutionException | KafkaException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
       throw new SalvageException("the topics to produce to cannot be read", cause);
+    }
+  }
+
+  private static boolean hasTopic(Map<String, TopicDescription> topics, TruncatedRange range) {
+    TopicDescription topic = topics.get(range.partition().topic());
+    return topic != null && topic.topicId().toString().equals(range.topicId());
+  }
+
+  private static void checkTopicIds(Salvage salvage, Map<String, TopicDescription> topics) {
+    for (SavedRange saved : salvage.ranges()) {
+      if (!hasTopic(topics, saved.range())) {
+        throw new SalvageException(
+            "the manifest names no cluster, and the topic %s here does not have the saved topic ID %s: check --bootstrap-server, or name another topic with --to-topic"
+                .formatted(saved.range().partition().topic(), saved.range().topicId()));
+      }
     }
   }
 
@@ -219,17 +254,18 @@ public final class ProduceTarget {
 
   void add(ConsumerRecord<byte[], byte[]> record) {
     Optional<Position> ours = Optional.empty();
-    for (Header header : record.headers().headers(POSITION)) {
-      Position position = Position.parse(Utils.utf8(header.value()));
+    for (Position position : origins(record.headers())) {
       produced
           .computeIfAbsent(group(position), any -> new BitSet())
           .set((int) (position.offset() % BITS));
       ours = Optional.of(position);
     }
-    if (record.key() != null && compacted.contains(record.topic())) {
+    TopicPartition partition = new TopicPartition(record.topic(), record.partition());
+    if (record.key() != null
+        && compacted.contains(record.topic())
+        && record.offset() >= newerFrom.getOrDefault(partition, 0L)) {
       Optional<Position> value = ours;
-      keys.computeIfAbsent(
-              new TopicPartition(record.topic(), record.partition()), any -> new HashMap<>())
+      keys.computeIfAbsent(partition, any -> new HashMap<>())
           .merge(
               ByteBuffer.wrap(record.key()),
               value,
@@ -238,6 +274,32 @@ public final class ProduceTarget {
                       ? Optional.empty()
                       : before.get().compareTo(now.get()) > 0 ? before : now);
     }
+  }
+
+  /** The positions that a record had before any release produced it again, oldest first. */
+  private static List<Position> origins(Headers headers) {
+    List<Position> origins = new ArrayList<>();
+    SalvageV1.position(name -> text(headers.lastHeader(name)))
+        .flatMap(Position::tryParse)
+        .ifPresent(origins::add);
+    for (Header header : headers.headers(POSITION)) {
+      text(header).flatMap(Position::tryParse).ifPresent(origins::add);
+    }
+    return origins;
+  }
+
+  private static Optional<String> text(@Nullable Header header) {
+    return Optional.ofNullable(header).map(Header::value).map(Utils::utf8);
+  }
+
+  /** The cluster that is produced to. */
+  public String clusterId() {
+    return clusterId;
+  }
+
+  /** Leaves out the records up to and including this position. */
+  public void resumeAfter(Position position) {
+    resumeAfter = Optional.of(position);
   }
 
   private static Position group(Position position) {
@@ -258,6 +320,9 @@ public final class ProduceTarget {
   /** Why a record is not produced; empty if it is. */
   Optional<LeftOut> leftOut(SalvagedRecord record) {
     Position position = record.position();
+    if (resumeAfter.filter(last -> position.compareTo(last) <= 0).isPresent()) {
+      return Optional.of(LeftOut.BEFORE_RESUME);
+    }
     if (closed.containsKey(of(position.partition()))) {
       return Optional.of(LeftOut.CLOSED);
     }

@@ -102,6 +102,7 @@ final class RangeReader extends AbstractIterator<SalvagedRecord> implements Auto
         range.broker(),
         record.timestamp(),
         batch.timestampType() == TimestampType.LOG_APPEND_TIME,
+        batch.producerId(),
         Optional.ofNullable(record.key()),
         Optional.ofNullable(record.value()),
         Arrays.stream(record.headers())

@@ -32,6 +32,12 @@ public final class SalvageProducer implements AutoCloseable {
   private final Producer<byte[], byte[]> producer;
   private final ProduceTarget target;
   private long acknowledged;
+  private boolean plain;
+  private long sent;
+  private Optional<Position> lastSent = Optional.empty();
+
+  /** For each plain record without an acknowledgement, by its number: the position before it. */
+  private final TreeMap<Long, Optional<Position>> unacknowledged = new TreeMap<>();
 
   /** Why a partition takes no more, by its name. Others go on. */
   private final Map<String, String> failures = new TreeMap<>();
@@ -88,8 +94,32 @@ public final class SalvageProducer implements AutoCloseable {
     return new Result(acknowledged, List.copyOf(failures.values()));
   }
 
+  /**
+   * Adds no origin headers. A later run cannot recognise such records, so the first failure stops
+   * all partitions, and {@link #resumePosition} says where to go on.
+   */
+  public synchronized void withoutHeaders() {
+    plain = true;
+  }
+
+  /** The position up to which all records without headers are acknowledged. */
+  public synchronized Optional<Position> resumePosition() {
+    return unacknowledged.isEmpty() ? lastSent : unacknowledged.firstEntry().getValue();
+  }
+
+  /** Notes a record's origin, in its headers or for resuming; returns its number. */
+  private synchronized long track(SalvagedRecord record, RecordHeaders headers) {
+    if (plain) {
+      unacknowledged.put(sent, lastSent);
+      lastSent = Optional.of(record.position());
+    } else {
+      addOrigin(record, headers);
+    }
+    return sent++;
+  }
+
   private synchronized boolean failed(TopicPartition partition) {
-    return failures.containsKey(partition.toString());
+    return plain ? !failures.isEmpty() : failures.containsKey(partition.toString());
   }
 
   private synchronized void fail(String partition, String why) {
@@ -105,7 +135,7 @@ public final class SalvageProducer implements AutoCloseable {
     for (Header header : record.headers()) {
       headers.add(header.key(), array(header.value()));
     }
-    addOrigin(record, headers);
+    long number = track(record, headers);
     var unused =
         producer.send(
             new ProducerRecord<>(
@@ -115,13 +145,14 @@ public final class SalvageProducer implements AutoCloseable {
                 array(record.key()),
                 array(record.value()),
                 headers),
-            (metadata, error) -> answered(partition, record.position(), error));
+            (metadata, error) -> answered(number, partition, record.position(), error));
   }
 
   private synchronized void answered(
-      TopicPartition partition, Position position, @Nullable Exception error) {
+      long number, TopicPartition partition, Position position, @Nullable Exception error) {
     if (error == null) {
       acknowledged++;
+      unacknowledged.remove(number);
     } else {
       fail(partition.toString(), "%s: %s".formatted(position, error.getMessage()));
     }
@@ -130,6 +161,11 @@ public final class SalvageProducer implements AutoCloseable {
   private static void addOrigin(SalvagedRecord record, RecordHeaders headers) {
     headers.add(ProduceTarget.POSITION, text(record.position()));
     headers.add("salvage.broker", text(record.broker()));
+    // Consumers written for the first release read the position in parts.
+    headers.add("salvage.topic", text(record.position().partition().topic()));
+    headers.add("salvage.partition", text(record.position().partition().partition()));
+    headers.add("salvage.offset", text(record.position().offset()));
+    headers.add("salvage.epoch", text(record.position().leaderEpoch()));
     if (record.kind() == Kind.OPEN || record.kind() == Kind.ABORTED) {
       headers.add("salvage.transaction", text(record.kind().name().toLowerCase(Locale.ROOT)));
     }

@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
  * @param broker whose replica held it
  * @param timestampMs in milliseconds since 1970; -1 if it has none
  * @param appendTime whether the timestamp is the broker's (LogAppendTime)
+ * @param producerId -1 if it has none
  * @param truncated false if it lies before the truncation offset, in a batch that was saved whole:
  *     the elected leader has it too
  */
@@ -22,6 +23,7 @@ public record SalvagedRecord(
     int broker,
     long timestampMs,
     boolean appendTime,
+    long producerId,
     Optional<ByteBuffer> key,
     Optional<ByteBuffer> value,
     List<Header> headers,
@@ -65,16 +67,24 @@ public record SalvagedRecord(
      * @throws SalvageException for anything else
      */
     public static Position parse(String text) {
+      return tryParse(text)
+          .orElseThrow(
+              () ->
+                  new SalvageException(
+                      "a position is partition@epoch:offset, such as payments-3@7:88431, not '%s'"
+                          .formatted(text)));
+    }
+
+    static Optional<Position> tryParse(String text) {
       Matcher matcher = TEXT.matcher(text);
       if (!matcher.matches()) {
-        throw new SalvageException(
-            "a position is partition@epoch:offset, such as payments-3@7:88431, not '%s'"
-                .formatted(text));
+        return Optional.empty();
       }
-      return new Position(
-          new TopicPartition(matcher.group(1), Integer.parseInt(matcher.group(2))),
-          Integer.parseInt(matcher.group(3)),
-          Long.parseLong(matcher.group(4)));
+      return Optional.of(
+          new Position(
+              new TopicPartition(matcher.group(1), Integer.parseInt(matcher.group(2))),
+              Integer.parseInt(matcher.group(3)),
+              Long.parseLong(matcher.group(4))));
     }
 
     @Override

@@ -31,6 +31,8 @@ public final class SalvagedRecords extends AbstractIterator<SalvagedRecord>
     CLOSED,
     /** It was produced already. */
     PRODUCED,
+    /** It is not after the position from which the run resumes. */
+    BEFORE_RESUME,
     /** The topic is compacted, and its key has a newer value. */
     NEWER_VALUE,
     /** Kafka wrote it for itself. */

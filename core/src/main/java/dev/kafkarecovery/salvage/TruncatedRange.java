@@ -2,6 +2,7 @@ package dev.kafkarecovery.salvage;
 
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.file.Path;
+import java.util.OptionalLong;
 import org.apache.kafka.common.internals.Topic;
 
 /**
@@ -12,7 +13,7 @@ import org.apache.kafka.common.internals.Topic;
  * @param leader the broker that is elected
  * @param from the truncation offset: the first that is removed
  * @param to the end offset of the replica's log
- * @param leaderEnd the end offset of the elected log
+ * @param leaderEnd the end offset of the elected log; empty if the manifest lacks it
  */
 public record TruncatedRange(
     TopicPartition partition,
@@ -21,11 +22,22 @@ public record TruncatedRange(
     int leader,
     long from,
     long to,
-    long leaderEnd) {
+    OptionalLong leaderEnd) {
   public TruncatedRange {
     if (from < 0 || to <= from || !Topic.isValid(partition.topic())) {
       throw new IllegalArgumentException("no range of %s: %d to %d".formatted(partition, from, to));
     }
+  }
+
+  public TruncatedRange(
+      TopicPartition partition,
+      String topicId,
+      int broker,
+      int leader,
+      long from,
+      long to,
+      long leaderEnd) {
+    this(partition, topicId, broker, leader, from, to, OptionalLong.of(leaderEnd));
   }
 
   /** True if both are of the same replica and have an offset in common. */
@@ -37,7 +49,7 @@ public record TruncatedRange(
   }
 
   /** Where the files of this replica are in a salvage directory. */
-  Path directory(Path salvage) {
+  public Path directory(Path salvage) {
     return salvage.resolve("broker-" + broker).resolve(partition.toString());
   }
 }

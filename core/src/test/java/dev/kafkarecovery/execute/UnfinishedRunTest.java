@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -98,7 +99,7 @@ final class UnfinishedRunTest {
     assertThat(cluster.state(FOO).assignment()).containsExactly(3, 2, 1);
     cluster.lead(FOO, OptionalInt.of(3));
 
-    List<UnfinishedRun> left = JournalFolder.unfinished(folder, Instant.now());
+    List<UnfinishedRun> left = JournalFolder.unfinished(folder, Instant.now(), Assertions::fail);
     assertThat(left)
         .singleElement()
         .satisfies(run -> assertThat(run.clusterId()).isEqualTo(FakeCluster.ID));

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,10 +57,6 @@ final class FilesTest {
       quoteCharacter = '`',
       textBlock =
           """
-          {'partitions':[],}              | , line 1, column 18: there is a comma before '}'; JSON allows none there
-          {// all'partitions':[]}         | , line 1, column 2: JSON allows no comments
-          {partitions:[]}                 | , line 1, column 2: names and texts must be in double quotes
-          {"partitions":[]}               | , line 1, column 2: names and texts must be in double quotes
           {'partitions':[{'topic':'a\\q'}]} | , line 1, column 28: a backslash in a text must be written twice
           {'partitions':[                 | , line 1, column 16: the file ends too early; a bracket, brace or quote is not closed
           {'partitions':[]}{}             | , line 1, column 18: the file holds something after the end of its object
@@ -67,7 +64,7 @@ final class FilesTest {
           {'partitions':{}}               | , line 1, column 15: partitions must be an array
           {'partitions':[null]}           | , line 1, column 16: partitions[0] must not be null
           {'created':'now'}               | , line 1, column 12: created cannot be now
-          {'version':1,'partitions':[]}   | ` is a plan of version 1, and this tool reads version 2: make it anew`
+          {'version':3,'partitions':[]}   | ` is a plan or partition list of version 3, and this release reads versions 1 to 2: use the release that wrote it`
           null                            | ` must hold a JSON object, not null`
           ` `                             | ` is empty; it must hold a JSON object`
           """)
@@ -84,7 +81,7 @@ final class FilesTest {
       quoteCharacter = '`',
       textBlock =
           """
-          'partition':0   | 'partition':'0'        | partition must be an integer
+          'partition':0   | 'partition':''         | partition must be an integer
           'partition':0   | 'partition':1.5        | partition must be an integer
           'partition':0   | 'partition':2147483648 | partition is too large
           'partition':0   | 'partition':-1         | `: a partition must not be negative: -1`
@@ -288,13 +285,13 @@ final class FilesTest {
     Files.writeString(folder.resolve(JournalFolder.name(now.minusSeconds(50), 2)), left);
     Files.writeString(folder.resolve(JournalFolder.name(now.minusSeconds(99 * 86_400), 3)), left);
     Files.writeString(folder.resolve("journal-of-a-person.jsonl"), left);
-    assertThat(JournalFolder.unfinished(folder, now, (pid, begun) -> pid == 1))
+    assertThat(JournalFolder.unfinished(folder, now, Assertions::fail, (pid, begun) -> pid == 1))
         .singleElement()
         .satisfies(
             run -> {
               assertThat(run.journal()).hasFileName("journal-20261129T115910Z-2.jsonl");
               assertThat(run.orders()).containsOnlyKeys(new TopicPartition("a-b", 3));
             });
-    assertThat(JournalFolder.unfinished(folder.resolve("none"), now)).isEmpty();
+    assertThat(JournalFolder.unfinished(folder.resolve("none"), now, Assertions::fail)).isEmpty();
   }
 }

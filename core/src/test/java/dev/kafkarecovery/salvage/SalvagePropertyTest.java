@@ -128,7 +128,7 @@ final class SalvagePropertyTest {
     Path manifest = directory.resolve("manifest.jsonl");
     List<String> lines = Files.readAllLines(manifest);
     if (lines.size() > 1) {
-      String half = lines.get(1).substring(0, Math.min(lost, lines.get(1).length()));
+      String half = lines.get(1).substring(0, Math.min(lost, lines.get(1).length() - 1));
       Files.writeString(manifest, lines.get(0) + "\n" + half);
     }
     List<Path> files = files(directory);

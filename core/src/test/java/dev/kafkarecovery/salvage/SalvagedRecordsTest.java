@@ -142,7 +142,14 @@ final class SalvagedRecordsTest {
     assertThat(record.value()).isEqualTo(Utils.utf8("a"));
     assertThat(record.headers())
         .extracting(header -> header.key() + "=" + Utils.utf8(header.value()))
-        .containsExactly("own=1", "salvage.position=payments-3@4:0", "salvage.broker=2");
+        .containsExactly(
+            "own=1",
+            "salvage.position=payments-3@4:0",
+            "salvage.broker=2",
+            "salvage.topic=payments",
+            "salvage.partition=3",
+            "salvage.offset=0",
+            "salvage.epoch=4");
     assertThat(sent.history().get(1).headers().lastHeader("salvage.transaction").value())
         .isEqualTo(Utils.utf8("open"));
   }

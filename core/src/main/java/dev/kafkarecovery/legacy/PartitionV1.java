@@ -1,0 +1,147 @@
+package dev.kafkarecovery.legacy;
+
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Reassignment;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/** A partition of a version 1 snapshot, converted as soon as it is parsed to save memory. */
+final class PartitionV1 {
+  /** Each {@link JsonNode} is a value or {@code {"unknown":REASON,"detail":TEXT}}. */
+  record Stored(
+      String topic,
+      int partition,
+      String topicId,
+      OptionalInt leader,
+      boolean leaderHidden,
+      int leaderEpoch,
+      List<Integer> isr,
+      JsonNode elr,
+      JsonNode lastKnownElr,
+      JsonNode reassignment,
+      List<StoredReplica> replicas) {}
+
+  record StoredReplica(
+      int broker,
+      Replica.State state,
+      JsonNode logStartOffset,
+      JsonNode logEndOffset,
+      JsonNode lastWrittenLeaderEpoch,
+      JsonNode highWatermark,
+      JsonNode lastRecordTimestampMs) {}
+
+  private final PartitionState state;
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  PartitionV1(Stored old) {
+    state =
+        new PartitionState(
+            new TopicPartition(old.topic(), old.partition()),
+            old.topicId(),
+            old.leader(),
+            old.leaderHidden(),
+            old.leaderEpoch(),
+            old.replicas().stream()
+                .map(one -> new Replica(one.broker(), one.state(), log(one, old)))
+                .toList(),
+            old.isr(),
+            observed(old.elr()).map(PartitionV1::brokers),
+            observed(old.lastKnownElr()).map(PartitionV1::brokers).asOptional().orElse(List.of()),
+            observed(old.reassignment())
+                .map(
+                    node ->
+                        new Reassignment(
+                            brokers(node.path("adding")), brokers(node.path("removing")))));
+  }
+
+  PartitionState state() {
+    return state;
+  }
+
+  private static Observed<ReplicaLog> log(StoredReplica replica, Stored partition) {
+    return number(replica.logEndOffset())
+        .flatMap(end -> start(replica, partition, end).flatMap(start -> log(replica, start, end)));
+  }
+
+  /** An add-on reports no log start. As on a live cluster, that of the other replicas is used. */
+  private static Observed<Long> start(StoredReplica replica, Stored partition, long end) {
+    Observed<Long> own = number(replica.logStartOffset());
+    if (own.isKnown() || replica.state() == Replica.State.ONLINE) {
+      return own;
+    }
+    return partition.replicas().stream()
+        .flatMap(other -> number(other.logStartOffset()).asOptional().stream())
+        .min(Long::compare)
+        .map(start -> Observed.known(Math.min(start, end)))
+        .orElse(own);
+  }
+
+  private static Observed<ReplicaLog> log(StoredReplica replica, long start, long end) {
+    Observed<Integer> lastEpoch = number(replica.lastWrittenLeaderEpoch()).map(Long::intValue);
+    if (start == end && !lastEpoch.isKnown()) {
+      lastEpoch = Observed.known(ReplicaLog.NO_EPOCH);
+    }
+    // Without a high watermark, every record may be committed.
+    long committed = number(replica.highWatermark()).asOptional().orElse(end);
+    OptionalLong time =
+        number(replica.lastRecordTimestampMs()).asOptional().stream()
+            .mapToLong(Long::longValue)
+            .filter(ms -> ms >= 0)
+            .findFirst();
+    return lastEpoch.map(
+        epoch ->
+            new ReplicaLog(
+                start,
+                end,
+                epoch < 0 ? List.of() : List.of(new EpochEnd(epoch, end)),
+                committed,
+                time));
+  }
+
+  private static Observed<Long> number(JsonNode node) {
+    return observed(node).map(PartitionV1::integer);
+  }
+
+  private static long integer(JsonNode node) {
+    if (!node.isIntegralNumber() || !node.canConvertToLong()) {
+      throw new IllegalArgumentException("has %.40s where an integer belongs".formatted(node));
+    }
+    return node.asLong();
+  }
+
+  private static List<Integer> brokers(JsonNode node) {
+    if (!node.isArray()) {
+      throw new IllegalArgumentException("lacks a list of brokers");
+    }
+    return node.valueStream().map(id -> (int) integer(id)).toList();
+  }
+
+  private static Observed<JsonNode> observed(JsonNode node) {
+    if (!node.has("unknown")) {
+      return Observed.known(node);
+    }
+    Reason reason =
+        switch (node.path("unknown").asText()) {
+          case "NOT_ASKED" -> Reason.NOT_REQUESTED;
+          case "SILENT" -> Reason.NOT_RESPONDING;
+          case "UNREACHABLE" -> Reason.UNREACHABLE;
+          case "FENCED", "NOT_REGISTERED", "NOT_LIVE" -> Reason.NOT_LIVE;
+          case "RECOVERING" -> Reason.RECOVERING;
+          case "LOG_DIR_OFFLINE" -> Reason.LOG_DIR_OFFLINE;
+          case "NO_COPY" -> Reason.NO_REPLICA;
+          case "NOT_AUTHORIZED" -> Reason.NOT_AUTHORIZED;
+          case "UNSUPPORTED" -> Reason.UNSUPPORTED;
+          default -> Reason.FAILED;
+        };
+    return Observed.unknown(reason, node.path("detail").asText());
+  }
+}

@@ -1,0 +1,2 @@
+/** Converts what earlier releases stored to today's model, while it is read. */
+package dev.kafkarecovery.legacy;
