@@ -48,7 +48,8 @@ recovery_prepare() {
   # The user's options come last: of two values Java takes the later one.
   set -f
   # shellcheck disable=SC2206 # Several options in one variable.
-  recovery_command=("$java" -Xmx512m -XX:TieredStopAtLevel=1 "-XX:+Use${collector}GC" -XX:-UsePerfData -Xlog:disable
+  recovery_command=("$java" ${KAFKA_RECOVERY_HEAP_OPTS:--Xmx512m}
+    -XX:TieredStopAtLevel=1 "-XX:+Use${collector}GC" -XX:-UsePerfData -Xlog:disable
     -Xshare:auto ${archive:+"-XX:SharedArchiveFile=$archive"} -Djdk.console=java.base -Drecovery.home="$home"
     -Drecovery.host="${HOSTNAME:-}"
     ${KAFKA_RECOVERY_OPTS:-} -cp "$class_path" "$main")

@@ -1,6 +1,10 @@
 package dev.kafkarecovery.cli;
 
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Whether a command may change the cluster, and whether it asks first: a picocli mixin. */
 class ChangeOptions {
@@ -16,6 +20,9 @@ class ChangeOptions {
       fallbackValue = "true",
       description = "Refuse whatever changes the cluster.")
   private boolean readOnly;
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
 
   boolean yes() {
     return yes;
@@ -41,6 +48,16 @@ class ChangeOptions {
       throw new UsageException(
           "there is no terminal to ask for a yes: add --yes for %s, or --dry-run to look at it"
               .formatted(what));
+    }
+  }
+
+  /** Refuses to change a cluster that the configuration makes read-only by its ID. */
+  void checkMayChangeCluster(String clusterId) {
+    Optional<String> key = ConfigFile.of(command).readOnly(clusterId);
+    if (key.isPresent() && !dryRun) {
+      throw new UsageException(
+          "this cluster is read-only (%s); --dry-run shows what would be done"
+              .formatted(key.get()));
     }
   }
 }

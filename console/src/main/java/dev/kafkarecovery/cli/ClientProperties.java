@@ -1,5 +1,8 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.files.FileContent;
+import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.files.FileKind;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -75,10 +78,9 @@ final class ClientProperties {
       throw new UsageException("%s: %s does not exist".formatted(option, file));
     }
     try {
-      return Files.readAllBytes(file);
-    } catch (IOException failure) {
-      String why = Files.isReadable(file) ? "reading failed" : "no permission to read it";
-      throw new UsageException("%s: %s: %s".formatted(option, file, why), failure);
+      return FileContent.of(file, FileKind.SETTINGS).bytes();
+    } catch (FileException e) {
+      throw new UsageException(option + ": " + e.getMessage(), e);
     }
   }
 

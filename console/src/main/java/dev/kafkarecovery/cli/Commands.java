@@ -11,9 +11,12 @@ import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -21,6 +24,7 @@ import java.util.function.Function;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.TypeConversionException;
 
 /** Runs a command and turns whatever goes wrong into a sentence and an exit status. */
 public final class Commands {
@@ -62,30 +66,47 @@ public final class Commands {
         new PrintWriter(environment.out(), /* autoFlush= */ true, StandardCharsets.US_ASCII);
     try {
       CommandLine line = new CommandLine(command);
-      if (Collections.disjoint(List.of(arguments), HELP)) {
-        line.setDefaultValueProvider(new ConfigFile(environment.variables(), arguments));
-      }
+      Optional<ConfigFile> config =
+          Collections.disjoint(List.of(arguments), HELP)
+              ? Optional.of(new ConfigFile(environment.variables(), arguments))
+              : Optional.empty();
+      config.ifPresent(line::setDefaultValueProvider);
       return line.setOut(out)
           .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
           .setUsageHelpWidth(100)
           .setUsageHelpLongOptionsMaxWidth(32)
           .setExpandAtFiles(false)
+          .registerConverter(Path.class, Commands::path)
           .setParameterExceptionHandler(
               (mistake, given) -> {
-                say(environment, oneLine(mistake) + " (--help shows the options)");
+                say(environment, explained(mistake, config) + " (--help shows the options)");
                 return ExitStatus.USAGE;
               })
           .setExecutionExceptionHandler(
-              (failure, any, parsed) -> failed(failure, verbose, environment))
+              (failure, any, parsed) -> failed(failure, config, verbose, environment))
           .execute(arguments);
     } catch (FileException | UsageException unusable) {
-      return failed(unusable, verbose, environment);
+      return failed(unusable, Optional.empty(), verbose, environment);
     } catch (OutOfMemoryError outOfMemory) {
       return failed("out of memory: give it more with KAFKA_RECOVERY_OPTS=-Xmx2g", environment);
     }
   }
 
-  private static int failed(Exception failure, boolean verbose, Environment environment) {
+  private static Path path(String text) {
+    try {
+      return Path.of(text);
+    } catch (InvalidPathException e) {
+      throw new TypeConversionException(
+          "'%s' is not a valid file name in this locale: set LC_ALL=C.UTF-8".formatted(text));
+    }
+  }
+
+  private static String explained(Exception failure, Optional<ConfigFile> config) {
+    return config.map(file -> file.explain(oneLine(failure))).orElse(oneLine(failure));
+  }
+
+  private static int failed(
+      Exception failure, Optional<ConfigFile> config, boolean verbose, Environment environment) {
     environment.out().flush();
     if (verbose) {
       failure.printStackTrace(environment.err());
@@ -97,7 +118,7 @@ public final class Commands {
         || failure instanceof FileException
         || failure instanceof SalvageException
         || unusable) {
-      say(environment, oneLine(failure));
+      say(environment, explained(failure, config));
       return ExitStatus.USAGE;
     }
     if (failure instanceof ClusterException || failure instanceof UncheckedIOException) {

@@ -1,47 +1,66 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.files.SettingsFile;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IDefaultValueProvider;
 import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
 /**
  * Values of options in {@code $XDG_CONFIG_HOME/kafka-recovery-console/config.properties}: {@code
  * theme=light} for all clusters, {@code cluster.prod-eu-1.bootstrap-server=b1:9092} for one that
- * {@code --cluster prod-eu-1} names. The command line goes before the file.
+ * {@code --cluster prod-eu-1} names. The command line goes before the file. Name, theme and
+ * read-only can also be set by cluster ID.
  */
 final class ConfigFile implements IDefaultValueProvider {
   private static final String CLUSTER = "--cluster";
   private static final String PREFIX = "cluster.";
-  private static final Set<String> SETTINGS =
-      new TreeSet<>(
-          List.of(
-              "addon",
-              "addon-config",
-              "bootstrap-server",
-              "command-config",
-              "jmx",
-              "jmx-tls",
-              "journal",
-              "metrics-names",
-              "metrics-url",
-              "progress-password-file",
-              "progress-user",
-              "read-only",
-              "salvage-dir",
-              "theme"));
+  private static final Set<String> SWITCHES = Set.of("jmx-tls", "read-only");
+  private static final Set<String> PATHS =
+      Set.of(
+          "addon-config",
+          "command-config",
+          "dump-folder",
+          "journal",
+          "progress-password-file",
+          "salvage-dir",
+          "theme");
+  private static final Set<String> OTHERS =
+      Set.of(
+          "addon",
+          "addon-keys",
+          "bootstrap-server",
+          "jmx",
+          "json-version",
+          "metrics-names",
+          "metrics-url",
+          "progress-user",
+          "refresh-interval-ms",
+          "rpc-keys");
+  private static final List<String> SETTINGS =
+      Stream.of(SWITCHES, PATHS, OTHERS).flatMap(Set::stream).sorted().toList();
 
   private final Path file;
-  private final Properties properties = new Properties();
+  private final Map<String, String> variables;
+  private final List<String> arguments;
+  private final Map<String, String> values = new TreeMap<>();
+  private final Set<String> clusters = new TreeSet<>();
   private final String cluster;
+
+  /** The keys whose values the running command took. */
+  private final Set<String> used = new TreeSet<>();
 
   /**
    * Reads the file, if there is one.
@@ -49,27 +68,15 @@ final class ConfigFile implements IDefaultValueProvider {
    * @throws UsageException for a setting or a cluster that does not exist
    */
   ConfigFile(Map<String, String> variables, String... arguments) {
+    this.variables = variables;
+    this.arguments = List.of(arguments);
     file = Environment.folder(variables, "XDG_CONFIG_HOME", ".config").resolve("config.properties");
-    cluster = named(List.of(arguments)).orElse("");
+    cluster = named(this.arguments).orElse("");
     if (Files.exists(file)) {
-      properties.putAll(ClientProperties.load(file, "the configuration"));
-    }
-    Set<String> clusters = new TreeSet<>();
-    for (String key : properties.stringPropertyNames()) {
-      String setting = key.substring(key.lastIndexOf('.') + 1);
-      boolean ofCluster = key.startsWith(PREFIX) && key.lastIndexOf('.') > PREFIX.length();
-      if (!SETTINGS.contains(setting) || (!ofCluster && key.contains("."))) {
-        throw new UsageException(
-            "%s: there is no setting %s; there are %s, alone or behind cluster.NAME."
-                .formatted(file, key, String.join(", ", SETTINGS)));
-      }
-      if (ofCluster) {
-        clusters.add(key.substring(PREFIX.length(), key.lastIndexOf('.')));
-      }
+      SettingsFile.read(file).forEach(this::take);
     }
     // With an address of its own on the command line, it is only a name to show.
-    boolean addressed = List.of(arguments).toString().contains("--bootstrap-server");
-    if (!cluster.isEmpty() && !clusters.contains(cluster) && !addressed) {
+    if (!cluster.isEmpty() && !clusters.contains(cluster) && !typed("--bootstrap-server")) {
       throw new UsageException(
           "--cluster: %s has no cluster %s%s"
               .formatted(
@@ -77,6 +84,50 @@ final class ConfigFile implements IDefaultValueProvider {
                   cluster,
                   clusters.isEmpty() ? "" : "; there are " + String.join(", ", clusters)));
     }
+  }
+
+  /** The configuration that a running command was given. */
+  static ConfigFile of(@Nullable CommandSpec command) {
+    return (ConfigFile) Objects.requireNonNull(command).defaultValueProvider();
+  }
+
+  private void take(String key, String value) {
+    String setting = setting(key);
+    boolean ofCluster = key.startsWith(PREFIX) && key.lastIndexOf('.') > PREFIX.length();
+    if (ofCluster
+        ? !SETTINGS.contains(setting) && !setting.equals("name")
+        : !SETTINGS.contains(key)) {
+      throw new UsageException(
+          "%s: there is no setting %s; there are %s, alone or behind cluster.NAME."
+              .formatted(file, key, String.join(", ", SETTINGS)));
+    }
+    if (ofCluster) {
+      clusters.add(key.substring(PREFIX.length(), key.lastIndexOf('.')));
+    }
+    if (SWITCHES.contains(setting)) {
+      values.put(key, String.valueOf(isOn(key, value)));
+    } else if (PATHS.contains(setting) && (value.equals("~") || value.startsWith("~/"))) {
+      values.put(
+          key,
+          variables.getOrDefault("HOME", System.getProperty("user.home")) + value.substring(1));
+    } else {
+      values.put(key, value);
+    }
+  }
+
+  private static String setting(String key) {
+    return key.substring(key.lastIndexOf('.') + 1);
+  }
+
+  /** A key without a value is on, like a flag on the command line. */
+  private boolean isOn(String key, String value) {
+    return switch (value.toLowerCase(Locale.ROOT)) {
+      case "", "true", "yes", "on", "1" -> true;
+      case "false", "no", "off", "0" -> false;
+      default ->
+          throw new UsageException(
+              "%s: %s must be true or false, not '%s'".formatted(file, key, value));
+    };
   }
 
   private static Optional<String> named(List<String> arguments) {
@@ -89,14 +140,66 @@ final class ConfigFile implements IDefaultValueProvider {
             .findFirst();
   }
 
+  /** Whether the command line has this option. */
+  boolean typed(String option) {
+    return arguments.stream().anyMatch(one -> one.equals(option) || one.startsWith(option + "="));
+  }
+
+  /** The value of {@code cluster.X.setting} for each X that has one. */
+  Map<String, String> byCluster(String setting) {
+    Map<String, String> found = new TreeMap<>();
+    for (String id : clusters) {
+      String value = values.getOrDefault(PREFIX + id + "." + setting, "");
+      if (!value.isEmpty()) {
+        found.put(id, value);
+      }
+    }
+    return found;
+  }
+
+  /** Names a cluster's key and this file, for messages. */
+  String place(String clusterId, String setting) {
+    return "%s%s.%s in %s".formatted(PREFIX, clusterId, setting, file);
+  }
+
+  /** The key that makes the cluster with this ID read-only, if there is one. */
+  Optional<String> readOnly(String clusterId) {
+    return "true".equals(byCluster("read-only").get(clusterId))
+        ? Optional.of(place(clusterId, "read-only"))
+        : Optional.empty();
+  }
+
+  /** Adds the key and the file to an error about an option or path that came from here. */
+  String explain(String error) {
+    Set<String> words = Set.copyOf(List.of(error.split("[\\s':;,()]+", -1)));
+    for (String key : used) {
+      String value = values.getOrDefault(key, "");
+      if (words.contains("--" + setting(key))
+          || (value.contains("/") && PATHS.contains(setting(key)) && error.contains(value))) {
+        return "%s (set by %s in %s)".formatted(error, key, file);
+      }
+    }
+    return error;
+  }
+
   @Override
   public @Nullable String defaultValue(ArgSpec argument) {
-    if (!(argument instanceof OptionSpec option)) {
+    if (!(argument instanceof OptionSpec option)
+        || Stream.of(option.names()).anyMatch(this::typed)) {
       return null;
     }
     String name = option.names()[0].replaceAll("^--", "");
-    return SETTINGS.contains(name)
-        ? properties.getProperty(PREFIX + cluster + "." + name, properties.getProperty(name))
-        : null;
+    if (name.equals("json-version")
+        && !variables.getOrDefault(JsonVersion.VARIABLE, "").isBlank()) {
+      return variables.get(JsonVersion.VARIABLE);
+    }
+    String own = PREFIX + cluster + "." + name;
+    String key = values.containsKey(own) ? own : name;
+    String value = values.getOrDefault(key, "");
+    if (value.isEmpty()) {
+      return null;
+    }
+    used.add(key);
+    return value;
   }
 }

@@ -11,6 +11,7 @@ import dev.kafkarecovery.progress.JmxSource;
 import dev.kafkarecovery.progress.PrometheusSource;
 import dev.kafkarecovery.progress.RecoverySource;
 import dev.kafkarecovery.progress.RecoveryWatch;
+import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -23,6 +24,7 @@ import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /**
@@ -33,7 +35,6 @@ final class ConnectionOptions {
   /** The password of {@code --progress-user}, where no file has it. */
   static final String PASSWORD_VARIABLE = "KAFKA_RECOVERY_PROGRESS_PASSWORD";
 
-  private static final Duration PROGRESS_TIME = Duration.ofSeconds(5);
   private static final Pattern ADDRESS =
       Pattern.compile("(?:[A-Za-z_0-9]+://)?(?:\\[[0-9A-Fa-f:.%]+]|[^\\s:/\\[\\]]+):([0-9]{1,5})");
 
@@ -92,6 +93,8 @@ final class ConnectionOptions {
   @SuppressWarnings("unused") // Needed before the options are parsed: see Commands.logMore.
   private boolean verbose;
 
+  @Mixin private final LegacyOptions.Connection legacy = new LegacyOptions.Connection();
+
   /** The files that were read: a second time a pipe would be empty. */
   private final Map<Path, Properties> files = new HashMap<>();
 
@@ -106,10 +109,14 @@ final class ConnectionOptions {
 
   /** The options that reach this cluster, as one would type them. */
   String asTyped() {
-    String named = cluster == null ? "" : "--cluster %s ".formatted(cluster);
-    String config = commandConfig == null ? "" : " --command-config " + commandConfig;
-    String disks = logDirs.isEmpty() ? "" : " --log-dirs " + String.join(",", logDirs);
-    return named + "--bootstrap-server " + bootstrapServer + config + disks;
+    String named = cluster == null ? "" : "--cluster %s ".formatted(Words.shell(cluster));
+    String config = commandConfig == null ? "" : " --command-config " + Words.path(commandConfig);
+    String disks = logDirs.isEmpty() ? "" : " --log-dirs " + Words.shell(String.join(",", logDirs));
+    return named
+        + "--bootstrap-server "
+        + (bootstrapServer == null ? "HOST:PORT" : Words.shell(bootstrapServer))
+        + config
+        + disks;
   }
 
   /**
@@ -155,6 +162,7 @@ final class ConnectionOptions {
   }
 
   Cluster open(Environment environment, BrokerDisks disks) {
+    legacy.rpcNotice().ifPresent(environment.err()::println);
     return environment.clusters().open(properties(), addOns(), disks, environment.clock());
   }
 
@@ -164,6 +172,10 @@ final class ConnectionOptions {
   }
 
   private Optional<AddOns> addOns() {
+    Map<String, String> keys = legacy.addOnKeys();
+    if ("none".equals(addOn)) {
+      return Optional.empty();
+    }
     if (addOn == null) {
       if (addOnConfig != null) {
         throw new UsageException("--addon-config needs --addon: where the add-ons listen");
@@ -173,6 +185,7 @@ final class ConnectionOptions {
     try {
       Properties client = addOnConfig == null ? properties() : load(addOnConfig, "--addon-config");
       client.setProperty("bootstrap.servers", address());
+      client.putAll(keys);
       return Optional.of(new AddOns(BrokerAddresses.hostPorts("--addon", addOn), client));
     } catch (InvalidOptionException e) {
       throw new UsageException(String.valueOf(e.getMessage()), e);
@@ -207,7 +220,8 @@ final class ConnectionOptions {
     }
     return sources.isEmpty()
         ? Optional.empty()
-        : Optional.of(new RecoveryWatch(sources, PROGRESS_TIME, PROGRESS_TIME, listener));
+        : Optional.of(
+            new RecoveryWatch(sources, progressInterval(), legacy.progressDeadline(), listener));
   }
 
   /** Refuses what would be left out with a saved snapshot. */
@@ -220,6 +234,11 @@ final class ConnectionOptions {
 
   /** Whether anybody is named who tells of the log recovery of starting brokers. */
   boolean tellsOfRecovery() {
-    return addOn != null || !jmx.isEmpty() || !metricsUrl.isEmpty();
+    return (addOn != null && !addOn.equals("none")) || !jmx.isEmpty() || !metricsUrl.isEmpty();
+  }
+
+  /** The time between two readings of log recovery. */
+  Duration progressInterval() {
+    return legacy.progressInterval();
   }
 }

@@ -3,9 +3,12 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.SnapshotFile;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.screen.ConsoleProgram;
+import dev.kafkarecovery.screen.ConsoleSettings;
+import dev.kafkarecovery.terminal.Theme;
 import dev.kafkarecovery.terminal.ThemeFile;
 import dev.kafkarecovery.terminal.Traits;
 import dev.kafkarecovery.terminal.Tty;
@@ -13,14 +16,19 @@ import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** bin/kafka-recovery-console: the full-screen console. */
 @Command(
@@ -83,8 +91,20 @@ public final class ConsoleCommand implements Callable<Integer> {
   @Option(names = "--ascii", description = "Draw with ASCII characters only.")
   private boolean ascii;
 
-  ConsoleCommand(Environment environment) {
+  @Mixin private final LegacyOptions.Console legacy = new LegacyOptions.Console();
+  @Mixin private final LegacyOptions.Election election = new LegacyOptions.Election();
+  @Spec private @Nullable CommandSpec command;
+
+  /** Shows the screens and returns the exit status; tests use one that needs no terminal. */
+  interface Program {
+    int run(ConsoleProgram.Setup setup) throws InterruptedException;
+  }
+
+  private final Program program;
+
+  ConsoleCommand(Environment environment, Program program) {
     this.environment = environment;
+    this.program = program;
   }
 
   /**
@@ -104,21 +124,22 @@ public final class ConsoleCommand implements Callable<Integer> {
             Clock.systemUTC(),
             KafkaCluster::open,
             new StopSignal(err, status -> Runtime.getRuntime().halt(status)));
-    int status = Commands.run(new ConsoleCommand(real), arguments, real);
+    int status = Commands.run(new ConsoleCommand(real, ConsoleProgram::run), arguments, real);
     System.exit(status);
   }
 
   @Override
   public Integer call() throws InterruptedException {
     check();
-    Path themes = Path.of(System.getProperty("recovery.home", "")).resolve("themes");
+
     Optional<ClusterSnapshot> saved = Optional.ofNullable(snapshotFile).map(SnapshotFile::read);
-    var colours = ThemeFile.find(themes, theme);
+    Theme colours = theme(theme, "--theme");
+    ConsoleSettings settings = settings();
     BrokerDisks disks = connection.disks();
     Optional<Cluster> cluster =
         saved.isPresent() ? Optional.empty() : Optional.of(connection.open(environment, disks));
     try {
-      return ConsoleProgram.run(
+      return program.run(
           new ConsoleProgram.Setup(
               cluster,
               saved,
@@ -133,18 +154,58 @@ public final class ConsoleCommand implements Callable<Integer> {
               disks,
               () -> Journals.open(journal, environment, elsewhere -> {}),
               this::salvage,
-              clusterId -> Journals.leftUndone(journal, clusterId, environment),
+              clusterId -> Journals.leftUndone(journal, clusterId, connection, environment),
               listener ->
                   saved.isPresent()
                       ? Optional.empty()
                       : connection.recoveryWatch(environment.variables(), listener),
               Traits.detect(environment.variables(), ascii),
               colours,
+              settings,
               environment.clock(),
               new SignalJob()));
     } finally {
       cluster.ifPresent(Cluster::close);
     }
+  }
+
+  private static Theme theme(String wanted, String source) {
+    try {
+      return ThemeFile.find(Path.of(System.getProperty("recovery.home", ""), "themes"), wanted);
+    } catch (FileException | InvalidPathException e) {
+      throw new UsageException(source + ": " + e.getMessage(), e);
+    }
+  }
+
+  private ConsoleSettings settings() {
+    ConfigFile config = ConfigFile.of(command);
+    Map<String, String> names = config.byCluster("name");
+    Map<String, Theme> themes = new HashMap<>();
+    if (!config.typed("--theme")) {
+      config
+          .byCluster("theme")
+          .forEach(
+              (id, wanted) -> {
+                try {
+                  themes.put(id, theme(wanted, config.place(id, "theme")));
+                } catch (UsageException e) {
+                  // It may be another cluster's theme, which must not keep this console from
+                  // starting.
+                  new Output(environment, Output.Format.table)
+                      .error(String.valueOf(e.getMessage()));
+                }
+              });
+    }
+    return new ConsoleSettings(
+        legacy.refresh(),
+        legacy.logTimeLimit(),
+        election.withoutSalvage,
+        legacy.dumpFolder,
+        id ->
+            new ConsoleSettings.Profile(
+                names.getOrDefault(id, id),
+                Optional.ofNullable(themes.get(id)),
+                config.readOnly(id).map(key -> "This cluster is read-only: " + key)));
   }
 
   private Optional<Path> salvage(String clusterId) {

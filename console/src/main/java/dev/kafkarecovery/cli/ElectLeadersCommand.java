@@ -112,7 +112,7 @@ public final class ElectLeadersCommand implements Callable<Integer> {
     connection.properties();
     RecoveryPlan plan = what.plan();
     Output output = new Output(environment, options.format());
-    JsonReport report = new JsonReport("kafka-elect-leaders");
+    JsonReport report = new JsonReport("kafka-elect-leaders", options);
     PlanRunner runner = new PlanRunner(environment, options, output, report);
     if (plan.elections().isEmpty()) {
       output.line("The plan is empty: nothing to do.");
@@ -130,11 +130,12 @@ public final class ElectLeadersCommand implements Callable<Integer> {
             "%s is a plan for the cluster %s, and this is %s"
                 .formatted(what.file, plan.clusterId().get(), snapshot.clusterId()));
       }
+      options.checkMayChangeCluster(snapshot.clusterId());
       List<Decision> decisions =
           new RecoveryPlanner(plan.declaredLost(), Map.of()).decide(snapshot);
       report.seen(snapshot, decisions, Map.of());
       snapshot.gaps().stream().map(GapText::sentence).distinct().forEach(output::error);
-      Journals.leftUndone(options.journal(), snapshot.clusterId(), environment)
+      Journals.leftUndone(options.journal(), snapshot.clusterId(), connection, environment)
           .forEach(output::error);
       RecoveryPlan ready = runner.withinMaxLoss(completed(plan, snapshot), led(snapshot));
       if (!ready.elections().isEmpty()) {
@@ -149,6 +150,7 @@ public final class ElectLeadersCommand implements Callable<Integer> {
         }
         output.table(PlanSummary.table(ready.elections()));
       }
+      runner.checkLostBrokers(plan.declaredLost(), snapshot);
       if (options.dryRun()) {
         output.line(
             "Dry run: %s would be checked and elected."

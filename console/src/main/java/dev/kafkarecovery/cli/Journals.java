@@ -56,7 +56,11 @@ public final class Journals {
    *
    * @param asked the file of {@code --journal}, which is looked at, too
    */
-  static List<String> leftUndone(@Nullable Path asked, String clusterId, Environment environment) {
+  static List<String> leftUndone(
+      @Nullable Path asked,
+      String clusterId,
+      ConnectionOptions connection,
+      Environment environment) {
     List<String> sentences = new ArrayList<>();
     Instant now = environment.clock().instant();
     List<UnfinishedRun> runs =
@@ -79,7 +83,8 @@ public final class Journals {
                             ? "An earlier run, or one that still goes on,"
                             : "An earlier run",
                         Words.count(run.orders().size(), "partition"))
-                + " bin/kafka-unclean-recovery.sh --bootstrap-server ... --restore-order "
+                + " bin/kafka-unclean-recovery.sh %s --restore-order "
+                    .formatted(connection.asTyped())
                 + Words.path(run.journal()));
       }
     }

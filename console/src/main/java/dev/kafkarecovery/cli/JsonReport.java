@@ -7,10 +7,12 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.OrderResult;
+import dev.kafkarecovery.jsonv1.ReportV1;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.text.ComputedList;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.ResultText;
@@ -23,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /** The document that the tools print with {@code --output json} (docs/tools.md). */
 final class JsonReport {
@@ -106,8 +109,15 @@ final class JsonReport {
   private Optional<String> planFile = Optional.empty();
   private Optional<String> journal = Optional.empty();
 
-  JsonReport(String tool) {
+  /** Set if version 1 is printed, which needs some facts that version 2 lacks. */
+  private final Optional<ReportV1> versionOne;
+
+  JsonReport(String tool, RunOptions options) {
     this.tool = tool;
+    versionOne =
+        options.jsonVersion().isOne()
+            ? Optional.of(new ReportV1(tool, options.dryRun()))
+            : Optional.empty();
   }
 
   synchronized void seen(
@@ -115,6 +125,7 @@ final class JsonReport {
     snapshot = Optional.of(seen);
     recovery = known;
     decisions = made;
+    versionOne.ifPresent(old -> old.seen(seen, made, known));
     seen.gaps().stream().map(GapText::sentence).distinct().forEach(warnings::add);
   }
 
@@ -148,8 +159,26 @@ final class JsonReport {
     warnings.add(sentence);
   }
 
+  /** A warning about something that failed. */
+  synchronized void problem(String subject, String sentence) {
+    versionOne.ifPresentOrElse(old -> old.problem(subject, sentence), () -> warn(sentence));
+  }
+
+  synchronized void missing(TopicPartition id, String sentence) {
+    versionOne.ifPresentOrElse(old -> old.missing(id, sentence), () -> warn(sentence));
+  }
+
+  synchronized void declined(List<PlannedElection> elections) {
+    versionOne.ifPresent(old -> old.declined(elections));
+  }
+
+  synchronized void heldBack(Set<TopicPartition> partitions) {
+    versionOne.ifPresent(old -> old.heldBack(partitions));
+  }
+
   /** From now on the results of these are unknown, until {@link #result} has them. */
   synchronized void sending(List<PlannedElection> elections) {
+    versionOne.ifPresent(old -> old.sending(elections));
     for (PlannedElection one : elections) {
       results.put(
           one.id(),
@@ -166,10 +195,13 @@ final class JsonReport {
 
   synchronized void result(ElectionResult result) {
     results.put(result.id(), Result.of(result));
+    versionOne.ifPresent(old -> old.result(result));
   }
 
   synchronized void orders(List<OrderResult> left) {
     orders.addAll(left);
+    versionOne.ifPresent(
+        old -> left.forEach(order -> old.problem(order.id().toString(), ResultText.order(order))));
   }
 
   synchronized void planFile(String file) {
@@ -180,7 +212,11 @@ final class JsonReport {
     journal = Optional.of(file);
   }
 
-  synchronized Document document(int exitStatus) {
+  /** The document in the version that was asked for. */
+  synchronized Object document(int exitStatus) {
+    if (versionOne.isPresent()) {
+      return versionOne.get().document(planFile, warnings, exitStatus);
+    }
     return new Document(
         VERSION,
         tool,
@@ -189,7 +225,7 @@ final class JsonReport {
         snapshot.map(ClusterSnapshot::totalPartitions),
         List.copyOf(warnings),
         recovery.values(),
-        decisions.stream().map(this::partition).toList(),
+        ComputedList.of(decisions, this::partition),
         List.copyOf(results.values()),
         List.copyOf(orders),
         planFile,

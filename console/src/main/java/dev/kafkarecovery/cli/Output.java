@@ -1,9 +1,12 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.files.Json;
+import dev.kafkarecovery.text.ComputedList;
+import dev.kafkarecovery.text.Markdown;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.TextTable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Supplier;
 
@@ -37,20 +40,24 @@ final class Output {
 
   /** Lines of the result, for people only. */
   void lines(List<String> lines) {
+    print(format == Format.markdown ? ComputedList.of(lines, Markdown::escape) : lines);
+  }
+
+  private void print(List<String> lines) {
     if (format != Format.json) {
       lines.forEach(line -> environment.out().println(printable(line)));
     }
   }
 
   void title(String title) {
-    lines(format == Format.markdown ? List.of("# " + title, "") : List.of(title));
+    print(format == Format.markdown ? List.of("# " + Markdown.escape(title), "") : List.of(title));
   }
 
   /** A table, in Markdown with the empty lines that it needs. */
   void table(TextTable table) {
     if (format == Format.markdown) {
       line("");
-      lines(table.markdown());
+      print(table.markdown());
       line("");
     } else {
       lines(table.lines());
@@ -71,33 +78,22 @@ final class Output {
   synchronized void document(Supplier<Object> document) {
     if (format == Format.json && !printed) {
       printed = true;
-      environment.out().print(escaped(Json.text(document.get())));
-      environment.out().flush();
+      json(document.get(), /* indented= */ true);
     }
   }
 
   /** One of many documents, on a line of its own; false once nobody reads them any longer. */
   boolean jsonLine(Object document) {
-    environment.out().print(escaped(Json.line(document)) + "\n");
+    json(document, /* indented= */ false);
     return !environment.out().checkError();
   }
 
-  /** The same JSON without characters that the terminal cannot show, or would obey. */
-  private String escaped(String json) {
-    StringBuilder escaped = new StringBuilder(json.length());
-    json.codePoints()
-        .forEach(
-            point -> {
-              if (point == '\n'
-                  || (Sanitizer.harmless(point) && (point <= '~' || !environment.ascii()))) {
-                escaped.appendCodePoint(point);
-              } else {
-                for (char half : Character.toChars(point)) {
-                  escaped.append("\\u%04x".formatted((int) half));
-                }
-              }
-            });
-    return escaped.toString();
+  private void json(Object document, boolean indented) {
+    try {
+      Json.writeTo(new JsonEscaper(environment.out(), environment.ascii()), document, indented);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Asks for a line; the answer is empty at the end of the input. */

@@ -21,17 +21,22 @@ import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.ResultCode.Outcome;
+import dev.kafkarecovery.salvage.BestEffortSaver;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.Salvager;
+import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.PlanSummary;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.Words;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -65,7 +70,7 @@ final class PlanRunner {
         .stop()
         .lastWords(
             (reason, status) -> {
-              report.warn(reason);
+              report.problem("cluster", reason);
               output.document(() -> report.document(status));
             });
   }
@@ -106,6 +111,14 @@ final class PlanRunner {
         && loss.lost().getAsLong() <= limit;
   }
 
+  /** Warns of brokers that are declared lost although they are live or unknown. */
+  void checkLostBrokers(Set<Integer> lost, ClusterSnapshot snapshot) {
+    for (String warning : LostBrokerText.warnings(lost, snapshot)) {
+      report.warn(warning);
+      output.error(warning);
+    }
+  }
+
   /** Shows what a plan costs and asks, unless it is empty or {@code --yes} was given. */
   boolean confirmed(RecoveryPlan plan, Collection<Decision> decisions) {
     if (plan.elections().isEmpty()) {
@@ -131,6 +144,7 @@ final class PlanRunner {
               .equals(wanted);
     }
     if (!yes) {
+      report.declined(plan.elections());
       output.error("Not confirmed; nothing was sent.");
       success = false;
     }
@@ -162,7 +176,7 @@ final class PlanRunner {
       Supplier<Map<Integer, BrokerRecovery>> recovery) {
     environment.stop().sending();
     try (FileJournal journal = Journals.open(options.journal(), environment);
-        @Nullable Salvager salvager = salvager(cluster, plan)) {
+        @Nullable Salvager salvager = salvager(cluster, seen.clusterId())) {
       report.journal(journal.file().toString());
       report.sending(plan.elections());
       Consumer<Set<TopicPartition>> elect =
@@ -175,7 +189,9 @@ final class PlanRunner {
         await(cluster, plan, Optional.of(seen), awaited, limit, recovery, elect);
       }
       if (salvager != null && salvager.bytesWritten() > 0) {
-        output.line("removed records: bin/kafka-salvage list " + options.salvageDir());
+        output.line(
+            "removed records: bin/kafka-salvage list "
+                + Words.path(Objects.requireNonNull(options.salvageDir())));
       }
       output.line("journal: " + journal.file());
     } catch (SalvageException e) {
@@ -204,10 +220,15 @@ final class PlanRunner {
     return plan.with(plan.elections().stream().filter(one -> ids.contains(one.id())).toList());
   }
 
-  private @Nullable Salvager salvager(Cluster cluster, RecoveryPlan plan) {
-    return options.salvageDir() == null
-        ? null
-        : Salvager.open(options.salvageDir(), plan.clusterId().orElse(""), cluster::readLog);
+  private @Nullable Salvager salvager(Cluster cluster, String clusterId) {
+    Path directory = options.salvageDir();
+    if (directory == null) {
+      return null;
+    }
+    // Opening it early ends the run if it is unusable.
+    return options.electWithoutSalvage()
+        ? new Salvager(directory, clusterId, cluster::readLog)
+        : Salvager.open(directory, clusterId, cluster::readLog);
   }
 
   /** Waits for leaders; elects where nobody is coming any more, and the rest in the end. */
@@ -301,7 +322,10 @@ final class PlanRunner {
                 environment.clock(),
                 journal,
                 options.settings(),
-                Optional.<RecordSaver>ofNullable(salvager),
+                Optional.<RecordSaver>ofNullable(salvager)
+                    .map(
+                        saver ->
+                            options.electWithoutSalvage() ? new BestEffortSaver(saver) : saver),
                 plan,
                 listener,
                 environment.stop()::requested)
@@ -311,7 +335,7 @@ final class PlanRunner {
     done.notes()
         .forEach(
             note -> {
-              report.warn(ResultText.note(note));
+              report.problem(note.kind().name().toLowerCase(Locale.ROOT), ResultText.note(note));
               output.error(ResultText.note(note));
             });
     success &= done.success();

@@ -5,6 +5,7 @@ import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SalvageProducer;
 import dev.kafkarecovery.salvage.SalvageProducer.Result;
+import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.SalvagedRecords;
 import dev.kafkarecovery.salvage.SalvagedRecords.LeftOut;
 import dev.kafkarecovery.text.SalvageText;
@@ -43,30 +44,45 @@ final class ProduceRun {
 
   @Mixin private final ChangeOptions change = new ChangeOptions();
 
+  @Mixin private final LegacyOptions.Produce legacy = new LegacyOptions.Produce();
+
   private long sent;
 
   /** Does it; gives the exit status. */
   int call(Environment environment, Salvage saved) throws InterruptedException {
     Output output = new Output(environment, Output.Format.table);
     change.checkMayChange(environment, "producing records");
-    if (intoSource == (topic != null)) {
+    if (!intoSource && topic == null) {
       throw new UsageException(
           "give either --into-source-topic, to put the records back where they were, or --to-topic");
     }
-    if (topic != null && topics(saved).contains(topic)) {
+    // Beside --to-topic, --into-source-topic only lifts this check, as in the first release.
+    if (!intoSource && topics(saved).contains(topic)) {
       throw new UsageException(
           "--to-topic: records come from %s; name another topic, or --into-source-topic"
               .formatted(topic));
     }
     connection.properties();
-    Salvage salvage = intoSource ? withoutInternal(saved, output) : saved;
+    Salvage salvage = topic == null ? withoutInternal(saved, output) : saved;
+    Optional<Position> resumeAfter = legacy.resumeAfter(salvage);
     output.error("Reading what the topics have already ...");
     ProduceTarget target =
         ProduceTarget.read(
-            connection.properties(), salvage, Optional.ofNullable(topic), olderValues);
+            connection.properties(),
+            salvage,
+            Optional.ofNullable(topic),
+            olderValues || legacy.plain);
+    change.checkMayChangeCluster(target.clusterId());
+    resumeAfter.ifPresent(target::resumeAfter);
     long count = count(salvage, target, output);
     boolean open = allOpen(target, output);
-    if (change.dryRun() || count == 0) {
+    if (legacy.plain) {
+      output.error(
+          open
+              ? "--plain adds no headers: a second run repeats these records, and in a compacted topic they replace newer values."
+              : "Nothing was sent: --plain cannot resume around a partition that takes no records.");
+    }
+    if (change.dryRun() || count == 0 || (legacy.plain && !open)) {
       return open ? ExitStatus.FINE : ExitStatus.FAILED;
     }
     if (!change.yes() && !output.agreed("Produce them?")) {
@@ -76,7 +92,11 @@ final class ProduceRun {
     StopSignal stop = environment.stop();
     try (SalvageProducer producer = SalvageProducer.open(connection.properties(), target);
         SalvagedRecords records = records(salvage, target)) {
-      stop.lastWords((reason, status) -> report(producer.result(), count, output));
+      if (legacy.plain) {
+        producer.withoutHeaders();
+      }
+      stop.lastWords(
+          (reason, status) -> report(producer.result(), producer.resumePosition(), count, output));
       stop.sending();
       Result result =
           producer.produce(
@@ -87,7 +107,7 @@ final class ProduceRun {
                 }
                 return stop.requested();
               });
-      boolean whole = report(result, count, output);
+      boolean whole = report(result, producer.resumePosition(), count, output);
       return stop.status().orElse(whole && open ? ExitStatus.FINE : ExitStatus.FAILED);
     }
   }
@@ -156,7 +176,7 @@ final class ProduceRun {
   }
 
   /** Says what was produced, and how to continue; true if it is all. */
-  private static boolean report(Result result, long count, Output output) {
+  private boolean report(Result result, Optional<Position> resume, long count, Output output) {
     output.line(
         "Produced %s of %s, acknowledged by all in-sync replicas."
             .formatted(Words.number(result.acknowledged()), Words.count(count, "record")));
@@ -165,7 +185,10 @@ final class ProduceRun {
     }
     result.failures().forEach(output::error);
     output.error(
-        "To continue, repeat the command once all partitions have enough in-sync replicas: what they have already is left out.");
+        legacy.plain
+            ? "To continue, repeat the command%s. Records that were in flight may be produced twice."
+                .formatted(resume.map(position -> " with --resume-after " + position).orElse(""))
+            : "To continue, repeat the command once all partitions have enough in-sync replicas: what they have already is left out.");
     return false;
   }
 }

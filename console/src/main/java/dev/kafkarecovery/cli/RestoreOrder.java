@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.AssignmentOrder;
@@ -11,6 +12,7 @@ import dev.kafkarecovery.execute.OrderResult.Code;
 import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.files.JournalReader;
 import dev.kafkarecovery.files.UnfinishedRun;
+import dev.kafkarecovery.jsonv1.OrdersV1;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Files;
@@ -18,6 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -39,16 +42,31 @@ final class RestoreOrder {
 
   /** Does it; gives the exit status. */
   int run(Cluster cluster, Path journalFile) throws InterruptedException {
-    List<UnfinishedRun> runs = JournalReader.unfinished(journalFile);
+    JournalReader.Findings findings = JournalReader.read(journalFile);
+    List<UnfinishedRun> runs = findings.unfinished();
+    if (runs.isEmpty() && findings.warning().isPresent()) {
+      throw new UsageException(findings.warning().get());
+    }
+    findings.warning().ifPresent(report::warn);
+    findings.warning().ifPresent(output::error);
+    boolean understood = findings.warning().isEmpty();
     Map<TopicPartition, OrderChange> changes = new TreeMap<>();
     for (UnfinishedRun run : runs) {
       run.orders().forEach((id, change) -> changes.merge(id, change, OrderChange::then));
     }
     if (changes.isEmpty()) {
       output.line("No order of replicas was left changed.");
-      return finish(ExitStatus.FINE);
+      return finish(
+          new OrdersV1(journalFile, Optional.empty(), changes, options.dryRun()),
+          List.of(),
+          /* sent= */ false,
+          /* fine= */ true);
     }
-    checkCluster(cluster.snapshot(Targets.of(changes.keySet()), LOOK).clusterId(), runs);
+    ClusterSnapshot snapshot = cluster.snapshot(Targets.of(changes.keySet()), LOOK);
+    checkCluster(snapshot.clusterId(), runs);
+    options.checkMayChangeCluster(snapshot.clusterId());
+    OrdersV1 versionOne =
+        new OrdersV1(journalFile, Optional.of(snapshot), changes, options.dryRun());
     AssignmentOrder look = new AssignmentOrder(cluster, Journal.NONE, options.settings());
     look.remember(changes);
     List<OrderResult> preview = look.preview();
@@ -56,30 +74,35 @@ final class RestoreOrder {
     if (options.dryRun() || (ready > 0 && !confirmed(ready))) {
       preview.forEach(one -> print(one, one.code() == Code.RESTORED));
       boolean fine = preview.stream().allMatch(OrderResult::success);
-      return finish(fine && options.dryRun() ? ExitStatus.FINE : ExitStatus.FAILED);
+      return finish(versionOne, preview, /* sent= */ false, understood && fine && options.dryRun());
     }
     environment.stop().sending();
     List<OrderResult> results;
     // In the same journal, so that it does not look unfinished any more.
     Path asked =
-        options.journal() == null && Files.isWritable(journalFile)
+        options.journal() == null
+                && Files.isRegularFile(journalFile)
+                && Files.isWritable(journalFile)
             ? journalFile
             : options.journal();
     try (FileJournal journal = Journals.open(asked, environment)) {
       AssignmentOrder order = new AssignmentOrder(cluster, journal, options.settings());
       order.remember(changes);
       results = ready == 0 ? preview : order.restore(Set.of());
-      // These are somebody else's now: later runs need not speak of them.
+      // These are back already, or somebody else's now: later runs need not speak of them.
       Map<String, Code> left = new TreeMap<>();
       results.stream()
-          .filter(result -> result.code() == Code.CHANGED_SINCE)
+          .filter(result -> result.code() == Code.CHANGED_SINCE || result.code() == Code.UNCHANGED)
           .forEach(result -> left.put(result.id().toString(), result.code()));
       journal.write("order-left", Map.of("partitions", left));
     }
     report.orders(results);
     results.forEach(one -> print(one, /* planned= */ false));
     return finish(
-        results.stream().allMatch(OrderResult::success) ? ExitStatus.FINE : ExitStatus.FAILED);
+        versionOne,
+        results,
+        /* sent= */ true,
+        understood && results.stream().allMatch(OrderResult::success));
   }
 
   private static void checkCluster(String clusterId, List<UnfinishedRun> runs) {
@@ -111,9 +134,13 @@ final class RestoreOrder {
     }
   }
 
-  private int finish(int status) {
-    int exit = environment.stop().status().orElse(status);
-    output.document(() -> report.document(exit));
+  private int finish(OrdersV1 versionOne, List<OrderResult> results, boolean sent, boolean fine) {
+    int exit = environment.stop().status().orElse(fine ? ExitStatus.FINE : ExitStatus.FAILED);
+    output.document(
+        () ->
+            options.jsonVersion().isOne()
+                ? versionOne.document(results, sent, exit)
+                : report.document(exit));
     return exit;
   }
 }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** What the tools that elect have in common: a picocli mixin. */
@@ -37,6 +38,17 @@ final class RunOptions extends ChangeOptions {
       paramLabel = "table|markdown|json",
       description = "Format of standard output.")
   private Output.Format output = Output.Format.table;
+
+  @Mixin private final JsonVersion jsonVersion = new JsonVersion();
+  @Mixin private final LegacyOptions.Election legacy = new LegacyOptions.Election();
+
+  JsonVersion jsonVersion() {
+    return jsonVersion;
+  }
+
+  boolean electWithoutSalvage() {
+    return legacy.withoutSalvage;
+  }
 
   Output.Format format() {
     return output;

@@ -1,12 +1,15 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.jsonv1.SalvageJsonV1;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecords;
 import dev.kafkarecovery.salvage.SalvagedRecords.LeftOut;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TruncatedRange;
 import dev.kafkarecovery.text.SalvageText;
+import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
@@ -86,7 +89,7 @@ public final class SalvageCommand implements Callable<Integer> {
       if (chosen.isEmpty() && !all.ranges().isEmpty()) {
         throw new UsageException(
             "%1$s holds nothing of this --topic, --partition and --broker; to see what it holds: bin/kafka-salvage list %1$s"
-                .formatted(directory));
+                .formatted(Words.path(directory)));
       }
       return all.with(chosen);
     }
@@ -113,11 +116,19 @@ public final class SalvageCommand implements Callable<Integer> {
               defaultValue = "table",
               description = "Format of standard output; json is one document and nothing else.")
           Output.Format format,
+      @Mixin JsonVersion version,
+      @Mixin LegacyOptions.Verbose unused,
       @Mixin Choice choice) {
     Output output = new Output(environment, format);
     Salvage salvage = choice.read();
     output.lines(SalvageText.table(salvage));
-    output.line("%s, of the cluster %s".formatted(SalvageText.size(salvage), salvage.clusterId()));
+    output.line(
+        "%s, of the cluster %s"
+            .formatted(
+                SalvageText.size(salvage),
+                salvage.clusterId().isEmpty()
+                    ? "with these topic IDs (the manifest has no cluster ID)"
+                    : salvage.clusterId()));
     List<String> faults =
         salvage.ranges().stream()
             .filter(saved -> verify)
@@ -129,8 +140,12 @@ public final class SalvageCommand implements Callable<Integer> {
     }
     output.document(
         () ->
-            new Listing(
-                salvage.clusterId(), salvage.ranges(), Optional.of(faults).filter(any -> verify)));
+            version.isOne()
+                ? SalvageJsonV1.listing(salvage, verify, faults)
+                : new Listing(
+                    salvage.clusterId(),
+                    salvage.ranges(),
+                    Optional.of(faults).filter(any -> verify)));
     return faults.isEmpty() ? ExitStatus.FINE : ExitStatus.FAILED;
   }
 
@@ -140,15 +155,25 @@ public final class SalvageCommand implements Callable<Integer> {
   int print(
       @Option(names = "--limit", paramLabel = "<n>", description = "The first of each range only.")
           @Nullable Long limit,
+      @Option(
+              names = "--with-markers",
+              description = "Also the commit and abort markers of transactions.")
+          boolean withMarkers,
+      @Mixin JsonVersion version,
+      @Mixin LegacyOptions.Verbose unused,
       @Mixin Choice choice) {
     Output output = new Output(environment, Output.Format.json);
     Salvage salvage = choice.read();
+    Set<LeftOut> unwanted =
+        version.isOne() ? Set.of() : withMarkers ? Set.of(LeftOut.NOT_TRUNCATED) : UNWANTED;
     int status = ExitStatus.FINE;
     for (SavedRange saved : salvage.ranges()) {
       try (SalvagedRecords records =
-          new SalvagedRecords(salvage, List.of(saved), UNWANTED, Optional.empty())) {
+          new SalvagedRecords(salvage, List.of(saved), unwanted, Optional.empty())) {
         for (long n = 0; (limit == null || n < limit) && records.hasNext(); n++) {
-          if (!output.jsonLine(SalvageText.fields(records.next()))) {
+          SalvagedRecord record = records.next();
+          if (!output.jsonLine(
+              version.isOne() ? SalvageJsonV1.record(record) : SalvageText.fields(record))) {
             return status;
           }
         }

@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
-import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.FileException;
@@ -18,6 +17,7 @@ import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.LogRecoveryTable;
 import dev.kafkarecovery.text.PartitionReport;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Files;
@@ -41,7 +41,7 @@ import picocli.CommandLine.Option;
  * bin/kafka-unclean-recovery.sh (KIP-1275): shows, plans or elects leaders of offline partitions.
  */
 @Command(
-    name = "kafka-unclean-recovery",
+    name = UncleanRecoveryCommand.NAME,
     description =
         "Finds the newest log of each partition without a leader. Shows it, writes a plan, or elects it.",
     mixinStandardHelpOptions = true,
@@ -59,8 +59,7 @@ import picocli.CommandLine.Option;
             + " --automated-recovery)",
     sortOptions = false)
 public final class UncleanRecoveryCommand implements Callable<Integer> {
-  /** How long to wait for the first estimate of starting brokers. */
-  private static final Duration ESTIMATE = Duration.ofSeconds(12);
+  static final String NAME = "kafka-unclean-recovery";
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
@@ -125,9 +124,9 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
   @Option(
       names = "--wait",
       paramLabel = "<duration>",
-      converter = DurationText.class,
+      converter = WaitLimit.Converter.class,
       description = "Wait so long (10m) for in-sync replicas that are starting.")
-  private @Nullable Duration wait;
+  private @Nullable WaitLimit wait;
 
   @Option(
       names = "--restore-order",
@@ -152,6 +151,8 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
   @Option(names = "--overwrite", hidden = true)
   private boolean overwrite;
 
+  @Mixin private final LegacyOptions.Recovery legacy = new LegacyOptions.Recovery();
+
   private final Environment environment;
 
   public UncleanRecoveryCommand(Environment environment) {
@@ -165,12 +166,14 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
   @Override
   @SuppressWarnings("try") // WaitingNotice works by itself.
   public Integer call() throws InterruptedException {
+    wait = legacy.waitLimit(wait);
     check();
     Output output =
         planToStandardOutput()
             ? Output.withoutResults(environment)
             : new Output(environment, options.format());
-    JsonReport report = new JsonReport("kafka-unclean-recovery");
+    Optional.ofNullable(wait).flatMap(WaitLimit::notice).ifPresent(output::error);
+    JsonReport report = new JsonReport(NAME, options);
     PlanRunner runner = new PlanRunner(environment, options, output, report);
     if (restoreOrder != null) {
       try (Cluster cluster = connection.open(environment)) {
@@ -193,8 +196,19 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
         WaitingNotice waiting = new WaitingNotice(cluster, environment);
         @Nullable RecoveryWatch watch =
             connection.recoveryWatch(environment.variables(), known -> {}).orElse(null)) {
-      ClusterSnapshot snapshot = cluster.snapshot(targets, Duration.ofMillis(durationMs));
-      Map<Integer, BrokerRecovery> recovery = recovery(snapshot, watch);
+      Duration timeLimit = Duration.ofMillis(durationMs);
+      ClusterSnapshot snapshot = cluster.snapshot(targets, timeLimit);
+      LogRecoveryRun logRecovery = new LogRecoveryRun(environment, options, output, watch);
+      if (!looksAtPartitions()) {
+        return legacy.watch
+            ? logRecovery.repeat(
+                snapshot, () -> cluster.snapshot(targets, timeLimit), connection.progressInterval())
+            : logRecovery.once(snapshot);
+      }
+      if (automated || createEmpty) {
+        options.checkMayChangeCluster(snapshot.clusterId());
+      }
+      Map<Integer, BrokerRecovery> recovery = logRecovery.estimate(snapshot);
       List<Decision> decisions = report(snapshot, targets, recovery, output, report, runner);
       if (automated) {
         elect(cluster, snapshot, decisions, recovery, watch, output, runner);
@@ -207,22 +221,6 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       }
     }
     return runner.finish();
-  }
-
-  private Map<Integer, BrokerRecovery> recovery(
-      ClusterSnapshot snapshot, @Nullable RecoveryWatch watch) throws InterruptedException {
-    if (watch == null) {
-      return Map.of();
-    }
-    watch.watch(snapshot.brokers().stream().filter(broker -> !broker.live()).toList());
-    // With --yes nobody reads how long it takes.
-    return watch.await(
-        broker ->
-            options.yes()
-                || (broker.comingBack()
-                    ? broker.timeLeft().isKnown()
-                    : !broker.timeLeft().isUnknown(Reason.NOT_RESPONDING)),
-        ESTIMATE);
   }
 
   /** Prints what was seen, and writes the files that were asked for. */
@@ -242,7 +240,11 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     report.seen(snapshot, decisions, recovery);
     output.line(PartitionReport.heading(snapshot, targets, decisions));
     output.lines(PartitionReport.brokers(snapshot, decisions, recovery));
-    if (!decisions.isEmpty()) {
+    if (legacy.showLogRecovery) {
+      output.table(new LogRecoveryTable(snapshot.brokers(), decisions, recovery).table());
+      output.line("");
+    }
+    if (!decisions.isEmpty() && options.format() != Output.Format.json) {
       output.table(PartitionReport.summary(decisions));
       if (showReplicaInfo || details) {
         output.line("");
@@ -254,7 +256,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       }
     }
     snapshot.gaps().stream().map(GapText::sentence).distinct().forEach(output::error);
-    Journals.leftUndone(options.journal(), snapshot.clusterId(), environment)
+    Journals.leftUndone(options.journal(), snapshot.clusterId(), connection, environment)
         .forEach(output::error);
     if (snapshot.has(Gap.Kind.HIDDEN_TOPICS) || snapshot.has(Gap.Kind.CONTROLLER)) {
       runner.failed();
@@ -274,6 +276,8 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
                     decision.id(), String.join(" ", DecisionText.sentences(decision, recovery))));
       }
     }
+    runner.checkLostBrokers(lostBrokers.ids(), snapshot);
+    report.heldBack(awaited(decisions, recovery));
     if (saveSnapshot != null && !options.dryRun()) {
       SnapshotFile.write(saveSnapshot, snapshot, overwrite);
       output.line("snapshot: " + saveSnapshot);
@@ -300,7 +304,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
                   ? "%s does not exist, or the right DESCRIBE on its topic is missing."
                   : "%s is not in this snapshot.")
               .formatted(id);
-      report.warn(sentence);
+      report.missing(id, sentence);
       output.error(sentence);
     }
   }
@@ -331,7 +335,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     output.line("plan of %s: %s".formatted(size, planFile));
     output.line(
         "Review it, then: bin/kafka-elect-leaders.sh %s --path-to-json-file %s"
-            .formatted(connection.asTyped(), planFile));
+            .formatted(connection.asTyped(), Words.path(planFile)));
   }
 
   private void elect(
@@ -342,11 +346,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       @Nullable RecoveryWatch watch,
       Output output,
       PlanRunner runner) {
-    Set<TopicPartition> awaited =
-        decisions.stream()
-            .filter(one -> awaited(one, recovery))
-            .map(Decision::id)
-            .collect(Collectors.toSet());
+    Set<TopicPartition> awaited = awaited(decisions, recovery);
     RecoveryPlan plan = runner.withinMaxLoss(plan(snapshot, decisions), awaited);
     if (plan.elections().isEmpty() && awaited.isEmpty()) {
       return;
@@ -363,7 +363,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
           plan,
           snapshot,
           awaited,
-          wait == null ? Duration.ZERO : wait,
+          wait == null ? Duration.ZERO : wait.duration(),
           () -> watch == null ? Map.of() : watch.latest());
     }
   }
@@ -372,20 +372,32 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     return planFile != null && planFile.toString().equals("-");
   }
 
+  private Set<TopicPartition> awaited(
+      List<Decision> decisions, Map<Integer, BrokerRecovery> recovery) {
+    return decisions.stream()
+        .filter(one -> awaited(one, recovery))
+        .map(Decision::id)
+        .collect(Collectors.toSet());
+  }
+
   /** Whether it is held back by {@code --wait}. */
   private boolean awaited(Decision decision, Map<Integer, BrokerRecovery> recovery) {
     return wait != null && PlanRunner.coming(decision, recovery);
   }
 
+  private boolean looksAtPartitions() {
+    return showReplicaInfo
+        || details
+        || planFile != null
+        || automated
+        || saveSnapshot != null
+        || createEmpty;
+  }
+
   /** All that can be found wrong before anything is connected to. */
   private void check() {
-    boolean looks =
-        showReplicaInfo
-            || details
-            || planFile != null
-            || automated
-            || saveSnapshot != null
-            || createEmpty;
+    legacy.check(looksAtPartitions(), snapshotFile != null);
+    boolean looks = looksAtPartitions() || legacy.showLogRecovery;
     if (planFile != null && automated) {
       throw new UsageException(
           "--manual-recovery-output-file and --automated-recovery exclude each other");

@@ -14,6 +14,7 @@ import dev.kafkarecovery.terminal.KeyReader;
 import dev.kafkarecovery.terminal.LanternaDisplay;
 import dev.kafkarecovery.terminal.Theme;
 import dev.kafkarecovery.terminal.Traits;
+import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.Sanitizer;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
@@ -73,6 +74,7 @@ public final class ConsoleProgram {
       Function<Consumer<Map<Integer, BrokerRecovery>>, Optional<RecoveryWatch>> progress,
       Traits traits,
       Theme theme,
+      ConsoleSettings settings,
       Clock clock,
       Job job) {}
 
@@ -136,7 +138,7 @@ public final class ConsoleProgram {
     InputStream keyboard = new FileInputStream(FileDescriptor.in);
     FileOutputStream out = new FileOutputStream(FileDescriptor.out);
     Depth depth = setup.traits().depth();
-    Display display =
+    LanternaDisplay display =
         LanternaDisplay.open(keyboard, out, setup.theme(), depth, setup.job(), app::repaint);
     PrintStream shell =
         new PrintStream(
@@ -158,7 +160,7 @@ public final class ConsoleProgram {
     int status;
     try {
       new KeyReader(keyboard, app::typed, () -> app.post(() -> app.end(129))).start();
-      start();
+      start(display);
       status = app.run(display);
     } finally {
       screensEnded.countDown();
@@ -180,22 +182,34 @@ public final class ConsoleProgram {
     }
   }
 
-  private void start() {
-    setup.snapshot().ifPresent(saved -> see(new Watcher.Look(saved, Map.of())));
+  private void start(LanternaDisplay display) {
+    setup.snapshot().ifPresent(saved -> see(new Watcher.Look(saved, Map.of()), display));
     Optional<Cluster> cluster = setup.cluster();
     cluster.ifPresent(
         live ->
             background.execute(
                 new Watcher(
                     live,
-                    look -> app.post(() -> see(look)),
+                    setup.settings(),
+                    look -> app.post(() -> see(look, display)),
                     trouble -> app.post(() -> session.trouble(Optional.of(trouble))))));
   }
 
-  private void see(Watcher.Look look) {
+  private void see(Watcher.Look look, LanternaDisplay display) {
+    display.theme(
+        setup
+            .settings()
+            .profiles()
+            .apply(look.snapshot().clusterId())
+            .theme()
+            .orElse(setup.theme()));
     session.trouble(Optional.empty());
     if (session.incident().snapshot().isEmpty()) {
       String clusterId = look.snapshot().clusterId();
+      for (String warning : LostBrokerText.warnings(setup.lostBrokers(), look.snapshot())) {
+        session.incident().event(warning);
+        app.say(warning);
+      }
       background.execute(
           () -> {
             // Old journals may be long.

@@ -13,6 +13,7 @@ import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.salvage.BestEffortSaver;
 import dev.kafkarecovery.salvage.Salvager;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
@@ -34,6 +35,7 @@ final class ElectionRun implements Runnable, ExecutionListener {
   private final Optional<ClusterSnapshot> seen;
   private final Supplier<FileJournal> journals;
   private final Optional<Path> salvage;
+  private final boolean withoutSalvage;
   private final Runnable changed;
   private final Queue<ElectionResult> news = new ConcurrentLinkedQueue<>();
   private volatile Step step = Step.CHECKING;
@@ -54,6 +56,7 @@ final class ElectionRun implements Runnable, ExecutionListener {
       Optional<ClusterSnapshot> seen,
       Supplier<FileJournal> journals,
       Optional<Path> salvage,
+      boolean withoutSalvage,
       Runnable changed) {
     this.cluster = cluster;
     this.clock = clock;
@@ -61,6 +64,7 @@ final class ElectionRun implements Runnable, ExecutionListener {
     this.seen = seen;
     this.journals = journals;
     this.salvage = salvage;
+    this.withoutSalvage = withoutSalvage;
     this.changed = changed;
   }
 
@@ -89,7 +93,8 @@ final class ElectionRun implements Runnable, ExecutionListener {
                       clock,
                       journal,
                       ExecutionSettings.DEFAULT,
-                      Optional.<RecordSaver>ofNullable(salvager),
+                      Optional.<RecordSaver>ofNullable(salvager)
+                          .map(saver -> withoutSalvage ? new BestEffortSaver(saver) : saver),
                       plan,
                       this,
                       () -> stop)

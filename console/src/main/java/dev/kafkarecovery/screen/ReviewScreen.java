@@ -12,6 +12,7 @@ import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.PlanSummary;
 import dev.kafkarecovery.text.Words;
 import java.time.Duration;
@@ -71,7 +72,10 @@ final class ReviewScreen extends Screen {
             .flatMap(one -> session.incident().decision(one.id()).stream())
             .map(Decision::partition)
             .toList();
-    sentences = summary.sentences(session.incident().decisions());
+    sentences = new ArrayList<>(summary.sentences(session.incident().decisions()));
+    sentences.addAll(
+        1,
+        LostBrokerText.warnings(plan.declaredLost(), session.incident().snapshot().orElseThrow()));
     offsetsFirst = offsetsFirst();
     session.dependents(lossy, found -> dependents = List.of(groups(found), transactions(found)));
   }

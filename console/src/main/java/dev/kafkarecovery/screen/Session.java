@@ -23,6 +23,7 @@ import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.PostMortem;
 import dev.kafkarecovery.text.Words;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -104,12 +105,16 @@ final class Session {
 
   String clusterName() {
     return setup.name().isEmpty()
-        ? incident.snapshot().map(ClusterSnapshot::clusterId).orElse("")
+        ? profile().map(ConsoleSettings.Profile::name).orElse("")
         : setup.name();
   }
 
   Optional<String> readOnly() {
-    return setup.readOnly();
+    return setup.readOnly().or(() -> profile().flatMap(ConsoleSettings.Profile::readOnly));
+  }
+
+  private Optional<ConsoleSettings.Profile> profile() {
+    return incident.snapshot().map(ClusterSnapshot::clusterId).map(setup.settings().profiles());
   }
 
   /** What keeps the cluster from being seen; empty if it is seen. */
@@ -140,7 +145,7 @@ final class Session {
   /** For the title: whether what is shown is true now, and all there is. */
   String state(Instant now, Duration old) {
     boolean saved = setup.cluster().isEmpty();
-    String mode = !saved && setup.readOnly().isPresent() ? "read-only  " : "";
+    String mode = !saved && readOnly().isPresent() ? "read-only  " : "";
     if (incident.snapshot().isEmpty()) {
       return mode + "connecting";
     }
@@ -225,6 +230,7 @@ final class Session {
             incident.snapshot(),
             this::openJournal,
             salvage(plan),
+            setup.settings().electWithoutSalvage(),
             () -> app.post(this::takeResults));
     Screen screen = new ElectionScreen(app, this, run);
     runs.add(run);
@@ -424,8 +430,7 @@ final class Session {
             journal -> {
               Path file = journal.resolveSibling("report-%s.md".formatted(time()));
               try {
-                String text = String.join("\n", all.lines(Integer.MAX_VALUE)) + "\n";
-                TextFile.write(file, text, /* overwrite= */ true);
+                TextFile.write(file, all.markdown(), /* overwrite= */ true);
                 lines.add(3, "Full report: " + Words.path(file));
               } catch (FileException e) {
                 lines.add(3, "The report could not be written: " + e.getMessage());
@@ -469,7 +474,7 @@ final class Session {
     askFile(
         "Save what is seen",
         NEW_FILE,
-        "snapshot.json",
+        setup.settings().snapshotFolder().resolve("snapshot.json").toString(),
         file -> {
           SnapshotFile.write(file, incident.snapshot().orElseThrow(), /* overwrite= */ false);
           return "Written: " + file.toAbsolutePath();
@@ -482,6 +487,9 @@ final class Session {
         "The name of the file.",
         "plan.json",
         file -> {
+          if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new FileException(file + " is not a regular file.");
+          }
           RecoveryPlan plan = PlanFile.read(file);
           String here = incident.snapshot().orElseThrow().clusterId();
           if (plan.clusterId().filter(id -> !id.equals(here)).isPresent()) {

@@ -6,7 +6,6 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
-import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
@@ -15,12 +14,6 @@ import java.util.stream.Collectors;
 
 /** Looks at the cluster again and again, on a thread of its own. */
 final class Watcher implements Runnable {
-  /**
-   * Longer than a healthy broker needs, and short enough for a sick one not to hold up the rest.
-   */
-  private static final Duration TIME_LIMIT = Duration.ofSeconds(4);
-
-  private static final Duration PAUSE = Duration.ofSeconds(2);
 
   /**
    * What was seen.
@@ -30,12 +23,14 @@ final class Watcher implements Runnable {
   record Look(ClusterSnapshot snapshot, Map<TopicPartition, PartitionState> led) {}
 
   private final Cluster cluster;
+  private final ConsoleSettings settings;
   private final Consumer<Look> seen;
   private final Consumer<String> failed;
   private Map<TopicPartition, PartitionState> offline = Map.of();
 
-  Watcher(Cluster cluster, Consumer<Look> seen, Consumer<String> failed) {
+  Watcher(Cluster cluster, ConsoleSettings settings, Consumer<Look> seen, Consumer<String> failed) {
     this.cluster = cluster;
+    this.settings = settings;
     this.seen = seen;
     this.failed = failed;
   }
@@ -49,7 +44,7 @@ final class Watcher implements Runnable {
         } catch (ClusterException e) {
           failed.accept(String.valueOf(e.getMessage()));
         }
-        Thread.sleep(PAUSE.toMillis());
+        Thread.sleep(settings.refresh().toMillis());
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
@@ -57,7 +52,8 @@ final class Watcher implements Runnable {
   }
 
   private void look() throws InterruptedException {
-    ClusterSnapshot snapshot = known(cluster.snapshot(Targets.ALL_OFFLINE, TIME_LIMIT));
+    ClusterSnapshot snapshot =
+        known(cluster.snapshot(Targets.ALL_OFFLINE, settings.logTimeLimit()));
     Map<TopicPartition, PartitionState> now =
         snapshot.partitions().stream()
             .collect(Collectors.toMap(PartitionState::id, partition -> partition));
@@ -66,7 +62,7 @@ final class Watcher implements Runnable {
     Map<TopicPartition, PartitionState> led =
         gone.isEmpty()
             ? Map.of()
-            : cluster.snapshot(Targets.of(gone), TIME_LIMIT).partitions().stream()
+            : cluster.snapshot(Targets.of(gone), settings.logTimeLimit()).partitions().stream()
                 .filter(partition -> !partition.offline())
                 .collect(Collectors.toMap(PartitionState::id, partition -> partition));
     offline = now;

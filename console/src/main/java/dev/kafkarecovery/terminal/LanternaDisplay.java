@@ -43,7 +43,7 @@ public final class LanternaDisplay implements Display {
   private final Job job;
   private final Depth depth;
   private final Map<Cell, TextCharacter> cells = new HashMap<>();
-  private final Theme theme;
+  private Theme theme;
   private boolean closed;
 
   /** The last frame, as far as its cells still look the same. */
@@ -111,6 +111,15 @@ public final class LanternaDisplay implements Display {
       case INDEXED -> new TextColor.Indexed(Palette.indexed(rgb));
       case TRUE_COLOUR -> new TextColor.RGB(rgb >> 16 & 0xff, rgb >> 8 & 0xff, rgb & 0xff);
     };
+  }
+
+  /** Uses this theme from the next frame on. */
+  public synchronized void theme(Theme next) {
+    if (!next.equals(theme)) {
+      theme = next;
+      cells.clear();
+      last = NOTHING;
+    }
   }
 
   @Override

@@ -38,8 +38,18 @@ public record PostMortem(
     Set<TopicPartition> begunAnew,
     Collection<Decision> offline,
     List<String> files) {
+  /** The report for a file: every partition is named, and only headings and bullets are markup. */
+  public String markdown() {
+    StringBuilder text = new StringBuilder();
+    for (String line : lines(Integer.MAX_VALUE)) {
+      int start = line.startsWith("#") || line.startsWith("- ") ? line.indexOf(' ') : 0;
+      text.append(line, 0, start).append(Markdown.escape(line.substring(start))).append('\n');
+    }
+    return text.toString();
+  }
+
   /**
-   * The whole report.
+   * The report for a terminal.
    *
    * @param named how many partitions are named in each line at most
    */

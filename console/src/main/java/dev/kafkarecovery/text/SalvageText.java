@@ -92,6 +92,14 @@ public final class SalvageText {
     fields.put("epoch", record.position().leaderEpoch());
     fields.put("offset", record.position().offset());
     fields.put("timestamp", record.timestampMs());
+    fields.put("timestampType", record.appendTime() ? "LogAppendTime" : "CreateTime");
+    if (record.producerId() >= 0) {
+      fields.put("producerId", record.producerId());
+    }
+    if (record.kind().marker()) {
+      fields.put("control", record.kind().name().replace("_MARKER", "").toLowerCase(Locale.ROOT));
+      return fields;
+    }
     fields.put("key", text(record.key()));
     fields.put("value", text(record.value()));
     fields.put(
@@ -106,7 +114,7 @@ public final class SalvageText {
   }
 
   /** A text if it is one in UTF-8, or else <code>{"base64":"AP+A"}</code>. */
-  private static @Nullable Object text(Optional<ByteBuffer> bytes) {
+  public static @Nullable Object text(Optional<ByteBuffer> bytes) {
     if (bytes.isEmpty()) {
       return null;
     }

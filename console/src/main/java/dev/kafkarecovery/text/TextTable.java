@@ -1,6 +1,7 @@
 package dev.kafkarecovery.text;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.stream.Collectors;
 
@@ -18,7 +19,11 @@ public final class TextTable {
   private record Column(String title, Align align) {}
 
   private final List<Column> columns = new ArrayList<>();
-  private final List<List<String>> rows = new ArrayList<>();
+
+  /**
+   * Cells joined by tabs, which clean cells never hold: a string per cell takes too much memory.
+   */
+  private final List<String> rows = new ArrayList<>();
 
   /** Adds a column. All columns come before the first row. */
   public TextTable column(String title, Align align) {
@@ -36,40 +41,38 @@ public final class TextTable {
     for (String cell : cells) {
       row.add(Sanitizer.clean(cell));
     }
-    rows.add(row);
+    rows.add(String.join("\t", row));
   }
 
   /** The titles and a line for each row, in the order of adding. */
   public List<String> lines() {
-    int[] widths = new int[columns.size()];
-    for (int i = 0; i < widths.length; i++) {
-      int at = i;
-      int widest = rows.stream().mapToInt(row -> length(row.get(at))).max().orElse(0);
-      widths[i] = Math.max(length(columns.get(i).title()), widest);
+    List<String> titles = columns.stream().map(Column::title).toList();
+    int[] widths = titles.stream().mapToInt(TextTable::length).toArray();
+    for (int row = 0; row < rows.size(); row++) {
+      List<String> cells = cells(row);
+      Arrays.setAll(widths, i -> Math.max(widths[i], length(cells.get(i))));
     }
-    List<String> lines = new ArrayList<>(rows.size() + 1);
-    lines.add(line(columns.stream().map(Column::title).toList(), widths));
-    rows.forEach(row -> lines.add(line(row, widths)));
-    return lines;
+    return new ComputedList<>(rows.size() + 1, i -> line(i == 0 ? titles : cells(i - 1), widths));
+  }
+
+  private List<String> cells(int row) {
+    return List.of(rows.get(row).split("\t", -1));
   }
 
   /** The same as a table in Markdown. */
   public List<String> markdown() {
-    List<String> lines = new ArrayList<>(rows.size() + 2);
+    List<String> lines = new ArrayList<>();
     lines.add(markdown(columns.stream().map(Column::title).toList()));
     lines.add(
         markdown(
             columns.stream()
                 .map(column -> column.align() == Align.LEFT ? "---" : "---:")
                 .toList()));
-    rows.forEach(row -> lines.add(markdown(row)));
-    return lines;
+    return new ComputedList<>(rows.size() + 2, i -> i < 2 ? lines.get(i) : markdown(cells(i - 2)));
   }
 
   private static String markdown(List<String> cells) {
-    return cells.stream()
-        .map(cell -> cell.replace("|", "\\|"))
-        .collect(Collectors.joining(" | ", "| ", " |"));
+    return cells.stream().map(Markdown::escape).collect(Collectors.joining(" | ", "| ", " |"));
   }
 
   private String line(List<String> cells, int[] widths) {

@@ -99,9 +99,16 @@ public final class Words {
   /** Short, and still good for a shell: {@code ~/plan.json}. */
   public static String path(Path path) {
     Path home = Path.of(System.getProperty("user.home", "/"));
-    return path.startsWith(home) && !path.toString().contains(" ")
-        ? "~/" + home.relativize(path)
-        : path.toString();
+    return path.startsWith(home)
+        ? "~/" + shell(home.relativize(path).toString())
+        : shell(path.toString());
+  }
+
+  /** One word of a shell command, quoted where the shell would split or expand it. */
+  public static String shell(String word) {
+    return word.matches("[\\p{L}\\p{N}_@%+:,./-][\\p{L}\\p{N}_@%+=:,./-]*")
+        ? word
+        : "'" + word.replace("'", "'\\''") + "'";
   }
 
   /** The path as Java takes it: {@code ~/} is known to shells only. */

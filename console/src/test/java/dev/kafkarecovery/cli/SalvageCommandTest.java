@@ -102,7 +102,6 @@ final class SalvageCommandTest {
           list @none                                  | none holds no saved records: name the directory
           list @saved --broker 7                      | to see what it holds: bin/kafka-salvage list saved
           produce @saved --yes                        | either --into-source-topic, to put
-          produce @saved --yes --to-topic x --into-source-topic | give either
           produce @saved --to-topic back              | add --yes
           produce @saved --to-topic back --yes        | --bootstrap-server is required
           produce @saved --to-topic back --yes --read-only | --read-only refuses

@@ -79,7 +79,7 @@ class ConsoleRig implements Display {
   ConsoleRig(Path folder, boolean live, String readOnly, boolean ascii) {
     Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
     cluster = new FakeCluster(clock);
-    watcher = new Watcher(cluster, this::see, this::fail);
+    watcher = new Watcher(cluster, ConsoleSettings.DEFAULT, this::see, this::fail);
     ConsoleProgram.Setup setup =
         new ConsoleProgram.Setup(
             live ? Optional.of(cluster) : Optional.empty(),
@@ -95,6 +95,7 @@ class ConsoleRig implements Display {
             listener -> Optional.empty(),
             new Traits(Depth.TRUE_COLOUR, ascii),
             new Theme(Map.of(), Map.of()),
+            ConsoleSettings.DEFAULT,
             clock,
             /* job= */ null);
     app = new App(clock, ascii, this::interrupt, this::electing);

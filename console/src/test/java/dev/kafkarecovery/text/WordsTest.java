@@ -66,7 +66,7 @@ class WordsTest {
   void a_short_path_still_works_in_a_shell() {
     Path home = Path.of(System.getProperty("user.home"));
     assertThat(Words.path(home.resolve("plan.json"))).isEqualTo("~/plan.json");
-    assertThat(Words.path(home.resolve("my plan.json"))).isEqualTo(home + "/my plan.json");
+    assertThat(Words.path(home.resolve("my plan.json"))).isEqualTo("~/'my plan.json'");
     assertThat(Words.withHome("~/plan.json")).isEqualTo(home + "/plan.json");
     assertThat(Words.withHome("/a/~/b")).isEqualTo("/a/~/b");
   }

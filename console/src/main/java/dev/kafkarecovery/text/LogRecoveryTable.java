@@ -1,0 +1,70 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.text.TextTable.Align;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Every broker with its log recovery, those whose return helps most first. */
+public final class LogRecoveryTable {
+  /** A broker, and how many partitions get a leader when it alone returns. */
+  public record Row(Broker broker, int bringsBack, Optional<BrokerRecovery> recovery) {}
+
+  private final List<Row> rows;
+
+  public LogRecoveryTable(
+      List<Broker> brokers, List<Decision> decisions, Map<Integer, BrokerRecovery> recovery) {
+    Map<Integer, Integer> counts = new HashMap<>();
+    decisions.forEach(one -> one.bringsBack().ifPresent(id -> counts.merge(id, 1, Integer::sum)));
+    rows =
+        brokers.stream()
+            .map(
+                one ->
+                    new Row(
+                        one,
+                        counts.getOrDefault(one.id(), 0),
+                        Optional.ofNullable(recovery.get(one.id()))))
+            .sorted(
+                Comparator.comparing((Row row) -> row.broker().live())
+                    .thenComparing(row -> -row.bringsBack()))
+            .toList();
+  }
+
+  public List<Row> rows() {
+    return rows;
+  }
+
+  public TextTable table() {
+    TextTable table =
+        new TextTable()
+            .column("BROKER", Align.LEFT)
+            .column("STATE", Align.LEFT)
+            .column("LOGS LEFT", Align.RIGHT)
+            .column("TIME LEFT", Align.RIGHT)
+            .column("RESTARTS", Align.RIGHT)
+            .column("BRINGS BACK", Align.RIGHT)
+            .column("NOTE", Align.LEFT);
+    for (Row row : rows) {
+      String absent = row.broker().live() ? "-" : Words.UNKNOWN;
+      Optional<BrokerRecovery> known =
+          row.recovery().filter(one -> one.state() != BrokerRecovery.State.UNKNOWN);
+      table.row(
+          String.valueOf(row.broker().id()),
+          RecoveryText.state(row.broker(), row.recovery()),
+          known
+              .filter(one -> one.logsLeft().isPresent())
+              .map(one -> Words.number(one.logsLeft().getAsInt()))
+              .orElse(absent),
+          known.flatMap(one -> one.timeLeft().asOptional()).map(Words::about).orElse(absent),
+          known.map(one -> Words.number(one.restarts())).orElse(absent),
+          row.broker().live() ? "-" : Words.number(row.bringsBack()),
+          row.recovery().map(BrokerRecovery::detail).orElse(""));
+    }
+    return table;
+  }
+}

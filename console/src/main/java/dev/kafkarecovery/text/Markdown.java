@@ -1,0 +1,18 @@
+package dev.kafkarecovery.text;
+
+import java.util.regex.Pattern;
+
+/** Keeps text from being read as Markdown or HTML. */
+public final class Markdown {
+  /** Inline markup, and what makes a bare address a link. An underscore within a word is inert. */
+  private static final Pattern MARKUP =
+      Pattern.compile(
+          "[\\\\`*\\[\\]<>&|~#$]|(?<!\\p{Alnum})_|_(?!\\p{Alnum})|:(?=//)|(?<=(?i:www))\\.");
+
+  private Markdown() {}
+
+  /** The text on one line, as it has to be written to be shown literally. */
+  public static String escape(String text) {
+    return MARKUP.matcher(Sanitizer.clean(text)).replaceAll("\\\\$0");
+  }
+}
