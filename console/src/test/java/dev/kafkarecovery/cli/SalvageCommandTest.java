@@ -85,10 +85,10 @@ final class SalvageCommandTest {
   void print_gives_the_removed_records_as_json_without_loss_in_any_locale() {
     String start = "{\"topic\":\"payments\",\"partition\":3,\"broker\":2,\"epoch\":4,";
     String first =
-        "\"offset\":1,\"timestamp\":6,\"key\":\"zw\\u00f6lf\",\"value\":null,"
+        "\"offset\":1,\"timestamp\":6,\"timestampType\":\"CreateTime\",\"key\":\"zw\\u00f6lf\",\"value\":null,"
             + "\"headers\":[[\"a\",\"1\"],[\"a\",null]]}\n";
     String second =
-        "\"offset\":2,\"timestamp\":7,\"key\":null,\"value\":{\"base64\":\"AP8=\"},\"headers\":[]}\n";
+        "\"offset\":2,\"timestamp\":7,\"timestampType\":\"CreateTime\",\"key\":null,\"value\":{\"base64\":\"AP8=\"},\"headers\":[]}\n";
     assertThat(salvage("print @saved").out()).isEqualTo(start + first + start + second);
     assertThat(salvage("print @saved --limit 1").out()).isEqualTo(start + first);
   }
