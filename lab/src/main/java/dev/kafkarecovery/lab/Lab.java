@@ -183,6 +183,11 @@ public final class Lab implements AutoCloseable {
         .map(servers -> new SecuredAccess(servers, dir.resolve(Secured.FOLDER)));
   }
 
+  /** The release of the brokers. */
+  public String kafkaVersion() {
+    return laidOut.kafkaVersion();
+  }
+
   /** The lab's folder. */
   public Path dir() {
     return dir;
@@ -345,6 +350,26 @@ public final class Lab implements AutoCloseable {
   /** Lets a frozen broker go on. */
   public void resumeBroker(int id) {
     nodes.signal(id, "CONT");
+  }
+
+  /** Starts the controller; returns at once. */
+  public void startController() {
+    startBroker(CONTROLLER_ID);
+  }
+
+  /** Ends the controller with SIGKILL. */
+  public void killController() {
+    killBroker(CONTROLLER_ID);
+  }
+
+  /** Freezes the controller with SIGSTOP. */
+  public void suspendController() {
+    suspendBroker(CONTROLLER_ID);
+  }
+
+  /** Resumes a frozen controller. */
+  public void resumeController() {
+    resumeBroker(CONTROLLER_ID);
   }
 
   /** Tells whether a broker's process runs, frozen or not. */

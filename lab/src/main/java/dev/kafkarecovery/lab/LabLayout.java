@@ -54,6 +54,10 @@ final class LabLayout {
     Map<String, String> lines = new TreeMap<>();
     lines.put("kafka.version", spec.kafkaVersion());
     lines.put("kafka.jars", jars.toString());
+    lines.put("controller.id", "" + Lab.CONTROLLER_ID);
+    lines.put("controller.jmx.port", "0");
+    lines.put("controller.pid", "");
+    lines.put("controller.started", "");
     lines.put("controller.port", "" + ports.next());
     lines.put("controller.log.dirs", NodeFolder.of(dir, Lab.CONTROLLER_ID).logDirs(1));
     List<String> ids = new ArrayList<>();
@@ -68,6 +72,7 @@ final class LabLayout {
       lines.put(broker + ".jmx.port", "" + ports.next());
       lines.put(broker + ".log.dirs", NodeFolder.of(dir, id).logDirs(spec.logDirsPerBroker()));
       lines.put(broker + ".pid", "");
+      lines.put(broker + ".started", "");
       if (spec.addOn()) {
         lines.put(broker + ".addon.port", "" + ports.next());
       }

@@ -84,6 +84,18 @@ public record LabSpec(
         0);
   }
 
+  /** A lab without tiered storage and racks, and with a JVM for each node. */
+  public LabSpec(
+      String kafkaVersion,
+      int brokers,
+      @Nullable Path dir,
+      Map<String, String> brokerConfig,
+      int logDirsPerBroker,
+      boolean addOn,
+      boolean secured) {
+    this(kafkaVersion, brokers, dir, brokerConfig, logDirsPerBroker, addOn, secured, false);
+  }
+
   /** Four brokers of the default release with one log directory each, in a new folder. */
   public static LabSpec defaults() {
     return new LabSpec(DEFAULT_KAFKA_VERSION, 4, null, Map.of(), 1, false, false, false);

@@ -1,12 +1,16 @@
 package dev.kafkarecovery.lab;
 
+import java.io.BufferedInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.apache.kafka.common.errors.CorruptRecordException;
-import org.apache.kafka.common.record.internal.FileRecords;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.Records;
 
 /**
  * One batch of records as it stands in a broker's file.
@@ -20,11 +24,25 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 public record LogBatch(
     long baseOffset, long lastOffset, int leaderEpoch, int checksum, int records) {
 
-  /** The batches of a segment file; one that was only half written is left out. */
+  /**
+   * The batches of a segment file, up to a half-written one or the zeros of a preallocated file. A
+   * broker may append to the file or trim it meanwhile.
+   */
   static List<LogBatch> in(Path segment) throws IOException {
     List<LogBatch> batches = new ArrayList<>();
-    try (FileRecords records = FileRecords.open(segment.toFile(), false)) {
-      for (RecordBatch batch : records.batches()) {
+    try (InputStream in = new BufferedInputStream(Files.newInputStream(segment))) {
+      while (true) {
+        byte[] head = in.readNBytes(Records.LOG_OVERHEAD);
+        int size =
+            head.length < Records.LOG_OVERHEAD
+                ? 0
+                : ByteBuffer.wrap(head).getInt(Records.SIZE_OFFSET);
+        byte[] rest = in.readNBytes(Math.max(0, size));
+        if (size <= 0 || rest.length < size) {
+          return batches;
+        }
+        ByteBuffer whole = ByteBuffer.allocate(head.length + size).put(head).put(rest).flip();
+        RecordBatch batch = MemoryRecords.readableRecords(whole).batchIterator().next();
         batches.add(
             new LogBatch(
                 batch.baseOffset(),
@@ -33,12 +51,6 @@ public record LogBatch(
                 (int) batch.checksum(),
                 batch.countOrNull()));
       }
-    } catch (CorruptRecordException e) {
-      // A preallocated segment goes on with zeros, which read as a batch of size 0.
-      if (!String.valueOf(e.getMessage()).contains("size 0 ")) {
-        throw e;
-      }
     }
-    return batches;
   }
 }

@@ -71,8 +71,12 @@ class LabIT {
 
   @Test
   void a_killed_controller_can_come_back() {
-    lab.killBroker(Lab.CONTROLLER_ID);
-    lab.startBroker(Lab.CONTROLLER_ID);
+    lab.suspendController();
+    lab.resumeController();
+    lab.killController();
+    assertThat(lab.isRunning(Lab.CONTROLLER_ID)).isFalse();
+    lab.startController();
+    assertThat(lab.isRunning(Lab.CONTROLLER_ID)).isTrue();
     lab.awaitServing(1);
   }
 

@@ -42,9 +42,10 @@ final class LabSession implements AutoCloseable {
 
   /** Starts a lab in which the incident stands. */
   Lab start(LabSpec spec, Incident incident, boolean fresh) {
+    SavedIncident saved = new SavedIncident(spec, incident);
     // Fetched before the lab exists, so that a signal meanwhile has nothing to wait for.
     KafkaDistribution.resolve(spec.kafkaVersion(), messages);
-    Lab started = new SavedIncident(spec, incident).start(fresh, this::takeOver, messages);
+    Lab started = saved.start(fresh, this::takeOver, messages);
     messages.say(
         "The lab in "
             + started.dir()

@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -41,6 +42,12 @@ public final class RecoveryLab implements Callable<Integer> {
       description = "Shows this help.")
   @SuppressWarnings("UnusedVariable") // Picocli acts on it.
   private boolean help;
+
+  @Option(
+      names = "--console-command",
+      hidden = true,
+      description = "Runs this program instead of the console, with the same arguments.")
+  private @Nullable String consoleCommand;
 
   private RecoveryLab() {}
 
@@ -86,12 +93,14 @@ public final class RecoveryLab implements Callable<Integer> {
   }
 
   /** With all that tells of log recovery. */
-  private static List<String> command(Lab lab) {
+  private List<String> command(Lab lab) {
     Optional<SecuredAccess> secured = lab.secured();
     List<String> command =
         new ArrayList<>(
             List.of(
-                KafkaDistribution.home().resolve("bin/kafka-recovery-console").toString(),
+                consoleCommand != null
+                    ? consoleCommand
+                    : KafkaDistribution.home().resolve("bin/kafka-recovery-console").toString(),
                 "--bootstrap-server",
                 secured.map(SecuredAccess::servers).orElseGet(lab::bootstrapServers)));
     secured.ifPresent(

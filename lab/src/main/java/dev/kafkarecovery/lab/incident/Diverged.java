@@ -156,8 +156,8 @@ final class Diverged extends IncidentScript {
     // The gaps stay as they are.
     topics.configure(BALANCES, "min.compaction.lag.ms", "604800000");
     bystanders.commitAhead();
-    topics.deleteBefore(three("audit.trail", 110L));
-    topics.deleteBefore(three("audit.logins", 50L));
+    deleteBefore(three("audit.trail", 110L));
+    deleteBefore(three("audit.logins", 50L));
 
     say("Electing 2 alone, at a loss ...");
     stop(1);
@@ -245,12 +245,32 @@ final class Diverged extends IncidentScript {
 
   private Expected.ExpectedPartition withDependents(Expected.ExpectedPartition seen) {
     TopicPartition partition = new TopicPartition(seen.topic(), seen.partition());
-    return seen.topic().startsWith("__")
-        ? seen
-        : seen.with(
-            new Expected.Diverged(
-                seen.partition() % 3 + 1,
-                bystanders.committed(partition),
-                bystanders.openTransactions(partition)));
+    if (seen.topic().startsWith("__")) {
+      return seen;
+    }
+    LogHistory history = history(partition);
+    Set<Integer> live = seen.logEndOffsets().keySet();
+    Map<Integer, Long> starts = new HashMap<>();
+    Map<Integer, Map<Integer, Long>> cuts = new HashMap<>();
+    for (int leader : live) {
+      starts.put(leader, history.start(leader));
+      cuts.put(
+          leader,
+          live.stream()
+              .filter(id -> id != leader)
+              .collect(Collectors.toMap(id -> id, id -> history.cut(leader, id))));
+    }
+    return seen.with(
+        new Expected.Diverged(
+            seen.partition() % 3 + 1,
+            starts,
+            cuts,
+            bystanders.committed(partition),
+            bystanders.openTransactions(partition)));
+  }
+
+  private void deleteBefore(Map<TopicPartition, Long> offsets) {
+    topics.deleteBefore(offsets);
+    offsets.forEach((partition, offset) -> history(partition).deletedBefore(offset));
   }
 }

@@ -22,6 +22,7 @@ final class LogHistory {
   /** By replica: which generation wrote the offsets below a key, from the key before it on. */
   private final Map<Integer, NavigableMap<Long, Integer>> logs = new TreeMap<>();
 
+  private final Map<Integer, Long> starts = new TreeMap<>();
   private Set<Integer> inSync;
   private Optional<Integer> leader;
   private int generation;
@@ -61,6 +62,7 @@ final class LogHistory {
           inSync = new HashSet<>(replicas);
           inSync.retainAll(up);
           copy(log(now));
+          deletedBefore(start(now));
         });
   }
 
@@ -90,6 +92,28 @@ final class LogHistory {
 
   private static long end(NavigableMap<Long, Integer> log) {
     return log.isEmpty() ? 0 : log.lastKey();
+  }
+
+  /** Moves the log start of the replicas in sync. */
+  void deletedBefore(long offset) {
+    inSync.forEach(id -> starts.put(id, offset));
+  }
+
+  long start(int replica) {
+    return starts.getOrDefault(replica, 0L);
+  }
+
+  /**
+   * The first offset that a follower removes if another replica is elected, or its log end. It
+   * removes everything if the logs diverge before the start of the elected one.
+   */
+  long cut(int elected, int follower) {
+    long common = 0;
+    while (common < end(log(follower))
+        && generationAt(elected, common) == generationAt(follower, common)) {
+      common++;
+    }
+    return common < start(elected) ? start(follower) : Math.max(common, start(follower));
   }
 
   /** Stops predicting the log of a replica that is down for good. */

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.TopicPartition;
@@ -139,7 +140,22 @@ final class SlowRecovery extends IncidentScript {
         "the first replica to be the last in sync",
         plans.stream().map(Plan::partition).toList(),
         info -> Topics.inSync(info).equals(Set.of(info.replicas().get(0).id())));
-    return truth;
+    Map<TopicPartition, Plan> byPartition =
+        plans.stream().collect(Collectors.toMap(Plan::partition, plan -> plan));
+    List<Expected.ExpectedPartition> partitions = new ArrayList<>();
+    for (Expected.ExpectedPartition seen : truth.partitions()) {
+      TopicPartition id = new TopicPartition(seen.topic(), seen.partition());
+      partitions.add(seen.withWaiting(waiting(Objects.requireNonNull(byPartition.get(id)))));
+    }
+    return new Expected(partitions);
+  }
+
+  private Expected.Waiting waiting(Plan plan) {
+    Map<Integer, Long> ends = history(plan.partition()).ends();
+    int last = plan.replicas().get(0);
+    Integer leader = plan.leader();
+    Long lost = leader == null ? null : ends.getOrDefault(last, 0L) - ends.getOrDefault(leader, 0L);
+    return new Expected.Waiting(last, last == RECOVERING, ends, lost);
   }
 
   /** What only broker 3 has is one segment for each record. */

@@ -1,0 +1,53 @@
+package dev.kafkarecovery.lab;
+
+import java.util.Locale;
+
+/**
+ * Produces a scenario on a lab that is already running. Starting a lab with {@link
+ * dev.kafkarecovery.lab.incident.Scenario} is faster, because that reuses saved disks.
+ */
+public enum Scenario {
+  NONE,
+  LOST_ISR,
+  WIDE,
+  SLOW_RECOVERY,
+  DIVERGED,
+  PRODUCTION;
+
+  /** The name on the command line, such as {@code lost-isr}. */
+  public String label() {
+    return name().toLowerCase(Locale.ROOT).replace('_', '-');
+  }
+
+  /** How many partitions go offline by default. */
+  public int defaultPartitions() {
+    return incident(label()).partitions();
+  }
+
+  /** The scenario with this label; throws a {@link LabException} that lists the labels. */
+  public static Scenario named(String label) {
+    return valueOf(incident(label).name().toUpperCase(Locale.ROOT).replace('-', '_'));
+  }
+
+  /** Adds the settings that the scenario needs. */
+  public LabSpec fit(LabSpec wanted) {
+    return incident(label()).fit(wanted);
+  }
+
+  /** Produces the incident with its default number of partitions. */
+  public Expected run(Lab lab, Progress progress) {
+    return run(lab, progress, defaultPartitions());
+  }
+
+  /** Produces the incident on a healthy lab whose spec went through {@link #fit}. */
+  public Expected run(Lab lab, Progress progress, int partitions) {
+    dev.kafkarecovery.lab.incident.Scenario sized = incident(label()).with(partitions);
+    sized.bringAbout(lab, progress);
+    sized.goOn(lab, progress);
+    return lab.expected();
+  }
+
+  private static dev.kafkarecovery.lab.incident.Scenario incident(String label) {
+    return dev.kafkarecovery.lab.incident.Scenario.named(label);
+  }
+}

@@ -1,0 +1,91 @@
+package dev.kafkarecovery.lab;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import java.lang.reflect.Executable;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The files and the documented Java API of released versions of the lab. */
+class ReleasedLabTest {
+
+  /** Each line of the resource is a class and one public member that a release had. */
+  @Test
+  void documented_classes_keep_their_members() throws Exception {
+    List<String> released =
+        Files.readAllLines(Path.of(getClass().getResource("/released-api.txt").toURI()));
+    assertThat(released).isNotEmpty();
+    for (String line : released) {
+      String[] parts = line.split(" ", 2);
+      assertThat(members(Class.forName("dev.kafkarecovery.lab." + parts[0])))
+          .as(parts[0])
+          .contains(parts[1]);
+    }
+  }
+
+  private static List<String> members(Class<?> type) {
+    List<String> all = new ArrayList<>();
+    Stream.of(type.getConstructors())
+        .forEach(one -> all.add(type.getSimpleName() + parameters(one)));
+    Stream.of(type.getMethods())
+        .forEach(
+            one ->
+                all.add(
+                    one.getReturnType().getSimpleName() + " " + one.getName() + parameters(one)));
+    Stream.of(type.getFields())
+        .forEach(one -> all.add(one.getType().getSimpleName() + " " + one.getName()));
+    return all;
+  }
+
+  private static String parameters(Executable member) {
+    return Stream.of(member.getParameterTypes())
+        .map(Class::getSimpleName)
+        .collect(joining(", ", "(", ")"));
+  }
+
+  @Test
+  void lab_properties_keeps_its_keys(@TempDir Path dir) {
+    LabLayout.lay(LabSpec.defaults(), dir, Path.of("/jars"));
+    var lines = LabFile.load(dir).lines();
+    assertThat(lines)
+        .containsEntry("controller.id", "100")
+        .containsKeys("bootstrap.servers", "kafka.version", "kafka.jars", "brokers");
+    for (String key : List.of("port", "jmx.port", "log.dirs", "pid", "started")) {
+      assertThat(lines).containsKeys("controller." + key, "broker.4." + key);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "'waiting':{'lastInSync':3,'heals':true,'logEndOffsets':{'2':60,'3':99},'lostByElectingNow':39}",
+        "'diverged':{'candidate':2,'logStartOffsets':{'1':110},'cutTo':{'1':{'2':0}},'committed':{},'openTransactions':{}}",
+        "'diverged':{'candidate':2,'committed':{'g':150},'openTransactions':{'3':[17]}}"
+      })
+  void expected_json_opens_whole(String extra) throws Exception {
+    String json =
+        ("{'partitions':[{'topic':'t','partition':0,'expectedLeader':2,'case':'c',"
+                + "'logEndOffsets':{'2':60},'lastWrittenEpochs':{'2':0},"
+                + extra
+                + "}]}")
+            .replace('\'', '"');
+    ObjectMapper mapper = new ObjectMapper();
+    assertThat(mapper.readTree(Expected.fromJson(json).toJson())).isEqualTo(mapper.readTree(json));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void every_scenario_is_found_by_its_label(Scenario scenario) {
+    assertThat(Scenario.named(scenario.label())).isSameAs(scenario);
+  }
+}
