@@ -149,6 +149,7 @@ public final class ElectLeadersCommand implements Callable<Integer> {
           output.lines(new PlanSummary(ready.elections()).sentences(decisions));
         }
         output.table(PlanSummary.table(ready.elections()));
+        runner.warn(ready, snapshot);
       }
       runner.checkLostBrokers(plan.declaredLost(), snapshot);
       if (options.dryRun()) {

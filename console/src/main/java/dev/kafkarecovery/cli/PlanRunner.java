@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionListener;
+import dev.kafkarecovery.execute.ExecutionListener.Step;
 import dev.kafkarecovery.execute.PlanExecutor;
 import dev.kafkarecovery.execute.RecordSaver;
 import dev.kafkarecovery.execute.RecoveryReport;
@@ -27,6 +28,7 @@ import dev.kafkarecovery.salvage.Salvager;
 import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.PlanSummary;
 import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.WarningText;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -116,6 +118,14 @@ final class PlanRunner {
     for (String warning : LostBrokerText.warnings(lost, snapshot)) {
       report.warn(warning);
       output.error(warning);
+    }
+  }
+
+  /** Prints what there is to know about a plan besides its loss. */
+  void warn(RecoveryPlan plan, ClusterSnapshot snapshot) {
+    for (String sentence : WarningText.sentences(plan.elections(), snapshot)) {
+      report.warn(sentence);
+      output.error(sentence);
     }
   }
 

@@ -278,6 +278,9 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     }
     runner.checkLostBrokers(lostBrokers.ids(), snapshot);
     report.heldBack(awaited(decisions, recovery));
+    if (!automated) {
+      runner.warn(plan(snapshot, decisions), snapshot);
+    }
     if (saveSnapshot != null && !options.dryRun()) {
       SnapshotFile.write(saveSnapshot, snapshot, overwrite);
       output.line("snapshot: " + saveSnapshot);
@@ -348,6 +351,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       PlanRunner runner) {
     Set<TopicPartition> awaited = awaited(decisions, recovery);
     RecoveryPlan plan = runner.withinMaxLoss(plan(snapshot, decisions), awaited);
+    runner.warn(plan, snapshot);
     if (plan.elections().isEmpty() && awaited.isEmpty()) {
       return;
     }

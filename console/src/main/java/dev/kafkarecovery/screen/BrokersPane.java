@@ -7,8 +7,8 @@ import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.text.BrokerOutlook;
 import dev.kafkarecovery.text.RecoveryText;
-import dev.kafkarecovery.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -29,8 +29,11 @@ final class BrokersPane {
     snapshot.brokers().stream()
         .filter(broker -> !broker.live() || silent(broker))
         .sorted(
-            Comparator.comparing(this::timeLeft)
-                .thenComparing(broker -> -incident.bringsBack(broker.id()))
+            Comparator.comparing((Broker broker) -> !warns(broker))
+                .thenComparing(this::timeLeft)
+                .thenComparing(
+                    broker ->
+                        -incident.outlook(broker.id()).map(BrokerOutlook::bringsBack).orElse(0))
                 .thenComparing(Broker::id))
         .forEach(absent::add);
   }
@@ -39,6 +42,10 @@ final class BrokersPane {
     return Optional.ofNullable(incident.recovery().get(broker.id()))
         .flatMap(known -> known.timeLeft().asOptional())
         .orElse(Duration.ofDays(1));
+  }
+
+  private boolean warns(Broker broker) {
+    return incident.outlook(broker.id()).filter(BrokerOutlook::warns).isPresent();
   }
 
   private boolean silent(Broker broker) {
@@ -77,6 +84,11 @@ final class BrokersPane {
     Role role = coming ? Role.WAITING : Role.OFFLINE;
     canvas.put(0, y, Text.left("" + broker.id(), 5), Role.STRONG);
     int x = canvas.put(5, y, Text.left(state, 17), role);
+    String outlook = incident.outlook(broker.id()).map(one -> one.text(coming)).orElse("");
+    if (warns(broker)) {
+      canvas.putRight(canvas.width(), y, outlook, Role.LOSS);
+      return;
+    }
     int width = canvas.width() < 86 ? 10 : 20;
     if (coming && recovery.orElseThrow().loaded() >= 0) {
       double loaded = recovery.orElseThrow().loaded();
@@ -86,12 +98,11 @@ final class BrokersPane {
     if (coming) {
       canvas.put(x + width + 8, y, RecoveryText.timeLeft(recovery.orElseThrow()), Role.WAITING);
     }
-    int brings = incident.bringsBack(broker.id());
+
     if (lost && coming) {
       canvas.putRight(canvas.width(), y, "declared lost (b: undo)", Role.LOSS);
-    } else if (brings > 0 && !lost) {
-      canvas.putRight(
-          canvas.width(), y, "brings back " + Words.count(brings, "partition"), Role.TEXT);
+    } else if (!lost) {
+      canvas.putRight(canvas.width(), y, outlook, Role.TEXT);
     }
   }
 

@@ -8,9 +8,11 @@ import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Decision.Kind;
+import dev.kafkarecovery.plan.KeepDown;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.text.BrokerOutlook;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.Words;
 import java.time.Instant;
@@ -38,7 +40,7 @@ final class Incident {
   /** Who made them. */
   private RecoveryPlanner planner = RecoveryPlanner.SNAPSHOT_ONLY;
 
-  private final Map<Integer, Integer> bringsBack = new HashMap<>();
+  private Map<Integer, BrokerOutlook> outlooks = Map.of();
   private final Map<TopicPartition, Integer> chosenLeaders = new HashMap<>();
   private final Map<TopicPartition, String> notes = new HashMap<>();
   private final Map<TopicPartition, ElectionResult> results = new HashMap<>();
@@ -134,10 +136,14 @@ final class Incident {
   }
 
   private void decide(List<PartitionState> partitions) {
-    RecoveryPlanner next = new RecoveryPlanner(lostBrokers, recovery);
+    Set<Integer> keepDown =
+        snapshot()
+            .map(seen -> KeepDown.brokers(seen.with(partitions), lostBrokers))
+            .orElse(Set.of());
+    RecoveryPlanner next = new RecoveryPlanner(lostBrokers, recovery, keepDown);
     Map<TopicPartition, Decision> last = decisions;
     decisions = new LinkedHashMap<>();
-    bringsBack.clear();
+
     boolean samePlanner = next.equals(planner);
     boolean same = true;
     for (PartitionState partition : partitions) {
@@ -154,10 +160,10 @@ final class Incident {
       }
       if (decision.kind() != Kind.HAS_LEADER) {
         decisions.put(partition.id(), decision);
-        decision.bringsBack().ifPresent(broker -> bringsBack.merge(broker, 1, Integer::sum));
       }
     }
     planner = next;
+    outlooks = BrokerOutlook.of(decisions.values());
     changes += same && decisions.size() == last.size() ? 0 : 1;
   }
 
@@ -169,6 +175,7 @@ final class Incident {
   private static boolean same(Decision one, Decision other) {
     return one.partition().equals(other.partition())
         && one.kind() == other.kind()
+        && one.keepDown().equals(other.keepDown())
         && one.brokers().equals(other.brokers())
         && one.loss().equals(other.loss());
   }
@@ -178,9 +185,9 @@ final class Incident {
     return changes;
   }
 
-  /** How many partitions get a leader when this broker alone comes back. */
-  int bringsBack(int broker) {
-    return bringsBack.getOrDefault(broker, 0);
+  /** What starting this broker would do; empty if no partition depends on it. */
+  Optional<BrokerOutlook> outlook(int broker) {
+    return Optional.ofNullable(outlooks.get(broker));
   }
 
   /** The decisions about all offline partitions, by name. */

@@ -80,6 +80,18 @@ final class PartitionPane {
     for (String sentence : DecisionText.sentences(decision, incident.recovery())) {
       y = draw(canvas, y, sentence, Role.DIM);
     }
+    for (Replica replica : partition.replicas()) {
+      if (replica.storage().isPresent()) {
+        y =
+            draw(
+                canvas,
+                y,
+                "Broker %d: %s in %s"
+                    .formatted(
+                        replica.broker(), ReplicaText.size(replica), ReplicaText.logDir(replica)),
+                Role.DIM);
+      }
+    }
   }
 
   /** Gives the row after the sentence. */

@@ -14,6 +14,7 @@ import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.PlanSummary;
+import dev.kafkarecovery.text.WarningText;
 import dev.kafkarecovery.text.Words;
 import java.time.Duration;
 import java.time.Instant;
@@ -33,6 +34,8 @@ final class ReviewScreen extends Screen {
   private static final DataLoss UNKNOWN =
       new DataLoss(OptionalLong.empty(), 0, 0, 0, List.of(), List.of());
 
+  private static final int MIN_ROWS = 3;
+
   private final App app;
   private final Session session;
   private final RecoveryPlan plan;
@@ -43,6 +46,7 @@ final class ReviewScreen extends Screen {
 
   private final LineInput answer = new LineInput("");
   private final List<String> sentences;
+  private final List<String> warnings;
   private final List<TopicPartition> offsetsFirst;
 
   /** Consumer groups and transactions that are concerned; empty until they are known. */
@@ -76,6 +80,8 @@ final class ReviewScreen extends Screen {
     sentences.addAll(
         1,
         LostBrokerText.warnings(plan.declaredLost(), session.incident().snapshot().orElseThrow()));
+
+    warnings = WarningText.sentences(plan.elections(), session.incident().snapshot().orElseThrow());
     offsetsFirst = offsetsFirst();
     session.dependents(lossy, found -> dependents = List.of(groups(found), transactions(found)));
   }
@@ -187,15 +193,26 @@ final class ReviewScreen extends Screen {
         mark = "  ";
       }
     }
-    List<String> below = below();
-    List<String> wrapped = new ArrayList<>();
-    below.forEach(sentence -> wrapped.addAll(Text.wrap(sentence, inside.width())));
-    int rows = Math.max(1, inside.height() - y - wrapped.size() - 5);
-    drawTable(inside.part(0, y + 1, inside.width(), rows + 1));
-    int at = y + rows + 3;
+    List<String> notes = new ArrayList<>();
+    warnings.forEach(sentence -> notes.addAll(Text.wrap(sentence, inside.width())));
+    int warned = notes.size();
+    below().forEach(sentence -> notes.addAll(Text.wrap(sentence, inside.width())));
+    int height = Math.max(Math.min(MIN_ROWS, rows.size()), inside.height() - y - notes.size() - 5);
+    int at = y + height + 3;
     int question = inside.height() - 1;
-    for (int i = 0; i < wrapped.size() && at < question; i++) {
-      inside.put(0, at++, wrapped.get(i), Role.TEXT);
+    int hidden = Math.max(0, notes.size() - (question - 1 - at));
+    // Notes that do not fit scroll along with the table.
+    first = Math.max(0, Math.min(first, Math.max(hidden, rows.size() - height)));
+    drawTable(inside.part(0, y + 1, inside.width(), height + 1));
+    for (int i = Math.min(first, hidden); i < notes.size() && at < question - 1; i++) {
+      inside.put(0, at++, notes.get(i), i < warned ? Role.WAITING : Role.TEXT);
+    }
+    if (first < hidden) {
+      inside.putRight(
+          inside.width(),
+          question - 1,
+          Words.count(hidden - first, "more line") + ": scroll down",
+          Role.NOTICE);
     }
     drawQuestion(inside, question);
   }
@@ -218,9 +235,9 @@ final class ReviewScreen extends Screen {
     canvas.put(name, 0, "NEW LEADER", Role.COLUMN_HEAD);
     canvas.put(loss, 0, "DATA LOSS", Role.COLUMN_HEAD);
     int height = canvas.height() - 1;
-    first = Math.max(0, Math.min(first, rows.size() - height));
-    for (int y = 0; y < height && first + y < rows.size(); y++) {
-      PlannedElection election = rows.get(first + y);
+    int top = Math.max(0, Math.min(first, rows.size() - height));
+    for (int y = 0; y < height && top + y < rows.size(); y++) {
+      PlannedElection election = rows.get(top + y);
       canvas.put(0, y + 1, Text.cutMiddle(election.id().toString(), name - 1), Role.TEXT);
       canvas.put(name, y + 1, "" + election.leader(), Role.TEXT);
       String words = PlanSummary.loss(election);
@@ -230,7 +247,7 @@ final class ReviewScreen extends Screen {
           Text.cut(words, canvas.width() - loss),
           loss(election).none() ? Role.DONE : Role.LOSS);
     }
-    int more = rows.size() - first - height;
+    int more = rows.size() - top - height;
     if (more > 0) {
       canvas.putRight(
           canvas.width(), height, "%s more below".formatted(Words.number(more)), Role.DIM);

@@ -37,7 +37,9 @@ public final class DecisionText {
           yield "live replicas have all records";
         }
         if (!decision.brokers().isEmpty()) {
-          yield "last in sync on " + Words.ids(decision.brokers());
+          yield "last in sync on "
+              + Words.ids(decision.brokers())
+              + RestartAdvice.qualifier(decision);
         }
         List<Integer> emptied = lostRecords(decision.partition());
         if (!emptied.isEmpty()) {
@@ -56,7 +58,7 @@ public final class DecisionText {
           "no replica up, "
               + (decision.brokers().isEmpty()
                   ? "all lost"
-                  : "needs " + Words.ids(decision.brokers()));
+                  : "needs " + Words.ids(decision.brokers()) + RestartAdvice.qualifier(decision));
       case HAS_LEADER -> "led again";
     };
   }
@@ -104,6 +106,22 @@ public final class DecisionText {
 
   /** What to do now, and what it buys. */
   public static String nextStep(Decision decision) {
+    boolean waits =
+        decision.kind() == Decision.Kind.AWAIT_BROKER
+            || decision.kind() == Decision.Kind.NO_REPLICA
+            || (decision.kind() == Decision.Kind.ELECT_NEWEST && !decision.loss().none());
+    return RestartAdvice.instead(decision)
+        .filter(any -> waits)
+        .orElseGet(() -> usualStep(decision));
+  }
+
+  private static String bringBack(Decision decision) {
+    return diskOffline(decision)
+        ? "repair " + Words.ids(decision.brokers())
+        : RestartAdvice.start(decision);
+  }
+
+  private static String usualStep(Decision decision) {
     return switch (decision.kind()) {
       case ELECT_IN_SYNC -> decision.loss().none() ? "elect now" : "look before you elect";
       case AWAIT_BROKER ->
@@ -117,8 +135,9 @@ public final class DecisionText {
       case NO_REPLICA ->
           decision.brokers().isEmpty()
               ? "create empty replicas"
-              : (starting(decision) ? "wait for " : diskOffline(decision) ? "repair " : "start ")
-                  + Words.ids(decision.brokers());
+              : starting(decision)
+                  ? "wait for " + Words.ids(decision.brokers())
+                  : bringBack(decision);
       case HAS_LEADER -> "";
     };
   }
@@ -128,12 +147,11 @@ public final class DecisionText {
       return "elect now";
     }
     if (!decision.brokers().isEmpty()) {
-      String verb = diskOffline(decision) ? "repair" : "start";
-      return "%s %s, or elect".formatted(verb, Words.ids(decision.brokers()));
+      return bringBack(decision) + ", or elect";
     }
     List<Integer> emptied = lostRecords(decision.partition());
     if (!emptied.isEmpty()) {
-      return "elect before %s is back".formatted(Words.ids(emptied));
+      return "keep %s down, elect".formatted(Words.ids(emptied));
     }
     List<Integer> unseen = decision.loss().unseen();
     return unseen.isEmpty() ? "elect" : "repair %s, or elect".formatted(Words.ids(unseen));
@@ -159,7 +177,7 @@ public final class DecisionText {
 
   /** All of it in whole sentences. */
   public static List<String> sentences(Decision decision, Map<Integer, BrokerRecovery> recovery) {
-    List<String> sentences = new ArrayList<>();
+    List<String> sentences = new ArrayList<>(RestartAdvice.warnings(decision));
     switch (decision.kind()) {
       case ELECT_IN_SYNC -> inSync(decision, sentences);
       case AWAIT_BROKER -> awaited(decision, recovery, sentences);
@@ -167,7 +185,7 @@ public final class DecisionText {
       case UNDECIDED -> {
         whyUndecided(decision.partition(), sentences);
         if (!decision.brokers().isEmpty()) {
-          sentences.add(comesBack(decision));
+          sentences.add(RestartAdvice.comesBack(decision));
         }
       }
       case NO_REPLICA -> noReplica(decision, sentences);
@@ -182,6 +200,7 @@ public final class DecisionText {
           "A log directory is offline: repair it, then restart the broker with it. Without it the broker would lead with an empty log, and the others would remove theirs.");
     }
     int leader = decision.leader().orElse(-1);
+    sentences.addAll(WarningText.limits(decision.partition(), leader));
     if (ControllerRule.removes(decision.partition(), leader)) {
       sentences.add(capital(removedNext(leader)) + ".");
     } else if (decision
@@ -228,7 +247,8 @@ public final class DecisionText {
                     .asOptional()
                     .map(time -> ", ready in " + Words.about(time))
                     .orElse("")));
-    sentences.add("Then the partition has a leader by itself, and nothing is lost.");
+    sentences.add(
+        "Then the partition has a leader by itself, and nothing is lost if the data is intact.");
     for (int broker : decision.brokers()) {
       Optional.ofNullable(recovery.get(broker))
           .filter(known -> known.restarts() > 0)
@@ -276,7 +296,7 @@ public final class DecisionText {
               .formatted(Words.number(loss.older()), Words.are(loss.older())));
     }
     List<Integer> emptied = lostRecords(decision.partition());
-    keepDown(emptied, sentences);
+
     List<Integer> unread = new ArrayList<>(loss.unseen());
     unread.removeAll(emptied);
     if (!unread.isEmpty()) {
@@ -288,7 +308,7 @@ public final class DecisionText {
     if (loss.none()) {
       sentences.add("Electing it loses nothing: no other log has more.");
     } else if (!decision.brokers().isEmpty()) {
-      sentences.add(comesBack(decision));
+      sentences.add(RestartAdvice.comesBack(decision));
     }
     List<Integer> partly = decision.partly();
     if (!partly.isEmpty()) {
@@ -312,26 +332,6 @@ public final class DecisionText {
     }
   }
 
-  private static void keepDown(List<Integer> emptied, List<String> sentences) {
-    if (!emptied.isEmpty()) {
-      boolean one = emptied.size() == 1;
-      sentences.add(
-          "%s %s in sync and lost records. Keep %s down until the partition has a leader: else Kafka may elect %s, and the others remove the records that are missing there."
-              .formatted(
-                  capital(Words.brokers(emptied)),
-                  one ? "was" : "were",
-                  one ? "it" : "them",
-                  one ? "it" : "one of them"));
-    }
-  }
-
-  private static String comesBack(Decision decision) {
-    boolean one = decision.brokers().size() == 1;
-    return "If %s %s back with %s data, nothing is lost."
-        .formatted(
-            Words.brokers(decision.brokers()), one ? "comes" : "come", one ? "its" : "their");
-  }
-
   /** The stopped brokers whose disks hold records that the new leader does not have. */
   private static List<Integer> disksWithMore(PartitionState partition, int leader) {
     ReplicaLog elected = partition.log(leader).orElseThrow();
@@ -340,7 +340,8 @@ public final class DecisionText {
         .filter(
             replica -> {
               ReplicaLog log = replica.log().asOptional().orElseThrow();
-              return !Truncation.offset(elected, log).equals(OptionalLong.of(log.endOffset()));
+              return log.localStartOffset().orElse(-1) < log.endOffset()
+                  && !Truncation.offset(elected, log).equals(OptionalLong.of(log.endOffset()));
             })
         .map(Replica::broker)
         .toList();
@@ -374,22 +375,15 @@ public final class DecisionText {
             .collect(Collectors.joining(", ", "No replica is up (", ").")));
     List<Integer> inSync = decision.partition().lastInSync();
     List<Integer> emptied = lostRecords(decision.partition());
-    if (!emptied.containsAll(decision.brokers())) {
-      keepDown(emptied, sentences);
-    }
+
     if (decision.brokers().isEmpty()) {
       sentences.add(
           decision.partition().replicas().stream().anyMatch(Replica::readable)
               ? "All its brokers are declared lost. Their records are on the disks that are read here: create empty replicas, then put the records back."
               : "All its brokers are declared lost, and with them all its records. It can get new, empty replicas.");
     } else if (inSync.containsAll(decision.brokers()) && !emptied.containsAll(decision.brokers())) {
-      sentences.add(
-          "%s %s, which %s in sync last: then nothing is lost."
-              .formatted(
-                  starting(decision) ? "Wait for" : "Bring back",
-                  Words.brokers(decision.brokers()),
-                  decision.brokers().size() == 1 ? "was" : "were"));
-    } else {
+      sentences.add(RestartAdvice.comesBack(decision));
+    } else if (decision.heldBack().isEmpty()) {
       sentences.add(
           "%s %s: records are lost, but not all."
               .formatted(
@@ -409,6 +403,7 @@ public final class DecisionText {
           case RECOVERING -> "has not loaded this log yet";
           case LOG_DIR_OFFLINE -> "has an offline log directory";
           case NO_REPLICA -> "has no replica of it";
+          case NOT_SUPPLIED -> "has no log of it in the supplied directories";
           case NOT_AUTHORIZED -> "may not be read";
           case UNSUPPORTED -> "cannot tell";
           case FAILED -> "failed";

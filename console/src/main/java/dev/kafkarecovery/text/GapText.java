@@ -38,6 +38,12 @@ public final class GapText {
               + " controllers back first.";
       case LOG_DIRS ->
           "The disk of broker %s is not read, or not all of it%s.".formatted(gap.subject(), detail);
+      case LOG_FILE ->
+          "A bad file on the disk of broker %s is ignored%s. All records can still be read."
+              .formatted(gap.subject(), detail);
+      case KEEP_DOWN ->
+          "Keep broker %s down: it lost records of offline partitions that are not listed here%s. Elect those first."
+              .formatted(gap.subject(), detail);
       case PROGRESS -> "Log recovery of broker %s is unknown%s.".formatted(gap.subject(), detail);
     };
   }

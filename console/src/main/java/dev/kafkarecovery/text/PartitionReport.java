@@ -14,7 +14,6 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -105,7 +104,9 @@ public final class PartitionReport {
             .column("EPOCH", Align.RIGHT)
             .column("LAST RECORD", Align.LEFT)
             .column("NEW LEADER", Align.RIGHT)
-            .column("IF IT LEADS", Align.LEFT);
+            .column("IF IT LEADS", Align.LEFT)
+            .column("SIZE", Align.RIGHT)
+            .column("LOG DIR", Align.LEFT);
     for (Decision decision : decisions) {
       for (Replica replica : decision.partition().replicas()) {
         boolean chosen = decision.leader().isPresent();
@@ -120,7 +121,9 @@ public final class PartitionReport {
             chosen
                 ? ReplicaText.ifLeads(
                     decision.partition(), decision.leader().getAsInt(), decision.loss(), replica)
-                : "-");
+                : "-",
+            ReplicaText.size(replica),
+            ReplicaText.logDir(replica));
       }
     }
     return table;
@@ -130,15 +133,15 @@ public final class PartitionReport {
   public static List<String> brokers(
       ClusterSnapshot snapshot, List<Decision> decisions, Map<Integer, BrokerRecovery> recovery) {
     List<String> lines = new ArrayList<>();
+    Map<Integer, BrokerOutlook> outlooks = BrokerOutlook.of(decisions);
     for (Broker broker : snapshot.brokers()) {
       if (broker.live()) {
         continue;
       }
       Optional<BrokerRecovery> known = Optional.ofNullable(recovery.get(broker.id()));
-      long brings =
-          decisions.stream()
-              .filter(one -> one.bringsBack().equals(OptionalInt.of(broker.id())))
-              .count();
+      boolean starting = known.filter(BrokerRecovery::comingBack).isPresent();
+      String outlook =
+          Optional.ofNullable(outlooks.get(broker.id())).map(one -> one.text(starting)).orElse("");
       lines.add(
           "broker %d: %s%s%s"
               .formatted(
@@ -151,9 +154,7 @@ public final class PartitionReport {
                       .filter(BrokerRecovery::comingBack)
                       .map(one -> ", " + RecoveryText.timeLeft(one))
                       .orElse(""),
-                  brings == 0
-                      ? ""
-                      : "; its return brings back " + Words.count(brings, "partition")));
+                  outlook.isEmpty() ? "" : "; " + outlook));
     }
     return lines;
   }

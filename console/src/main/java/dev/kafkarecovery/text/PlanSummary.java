@@ -154,15 +154,34 @@ public final class PlanSummary {
     Set<Integer> coming = new TreeSet<>();
     Set<Integer> startable = new TreeSet<>();
     Set<Integer> partly = new TreeSet<>();
+    Set<Integer> keepDown = new TreeSet<>();
+    int canWait = 0;
     int saved = 0;
     for (Decision decision : decisions) {
       if (planned.contains(decision.id())) {
+        keepDown.addAll(decision.keepDown());
+        if (!decision.heldBack().isEmpty()) {
+          canWait += decision.loss().none() ? 0 : 1;
+          continue;
+        }
         boolean starting = decision.kind() == Kind.AWAIT_BROKER;
         saved += starting || decision.brokers().isEmpty() || decision.loss().none() ? 0 : 1;
         partly.addAll(decision.partly());
         (starting ? coming : startable).addAll(decision.brokers());
       }
     }
+    if (!keepDown.isEmpty()) {
+      sentences.add(
+          "Keep %s down until the partitions whose records %s lost have leaders.%s"
+              .formatted(
+                  Words.brokers(keepDown),
+                  keepDown.size() == 1 ? "it" : "they",
+                  canWait == 0
+                      ? ""
+                      : " %s of these can wait for a restart after that, and may then lose nothing."
+                          .formatted(Words.number(canWait))));
+    }
+    partly.removeAll(keepDown);
     startable.removeAll(coming);
     if (!coming.isEmpty()) {
       sentences.add(
@@ -172,9 +191,10 @@ public final class PlanSummary {
     }
     if (!startable.isEmpty()) {
       sentences.add(
-          "Bring %s back first if you can: nothing is lost %sthen."
+          "Bring %s back first if you can, but only with %s data intact: nothing is lost %sthen."
               .formatted(
                   Words.brokers(startable),
+                  startable.size() == 1 ? "its" : "their",
                   saved < lossy ? "in %s ".formatted(Words.count(saved, "partition")) : ""));
     }
     partly.removeAll(coming);

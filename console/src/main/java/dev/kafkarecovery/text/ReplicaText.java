@@ -39,7 +39,11 @@ public final class ReplicaText {
     return recovery
         .filter(BrokerRecovery::comingBack)
         .map(RecoveryText::state)
-        .orElseGet(() -> state(replica.state()));
+        .orElseGet(
+            () ->
+                replica.log().isUnknown(Reason.NO_REPLICA)
+                    ? "down, log gone"
+                    : state(replica.state()));
   }
 
   public static String endOffset(Replica replica) {
@@ -61,6 +65,18 @@ public final class ReplicaText {
         .orElse(Words.UNKNOWN);
   }
 
+  /** The size of the local segments. */
+  public static String size(Replica replica) {
+    boolean tiered =
+        replica.log().asOptional().filter(log -> log.localStartOffset().isPresent()).isPresent();
+    return replica.storage().map(storage -> Words.size(storage.sizeBytes())).orElse(Words.UNKNOWN)
+        + (tiered ? " + remote" : "");
+  }
+
+  public static String logDir(Replica replica) {
+    return replica.storage().map(Replica.Storage::logDir).orElse(Words.UNKNOWN);
+  }
+
   public static String lastRecord(Replica replica, Instant now) {
     return replica
         .log()
@@ -69,7 +85,7 @@ public final class ReplicaText {
             log ->
                 log.lastTimestampMs().isPresent()
                     ? Words.time(Instant.ofEpochMilli(log.lastTimestampMs().getAsLong()), now)
-                    : "none")
+                    : log.empty() ? "none" : Words.UNKNOWN)
         .orElse(Words.UNKNOWN);
   }
 
@@ -85,6 +101,9 @@ public final class ReplicaText {
       return newest ? "newest log, leads" : "leads";
     }
     if (replica.log() instanceof Observed.Unknown<ReplicaLog> why) {
+      if (why.reason() == Reason.NO_REPLICA && !replica.online()) {
+        return "starts empty";
+      }
       if (loss.gone().contains(replica.broker())) {
         return "declared lost";
       }

@@ -1,6 +1,8 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
@@ -9,6 +11,7 @@ import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.PlannedElection.Basis;
 import dev.kafkarecovery.plan.ResultCode;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
@@ -23,7 +26,11 @@ public final class ResultText {
         result.leader().isPresent() ? "broker " + result.leader().getAsInt() : "another broker";
     String detail = result.detail().isEmpty() ? "" : " (%s)".formatted(result.detail());
     return switch (result.code()) {
-      case ELECTED -> "broker %d leads%s".formatted(designated, cost(result));
+      case ELECTED ->
+          result.leader().orElse(designated) == designated
+              ? "broker %d leads%s".formatted(designated, cost(result))
+              : "%s took over with all records of broker %d%s"
+                  .formatted(leader, designated, cost(result));
       case HAS_LEADER ->
           "%s leads already%s".formatted(leader, result.asPlanned() ? cost(result) : "");
       case CAME_BACK, CAME_BACK_WITH_LOSS ->
@@ -55,9 +62,7 @@ public final class ResultText {
                   .formatted(designated);
       case REASSIGNMENT_UNKNOWN ->
           "whether a reassignment is in flight is unknown%s".formatted(detail);
-      case CORDONED ->
-          "the order of its replicas cannot be changed: a log directory is cordoned%s"
-              .formatted(detail);
+      case CORDONED -> cordoned(result);
       case SALVAGE_FAILED -> "records could not be saved first%s".formatted(detail);
       case REFUSED -> "the cluster refused it%s".formatted(refusal(result));
       case NO_CONTROLLER -> "no controller took the request%s".formatted(detail);
@@ -102,6 +107,18 @@ public final class ResultText {
     return compared && loss.none()
         ? "broker %d leads again with all records".formatted(leader)
         : "broker %d leads again, which was in sync".formatted(leader);
+  }
+
+  private static String cordoned(ElectionResult result) {
+    int broker =
+        new ControllerAnswer(ControllerAnswer.Status.REFUSED, "", result.detail())
+            .refusedBroker()
+            .map(Map.Entry::getKey)
+            .orElse(result.election().leader());
+    boolean live =
+        result.seen().flatMap(seen -> seen.replica(broker)).map(Replica::online).orElse(true);
+    return "its replicas cannot be reordered while broker %d is cordoned; %s"
+        .formatted(broker, WarningText.uncordon(broker, live));
   }
 
   private static String refusal(ElectionResult result) {
@@ -156,11 +173,11 @@ public final class ResultText {
           case NO_LEADER -> "it has no leader, and the order decides who becomes one";
           case UNKNOWN_PARTITION -> "it does not exist any more";
           case REFUSED -> "the cluster refused it: " + result.detail();
-          case NOT_VERIFIED -> "it was sent and does not show yet; try again";
+          case NOT_VERIFIED -> "the cluster does not confirm the old order yet; try again";
           case NOT_SENT ->
               "nothing was sent" + (result.detail().isEmpty() ? "" : ": " + result.detail());
         };
-    return result.success()
+    return result.success() || result.code() == OrderResult.Code.CHANGED_SINCE
         ? "%s: %s".formatted(result.id(), reason)
         : "%s keeps a changed order of replicas (was %s): %s"
             .formatted(result.id(), result.before(), reason);
@@ -170,6 +187,9 @@ public final class ResultText {
     return switch (note.kind()) {
       case JOURNAL -> "Nothing more was sent, because %s.".formatted(note.detail());
       case SALVAGE -> DecisionText.capital(note.detail()) + ".";
+      case UNREGISTERED ->
+          "A reassignment removes the unregistered %s. Add replicas to restore the replication factor."
+              .formatted(note.detail());
       case FAULT -> "The run ended by a fault of this tool: %s.".formatted(note.detail());
     };
   }

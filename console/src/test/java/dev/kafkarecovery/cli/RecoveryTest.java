@@ -101,7 +101,7 @@ final class RecoveryTest {
         .startsWith("2 of 2 partitions are offline on fake-cluster, 2026-11-29 12:04:31Z\n")
         .containsPattern("lossy-0 +3 .* 100 +0 .* 3 ")
         .containsPattern("lossy-0 +1 .* \\? +\\? ")
-        .containsPattern("1 +last in sync on 1 +3 +what only 1 has +start 1, or elect");
+        .containsPattern("1 +last in sync on 1 +3 +what only 1 has +start 1 if intact, or elect");
     assertThat(rig.nothingSent()).isTrue();
     assertThat(rig.files()).isEmpty();
   }

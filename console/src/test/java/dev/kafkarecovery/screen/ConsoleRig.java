@@ -216,7 +216,8 @@ class ConsoleRig implements Display {
                         one.host(),
                         one.port(),
                         "rack-" + (char) ('a' + one.id() % 3),
-                        one.state()))
+                        one.state(),
+                        one.logDirs()))
             .toList(),
         104_216,
         seen.partitions(),

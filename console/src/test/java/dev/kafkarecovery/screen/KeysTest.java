@@ -243,7 +243,7 @@ class KeysTest {
 
   @Test
   void a_lost_broker_is_not_waited_for() {
-    assertThat(show(Scene.MAIN).row("sync on 106")).contains("start 106, or elect");
+    assertThat(show(Scene.MAIN).row("sync on 106")).contains("start 106 if intact, or elect");
     assertThat(show(Scene.BROKER_LOST).row("what only 106 had")).endsWith(" elect");
   }
 

@@ -1,5 +1,10 @@
 package dev.kafkarecovery.cluster;
 
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
 /**
  * What the controller answered about one partition of a request that changes it. Never a proof of
  * what happened.
@@ -23,10 +28,27 @@ public record ControllerAnswer(Status status, String error, String message) {
     UNKNOWN
   }
 
+  /** Both cases are INVALID_REPLICA_ASSIGNMENT, and only the message tells them apart. */
+  private static final Pattern REFUSED_BROKER =
+      Pattern.compile("includes broker (\\d{1,9}), but (?:(no such broker)|.*cordoned)");
+
   public static final ControllerAnswer DONE = new ControllerAnswer(Status.DONE, "NONE", "");
 
   /** Such as {@code NOT_CONTROLLER: ...}. */
   public String text() {
     return message.isEmpty() ? error : error + ": " + message;
+  }
+
+  /** The broker that the controller would not accept in an assignment, and why. */
+  public Optional<Map.Entry<Integer, Replica.Restriction>> refusedBroker() {
+    Matcher found = REFUSED_BROKER.matcher(message);
+    return found.find()
+        ? Optional.of(
+            Map.entry(
+                Integer.valueOf(found.group(1)),
+                found.group(2) == null
+                    ? Replica.Restriction.CORDONED
+                    : Replica.Restriction.UNREGISTERED))
+        : Optional.empty();
   }
 }

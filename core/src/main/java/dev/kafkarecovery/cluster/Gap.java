@@ -22,6 +22,10 @@ public record Gap(Kind kind, String subject, String detail) {
     /** A broker's add-on, JMX port or metrics page did not answer as it should. */
     PROGRESS,
     /** Log directories of a stopped broker, or some of what is in them, are not read. */
-    LOG_DIRS
+    LOG_DIRS,
+    /** A file in a stopped broker's log directory was ignored. All records can still be read. */
+    LOG_FILE,
+    /** A stopped broker lost records of offline partitions that were not asked for. */
+    KEEP_DOWN
   }
 }

@@ -33,8 +33,10 @@ public sealed interface Observed<T> {
     LOG_DIR_OFFLINE,
     /** The broker has no replica of this partition, or one of an earlier topic of that name. */
     NO_REPLICA,
+    /** The log is in none of the supplied log directories, and the broker may have others. */
+    NOT_SUPPLIED,
     NOT_AUTHORIZED,
-    /** The broker does not know the request, or the log has an old format. */
+    /** The broker does not know the request. */
     UNSUPPORTED,
     FAILED
   }

@@ -4,6 +4,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * A partition as the cluster's metadata and the brokers of its replicas describe it.
@@ -119,5 +121,14 @@ public record PartitionState(
         elr,
         lastKnownElr,
         newReassignment);
+  }
+
+  /** The brokers of the replicas that meet a condition, in assignment order. */
+  public List<Integer> brokers(Predicate<Replica> condition) {
+    return replicas.stream().filter(condition).map(Replica::broker).toList();
+  }
+
+  public PartitionState mapReplicas(UnaryOperator<Replica> change) {
+    return withReplicas(replicas.stream().map(change).toList());
   }
 }

@@ -1,12 +1,37 @@
 package dev.kafkarecovery.cluster;
 
+import java.util.Optional;
+
 /**
  * A replica of a partition.
  *
  * @param state whether the controller could elect it
  * @param log what its log holds, or why that is unknown
+ * @param storage where its broker keeps it; empty if unknown
+ * @param restriction why a reassignment may not be able to name its broker
  */
-public record Replica(int broker, State state, Observed<ReplicaLog> log) {
+public record Replica(
+    int broker,
+    State state,
+    Observed<ReplicaLog> log,
+    Optional<Storage> storage,
+    Optional<Restriction> restriction) {
+  public Replica(int broker, State state, Observed<ReplicaLog> log) {
+    this(broker, state, log, Optional.empty(), Optional.empty());
+  }
+
+  /** The log directory of a replica and the size of its local segments. */
+  public record Storage(String logDir, long sizeBytes) {}
+
+  /** Why the controller refuses, or may refuse, an assignment that names a broker. */
+  public enum Restriction {
+    UNREGISTERED,
+    /** The broker is down, and the cluster does not tell whether it is still registered. */
+    POSSIBLY_UNREGISTERED,
+    /** All its log directories are cordoned. */
+    CORDONED
+  }
+
   /** Whether the controller could elect a replica, and if not, why. */
   public enum State {
     ONLINE,
@@ -37,6 +62,23 @@ public record Replica(int broker, State state, Observed<ReplicaLog> log) {
   }
 
   public Replica withLog(Observed<ReplicaLog> newLog) {
-    return new Replica(broker, state, newLog);
+    return withLog(state, newLog);
+  }
+
+  public Replica withLog(State newState, Observed<ReplicaLog> newLog) {
+    return new Replica(broker, newState, newLog, storage, restriction);
+  }
+
+  public Replica withStorage(Optional<Storage> newStorage) {
+    return new Replica(broker, state, log, newStorage, restriction);
+  }
+
+  public Replica withRestriction(Optional<Restriction> newRestriction) {
+    return new Replica(broker, state, log, storage, newRestriction);
+  }
+
+  public boolean is(Restriction wanted) {
+    return restriction.orElse(state == State.NOT_REGISTERED ? Restriction.UNREGISTERED : null)
+        == wanted;
   }
 }

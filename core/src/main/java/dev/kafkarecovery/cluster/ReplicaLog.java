@@ -13,13 +13,15 @@ import java.util.OptionalLong;
  *     other log of the partition that was read diverge; empty where the log knows no epoch
  * @param highWatermark what this replica knows to be committed; out of date after a kill
  * @param lastTimestampMs the time of the last record, in milliseconds since 1970
+ * @param localStartOffset present if the records before this offset are only in tiered storage
  */
 public record ReplicaLog(
     long startOffset,
     long endOffset,
     List<EpochEnd> epochs,
     long highWatermark,
-    OptionalLong lastTimestampMs) {
+    OptionalLong lastTimestampMs,
+    OptionalLong localStartOffset) {
   /** The epoch of a log that knows none: nothing was written, or all records were deleted. */
   public static final int NO_EPOCH = -1;
 
@@ -29,6 +31,16 @@ public record ReplicaLog(
       throw new IllegalArgumentException(
           "no log can start at %d and end at %d".formatted(startOffset, endOffset));
     }
+  }
+
+  /** A log without offloaded records. */
+  public ReplicaLog(
+      long startOffset,
+      long endOffset,
+      List<EpochEnd> epochs,
+      long highWatermark,
+      OptionalLong lastTimestampMs) {
+    this(startOffset, endOffset, epochs, highWatermark, lastTimestampMs, OptionalLong.empty());
   }
 
   /** The leader epoch of the last record; {@link #NO_EPOCH} if there is none. */
@@ -50,7 +62,9 @@ public record ReplicaLog(
     if (lastEpoch() <= epoch) {
       return Optional.of(this);
     }
-    List<EpochEnd> earlier = epochs.stream().filter(one -> one.epoch() <= epoch).toList();
+    // If a later epoch ends at 0, so did this one.
+    List<EpochEnd> earlier =
+        epochs.stream().filter(one -> one.epoch() <= epoch || one.endOffset() == 0).toList();
     // Where the log begins later, records were deleted, and nobody knows which there were.
     return earlier.stream()
         .findFirst()
@@ -72,6 +86,29 @@ public record ReplicaLog(
   }
 
   public ReplicaLog withEpochs(List<EpochEnd> newEpochs) {
-    return new ReplicaLog(startOffset, endOffset, newEpochs, highWatermark, lastTimestampMs);
+    return new ReplicaLog(
+        startOffset, endOffset, newEpochs, highWatermark, lastTimestampMs, localStartOffset);
+  }
+
+  /** The same log, whose records before this offset are only in tiered storage. */
+  public ReplicaLog offloadedBefore(long offset) {
+    long localStart = Math.min(offset, endOffset);
+    return new ReplicaLog(
+        startOffset,
+        endOffset,
+        epochs,
+        highWatermark,
+        lastTimestampMs,
+        localStart > startOffset ? OptionalLong.of(localStart) : OptionalLong.empty());
+  }
+
+  /** True if it ends in message format v0 or v1, which has no leader epochs. */
+  public boolean legacyFormat() {
+    return !empty() && epochs.isEmpty();
+  }
+
+  /** True if both logs end with the same record. */
+  public boolean sameEnd(ReplicaLog other) {
+    return lastEpoch() == other.lastEpoch() && endOffset == other.endOffset;
   }
 }

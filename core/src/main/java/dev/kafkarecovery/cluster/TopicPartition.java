@@ -16,6 +16,7 @@ public record TopicPartition(String topic, int partition) implements Comparable<
     return topic.equals("__consumer_offsets")
         || topic.equals("__transaction_state")
         || topic.equals("__share_group_state")
+        || topic.equals("__remote_log_metadata")
         || topic.equals("__cluster_metadata");
   }
 

@@ -8,14 +8,16 @@ import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
 import java.nio.channels.OverlappingFileLockException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -24,12 +26,22 @@ import java.util.stream.Stream;
 /**
  * A log directory of a stopped broker.
  *
+ * @param clusterId empty if it is not recorded
  * @param logs of all partitions in it
+ * @param ignored bad files of the directory itself
  */
-record BrokerDisk(Path directory, int broker, String clusterId, Map<TopicPartition, DiskLog> logs) {
-  /** Kafka renames the log of a partition that was moved away while its broker was down. */
+record BrokerDisk(
+    Path directory,
+    int broker,
+    String clusterId,
+    Map<TopicPartition, List<DiskLog>> logs,
+    DirectoryCheckpoints checkpoints,
+    List<String> ignored) {
+  private static final String META = "meta.properties";
+
+  /** Folders that end in {@code -delete} are not read. */
   private static final Pattern PARTITION =
-      Pattern.compile("([\\w.-]+)-(\\d{1,9})(\\.[0-9a-f]{32}-stray)?");
+      Pattern.compile("([\\w.-]+)-(\\d{1,9})(?:\\.[0-9a-f]{32}-(stray|future))?");
 
   BrokerDisk {
     logs = Map.copyOf(logs);
@@ -38,46 +50,85 @@ record BrokerDisk(Path directory, int broker, String clusterId, Map<TopicPartiti
   /**
    * Looks at what is in a directory, not at the logs themselves.
    *
+   * @param named the broker that the user says it belongs to
    * @throws ClusterException if it is none, cannot be read, or its broker runs
    */
-  static BrokerDisk open(Path directory) {
+  static BrokerDisk open(Path directory, Optional<Integer> named) {
     try {
-      Properties meta = new Properties();
-      try (InputStream in = Files.newInputStream(directory.resolve("meta.properties"))) {
-        meta.load(in);
+      Properties meta = meta(directory);
+      // With ZooKeeper it is broker.id.
+      Optional<Integer> written =
+          Optional.ofNullable(meta.getProperty("node.id", meta.getProperty("broker.id")))
+              .map(String::strip)
+              .filter(id -> id.matches("\\d{1,9}"))
+              .map(Integer::valueOf);
+      DirectoryCheckpoints checkpoints = DirectoryCheckpoints.read(directory);
+      Map<TopicPartition, List<DiskLog>> logs = logs(directory, checkpoints);
+      if (written.isEmpty() && logs.isEmpty()) {
+        throw new NoSuchFileException(META);
       }
-      // Brokers of ZooKeeper's time have a broker.id.
-      int broker = Integer.parseInt(meta.getProperty("node.id", meta.getProperty("broker.id")));
+      int broker =
+          written
+              .or(() -> named)
+              .orElseThrow(
+                  () ->
+                      refused(
+                          directory,
+                          "its meta.properties is missing or corrupt: name the broker, as in 3="
+                              + directory));
+      if (named.orElse(broker) != broker) {
+        throw refused(directory, "it is of broker " + broker);
+      }
       if (locked(directory)) {
         throw refused(directory, "broker %d runs on it: its own answers count".formatted(broker));
       }
-      Map<TopicPartition, Long> starts = offsets(directory, "log-start-offset-checkpoint");
-      Map<TopicPartition, Long> committed = offsets(directory, "replication-offset-checkpoint");
-      Map<TopicPartition, Long> flushed = offsets(directory, "recovery-point-offset-checkpoint");
-      Map<TopicPartition, DiskLog> logs = new HashMap<>();
-      try (Stream<Path> folders = Files.list(directory)) {
-        for (Path folder : (Iterable<Path>) folders::iterator) {
-          // Others were deleted, or are being copied.
-          Matcher name = PARTITION.matcher(String.valueOf(folder.getFileName()));
-          if (name.matches()) {
-            TopicPartition id = new TopicPartition(name.group(1), Integer.parseInt(name.group(2)));
-            DiskLog log =
-                new DiskLog(
-                    folder,
-                    starts.getOrDefault(id, 0L),
-                    committed.getOrDefault(id, Long.MAX_VALUE),
-                    flushed.getOrDefault(id, 0L));
-            logs.merge(id, log, (one, other) -> name.group(3) == null ? other : one);
-          }
-        }
+      List<String> ignored = new ArrayList<>(checkpoints.faults().toList());
+      if (written.isEmpty()) {
+        ignored.add(
+            "%s is missing or corrupt, so the broker ID is not verified"
+                .formatted(directory.resolve(META)));
       }
-      return new BrokerDisk(directory, broker, meta.getProperty("cluster.id", ""), logs);
+      return new BrokerDisk(
+          directory, broker, meta.getProperty("cluster.id", ""), logs, checkpoints, ignored);
     } catch (NoSuchFileException e) {
       throw refused(
           directory, "it has no meta.properties: name a directory of the broker's log.dirs");
-    } catch (IOException | UncheckedIOException | IllegalArgumentException e) {
+    } catch (IOException | UncheckedIOException e) {
       throw refused(directory, reason(e));
     }
+  }
+
+  private static Properties meta(Path directory) throws IOException {
+    Properties meta = new Properties();
+    try (InputStream in = Files.newInputStream(directory.resolve(META))) {
+      meta.load(in);
+      return meta;
+    } catch (NoSuchFileException | IllegalArgumentException e) {
+      return new Properties();
+    }
+  }
+
+  private static Map<TopicPartition, List<DiskLog>> logs(
+      Path directory, DirectoryCheckpoints checkpoints) throws IOException {
+    Map<TopicPartition, List<DiskLog>> logs = new HashMap<>();
+    try (Stream<Path> folders = Files.list(directory)) {
+      for (Path folder : folders.toList()) {
+        Matcher name = PARTITION.matcher(String.valueOf(folder.getFileName()));
+        // The parent of log directories can hold names such as logs-1 too.
+        if (name.matches()
+            && !name.group(1).equals("__cluster_metadata")
+            && !Files.exists(folder.resolve(META))) {
+          TopicPartition id = new TopicPartition(name.group(1), Integer.parseInt(name.group(2)));
+          DiskLog.Role role =
+              name.group(3) == null
+                  ? DiskLog.Role.CURRENT
+                  : DiskLog.Role.valueOf(name.group(3).toUpperCase(Locale.ROOT));
+          logs.computeIfAbsent(id, any -> new ArrayList<>())
+              .add(new DiskLog(id, folder, role, checkpoints));
+        }
+      }
+    }
+    return logs;
   }
 
   static ClusterException refused(Path directory, String why) {
@@ -97,32 +148,9 @@ record BrokerDisk(Path directory, int broker, String clusterId, Map<TopicPartiti
         // A file system without locks. Whether the broker is live is known to the cluster as well.
         return false;
       }
-    } catch (NoSuchFileException e) {
+    } catch (NoSuchFileException | AccessDeniedException e) {
       return false;
     }
-  }
-
-  private static Map<TopicPartition, Long> offsets(Path directory, String name) throws IOException {
-    Map<TopicPartition, Long> offsets = new HashMap<>();
-    for (String[] entry : checkpoint(directory.resolve(name), "[\\w.-]+ \\d{1,9} \\d{1,18}")) {
-      offsets.put(
-          new TopicPartition(entry[0], Integer.parseInt(entry[1])), Long.parseLong(entry[2]));
-    }
-    return offsets;
-  }
-
-  /**
-   * The entries of one of Kafka's checkpoint files, which follow a version and their number. A file
-   * that is missing or did not reach the disk whole has fewer.
-   */
-  static List<String[]> checkpoint(Path file, String entry) throws IOException {
-    return Files.exists(file)
-        ? Files.readString(file, StandardCharsets.ISO_8859_1)
-            .lines()
-            .filter(line -> line.matches(entry))
-            .map(line -> line.split(" ", -1))
-            .toList()
-        : List.of();
   }
 
   static String reason(Exception failure) {

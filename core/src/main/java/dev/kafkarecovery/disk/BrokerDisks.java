@@ -7,14 +7,12 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
-import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,7 +50,7 @@ public final class BrokerDisks {
   /** The log directories of one broker. One that hangs keeps their threads, and no others. */
   private static final class Disks {
     private final ForkJoinPool threads = new ForkJoinPool(THREADS);
-    private volatile List<BrokerDisk> all = List.of();
+    private volatile StoppedBroker all = new StoppedBroker(List.of());
 
     /** The broker was live since they were looked at. */
     private volatile boolean outdated;
@@ -63,43 +61,20 @@ public final class BrokerDisks {
     private boolean hangs;
 
     /** Begins to read logs that were not read before. */
-    void read(List<PartitionState> partitions) {
+    void read(List<PartitionState> partitions, DiskHints hints) {
       hangs = !reading.isDone();
       if (!hangs) {
         reading =
             threads.submit(
                 () -> {
                   if (outdated) {
-                    all = all.stream().map(disk -> BrokerDisk.open(disk.directory())).toList();
+                    all = all.reopened();
                     outdated = false;
                   }
                   partitions.parallelStream()
-                      .forEach(
-                          one ->
-                              log(one.id(), one.topicId())
-                                  .ifPresent(log -> log.log(one.topicId())));
+                      .forEach(one -> all.scan(one.id(), one.topicId(), hints));
                 });
       }
-    }
-
-    /** The newest log: a directory that failed can have more than the one that took its place. */
-    Optional<DiskLog> log(TopicPartition id, String topicId) {
-      return logs(id)
-          .max(
-              Comparator.comparing(
-                  (DiskLog log) -> log.log(topicId).asOptional(),
-                  Comparator.comparingInt(
-                          (Optional<ReplicaLog> log) -> log.map(ReplicaLog::lastEpoch).orElse(-2))
-                      .thenComparingLong(log -> log.map(ReplicaLog::endOffset).orElse(0L))));
-    }
-
-    /** The same without waiting; empty while one of the directories that have it was not read. */
-    Optional<DiskLog> logThatWasRead(TopicPartition id, String topicId) {
-      return !outdated && logs(id).allMatch(DiskLog::wasRead) ? log(id, topicId) : Optional.empty();
-    }
-
-    private Stream<DiskLog> logs(TopicPartition id) {
-      return all.stream().flatMap(disk -> Optional.ofNullable(disk.logs().get(id)).stream());
     }
   }
 
@@ -118,17 +93,15 @@ public final class BrokerDisks {
   private static BrokerDisk open(String named) {
     Matcher parts = NAMED.matcher(named);
     Path directory = Path.of(parts.matches() ? parts.group(2) : named);
-    BrokerDisk disk = openInTime(directory);
-    if (parts.matches() && Integer.parseInt(parts.group(1)) != disk.broker()) {
-      throw BrokerDisk.refused(directory, "it is of broker " + disk.broker());
-    }
-    return disk;
+    return openInTime(
+        directory,
+        parts.matches() ? Optional.of(Integer.valueOf(parts.group(1))) : Optional.empty());
   }
 
-  private static BrokerDisk openInTime(Path directory) {
+  private static BrokerDisk openInTime(Path directory, Optional<Integer> broker) {
     try {
       return CompletableFuture.supplyAsync(
-              () -> BrokerDisk.open(directory), BrokerDisks::startInBackground)
+              () -> BrokerDisk.open(directory, broker), BrokerDisks::startInBackground)
           .orTimeout(OPENING.toMillis(), TimeUnit.MILLISECONDS)
           .join();
     } catch (CompletionException e) {
@@ -148,9 +121,7 @@ public final class BrokerDisks {
 
   private synchronized void put(BrokerDisk disk) {
     Disks disks = byBroker.computeIfAbsent(disk.broker(), id -> new Disks());
-    List<BrokerDisk> more = new ArrayList<>(disks.all);
-    more.add(disk);
-    disks.all = List.copyOf(more);
+    disks.all = disks.all.with(disk);
   }
 
   /**
@@ -175,7 +146,7 @@ public final class BrokerDisks {
   }
 
   private Stream<BrokerDisk> disks() {
-    return byBroker.values().stream().flatMap(disks -> disks.all.stream());
+    return byBroker.values().stream().flatMap(disks -> disks.all.disks().stream());
   }
 
   /**
@@ -188,7 +159,7 @@ public final class BrokerDisks {
   }
 
   private static void check(BrokerDisk disk, String clusterId) {
-    if (!disk.clusterId().equals(clusterId)) {
+    if (!disk.clusterId().isEmpty() && !disk.clusterId().equals(clusterId)) {
       throw BrokerDisk.refused(
           disk.directory(),
           "it is of the cluster %s, and this is the cluster %s"
@@ -204,7 +175,11 @@ public final class BrokerDisks {
    * @param timeLimit after which a disk that hangs is not waited for
    */
   public synchronized List<PartitionState> addLogs(
-      List<PartitionState> partitions, Set<Integer> live, List<Gap> gaps, Duration timeLimit)
+      List<PartitionState> partitions,
+      Set<Integer> live,
+      DiskHints hints,
+      List<Gap> gaps,
+      Duration timeLimit)
       throws InterruptedException {
     long end = System.nanoTime() + timeLimit.toNanos();
     Map<Integer, Disks> stopped = new TreeMap<>();
@@ -215,7 +190,7 @@ public final class BrokerDisks {
             gaps.add(gap(broker, "it is live, and answers itself"));
           } else {
             stopped.put(broker, disks);
-            disks.read(partitions);
+            disks.read(partitions, hints);
           }
         });
     for (Map.Entry<Integer, Disks> one : List.copyOf(stopped.entrySet())) {
@@ -231,60 +206,49 @@ public final class BrokerDisks {
             gap(broker, Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("")));
         stopped.remove(broker);
       }
-      damages(one.getValue()).forEach(damage -> gaps.add(gap(broker, damage)));
+      gaps.addAll(gaps(Gap.Kind.LOG_DIRS, broker, one.getValue().all.damage()));
+      gaps.addAll(gaps(Gap.Kind.LOG_FILE, broker, one.getValue().all.ignored()));
     }
+    stopped.values().removeIf(disks -> disks.outdated);
     return stopped.isEmpty()
         ? partitions
-        : partitions.stream().map(partition -> withLogs(partition, stopped)).toList();
+        : partitions.stream().map(partition -> withLogs(partition, stopped, hints)).toList();
   }
 
   private static Gap gap(int broker, String detail) {
     return new Gap(Gap.Kind.LOG_DIRS, "" + broker, detail);
   }
 
-  private static List<String> damages(Disks disks) {
-    return disks.all.stream()
-        .flatMap(disk -> disk.logs().values().stream())
-        .filter(DiskLog::wasRead)
-        .flatMap(log -> log.damage().stream())
-        .distinct()
-        .sorted()
-        .limit(DAMAGES_SHOWN)
+  /** The first few of these faults, and how many more there are. */
+  private static List<Gap> gaps(Gap.Kind kind, int broker, Stream<String> faults) {
+    List<String> all = faults.distinct().sorted().toList();
+    Stream<String> more =
+        all.size() > DAMAGES_SHOWN
+            ? Stream.of("%d more files are affected".formatted(all.size() - DAMAGES_SHOWN))
+            : Stream.empty();
+    return Stream.concat(all.stream().limit(DAMAGES_SHOWN), more)
+        .map(fault -> new Gap(kind, "" + broker, fault))
         .toList();
   }
 
-  private static PartitionState withLogs(PartitionState partition, Map<Integer, Disks> stopped) {
-    String topicId = partition.topicId();
+  private static PartitionState withLogs(
+      PartitionState partition, Map<Integer, Disks> stopped, DiskHints hints) {
     List<Replica> replicas = new ArrayList<>();
     for (Replica replica : partition.replicas()) {
-      replicas.add(
-          Optional.ofNullable(stopped.get(replica.broker()))
-              .flatMap(disks -> disks.logThatWasRead(partition.id(), topicId))
-              .map(log -> onDisk(replica, log, topicId))
-              .orElse(replica));
+      Disks disks = stopped.get(replica.broker());
+      replicas.add(disks == null ? replica : disks.all.describe(replica, partition, hints));
     }
-    if (!partition.offline()) {
-      stopped.forEach(
-          (broker, disks) -> {
-            if (partition.replica(broker).isEmpty()) {
-              disks
-                  .logThatWasRead(partition.id(), topicId)
-                  .filter(log -> log.log(topicId).isKnown())
-                  .ifPresent(
-                      log -> replicas.add(new Replica(broker, state(log), log.log(topicId))));
-            }
-          });
-    }
+    stopped.forEach(
+        (broker, disks) -> {
+          if (!partition.offline() && partition.replica(broker).isEmpty()) {
+            Replica former =
+                new Replica(broker, Replica.State.NOT_LIVE, Observed.unknown(Reason.NOT_LIVE, ""));
+            Optional.of(disks.all.describe(former, partition, hints))
+                .filter(Replica::onDisk)
+                .ifPresent(replicas::add);
+          }
+        });
     return partition.withReplicas(replicas);
-  }
-
-  private static Replica onDisk(Replica replica, DiskLog disk, String topicId) {
-    Observed<ReplicaLog> log = disk.log(topicId);
-    return new Replica(replica.broker(), log.isKnown() ? state(disk) : replica.state(), log);
-  }
-
-  private static Replica.State state(DiskLog disk) {
-    return disk.damage().isPresent() ? Replica.State.ON_DISK_DAMAGED : Replica.State.ON_DISK;
   }
 
   /** Reads a part of a log; see {@link dev.kafkarecovery.cluster.Cluster#readLog}. */
@@ -303,7 +267,11 @@ public final class BrokerDisks {
     try {
       return disks
           .threads
-          .submit(() -> chunk(disks.log(partition, topicId), topicId, offset, maxBytes))
+          .submit(
+              () -> {
+                disks.all.scan(partition, topicId, DiskHints.NONE);
+                return chunk(disks.all.newest(partition, topicId), topicId, offset, maxBytes);
+              })
           .get(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       return Observed.unknown(Reason.NOT_RESPONDING, "its disk hangs");

@@ -1,194 +1,177 @@
 package dev.kafkarecovery.disk;
 
-import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.Segment.ValidBatch;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.TreeMap;
-import java.util.stream.Stream;
+import java.util.Set;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.Uuid;
 import org.jspecify.annotations.Nullable;
 
-/** The log of one partition in a log directory of a stopped broker. It is looked at once. */
+/** One partition's folder in a log directory of a stopped broker. It is scanned once. */
 final class DiskLog {
+  static final String EPOCH_FILE = "leader-epoch-checkpoint";
+
+  private static final Pattern TOPIC_ID = Pattern.compile("topic_id: *([\\w-]{22})\\s*$");
+  private static final String NO_TOPIC_ID = Uuid.ZERO_UUID.toString();
+
+  /** What a folder is to its broker. */
+  enum Role {
+    CURRENT,
+    /** Set aside by the broker, because the partition was moved away while it was down. */
+    STRAY,
+    /** An unfinished copy from another log directory. */
+    FUTURE
+  }
+
+  private final TopicPartition id;
   private final Path folder;
-  private final long deletedBefore;
-  private final long highWatermark;
-  private final long flushed;
+  private final Role role;
+  private final DirectoryCheckpoints checkpoints;
+  private final Set<String> damage = new ConcurrentSkipListSet<>();
+  private final Set<String> ignored = new ConcurrentSkipListSet<>();
   private volatile @Nullable Observed<ReplicaLog> log;
-  private String topicId = "";
-  private volatile boolean damaged;
+  private volatile String topicId = NO_TOPIC_ID;
+  private volatile long sizeBytes;
+
+  DiskLog(TopicPartition id, Path folder, Role role, DirectoryCheckpoints checkpoints) {
+    this.id = id;
+    this.folder = folder;
+    this.role = role;
+    this.checkpoints = role == Role.CURRENT ? checkpoints : DirectoryCheckpoints.NONE;
+  }
+
+  Role role() {
+    return role;
+  }
 
   /**
-   * @param deletedBefore the first offset that DeleteRecords left
-   * @param flushed the log has reached the disk up to this offset: one that ends before is damaged
+   * Reads it, unless that was done. Blocks while its disk hangs.
+   *
+   * @param tiered the topic's {@code remote.storage.enable}, if known
    */
-  DiskLog(Path folder, long deletedBefore, long highWatermark, long flushed) {
-    this.folder = folder;
-    this.deletedBefore = deletedBefore;
-    this.highWatermark = highWatermark;
-    this.flushed = flushed;
-  }
-
-  /** What it holds. The last segment alone is read, from its last index entry on. */
-  synchronized Observed<ReplicaLog> log(String wantedTopicId) {
-    if (log == null) {
-      try {
-        String metadata = Files.readString(folder.resolve("partition.metadata"));
-        topicId = metadata.replaceAll("(?s).*topic_id: *(\\S+).*", "$1");
-        log = read();
-      } catch (IOException | UncheckedIOException | KafkaException | NumberFormatException e) {
-        log = Observed.unknown(Reason.FAILED, BrokerDisk.reason(e));
-      }
+  synchronized void scan(String wantedTopicId, Optional<Boolean> tiered) {
+    if (log != null) {
+      return;
     }
-    return log.isKnown() && !topicId.equals(wantedTopicId)
-        ? Observed.unknown(Reason.NO_REPLICA, "")
-        : log;
+    try {
+      SegmentFiles segments = SegmentFiles.list(folder);
+      if (segments.present().isEmpty()) {
+        log = Observed.unknown(Reason.NO_REPLICA, folder + " has no segment files");
+        return;
+      }
+      sizeBytes =
+          segments.present().values().stream().mapToLong(file -> file.toFile().length()).sum();
+      readTopicId(wantedTopicId);
+      if (role == Role.FUTURE) {
+        damage.add("only an unfinished copy was found: " + folder);
+      }
+      Checkpoint epochs = Checkpoint.ofEpochs(folder.resolve(EPOCH_FILE));
+      epochs.fault().ifPresent(ignored::add);
+      Observed<ReplicaLog> found =
+          new LogScan(id, folder, segments, checkpoints, epochs, damage).read(tiered);
+      found.why().ifPresent(why -> damage.add(why.detail()));
+      log = found;
+    } catch (IOException | UncheckedIOException | KafkaException e) {
+      damage.add(BrokerDisk.reason(e));
+      log = Observed.unknown(Reason.FAILED, BrokerDisk.reason(e));
+    }
   }
 
-  /** Whether it was looked at. Never waits, as the others do while its disk hangs. */
-  boolean wasRead() {
+  private void readTopicId(String wanted) {
+    Path file = folder.resolve("partition.metadata");
+    String fault;
+    try (InputStream in = Files.newInputStream(file)) {
+      Matcher found = TOPIC_ID.matcher(new String(in.readNBytes(256), StandardCharsets.ISO_8859_1));
+      if (found.find()) {
+        topicId = found.group(1);
+        return;
+      }
+      fault = "corrupt";
+    } catch (IOException e) {
+      fault = e instanceof NoSuchFileException ? "missing" : "unreadable";
+    }
+    // Kafka writes the file before the first record, and only for topics with an ID.
+    if (sizeBytes > 0 && !wanted.equals(NO_TOPIC_ID)) {
+      ignored.add("%s is %s, so the log is matched by its name alone".formatted(file, fault));
+    }
+  }
+
+  boolean scanned() {
     return log != null;
   }
 
-  /** What could not be read of it so far; empty if there is nothing. */
-  synchronized Optional<String> damage() {
-    if (log != null && log.isUnknown(Reason.FAILED)) {
-      return log.why().map(Observed.Unknown::detail);
+  /** What it holds of this topic. Never blocks. */
+  Observed<ReplicaLog> log(String wantedTopicId) {
+    Observed<ReplicaLog> found = log;
+    if (found == null) {
+      return Observed.unknown(Reason.NOT_LIVE, "");
     }
-    return damaged ? Optional.of("damaged: " + folder) : Optional.empty();
+    return topicId.equals(wantedTopicId)
+            || topicId.equals(NO_TOPIC_ID)
+            || wantedTopicId.equals(NO_TOPIC_ID)
+        ? found
+        : Observed.unknown(Reason.NO_REPLICA, folder + " belongs to an earlier topic of that name");
   }
 
-  private List<Path> segments() throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files.filter(file -> file.toString().endsWith(Segment.SUFFIX)).sorted().toList();
-    }
+  Replica.Storage storage() {
+    return new Replica.Storage(String.valueOf(folder.getParent()), sizeBytes);
   }
 
-  private Observed<ReplicaLog> read() throws IOException {
-    List<Path> segments = segments();
-    if (segments.isEmpty()) {
-      return Observed.unknown(Reason.FAILED, "%s has no segment file".formatted(folder));
-    }
-    long end = Segment.baseOffset(segments.get(segments.size() - 1));
-    RecordBatch last = null;
-    for (int n = segments.size() - 1; last == null && n >= 0; n--) {
-      try (Segment segment = new Segment(segments.get(n))) {
-        ValidBatch found = segment.last();
-        last = found == null ? null : found.batch();
-        damaged |= segment.damaged();
-        if (segment.unreadable() || (last == null && n == 0 && damaged)) {
-          // It may end anywhere.
-          return Observed.unknown(
-              Reason.FAILED, "the end of the log in %s cannot be read".formatted(folder));
-        }
-      }
-    }
-    end = last == null ? end : Math.max(end, last.nextOffset());
-    damaged |= end < flushed;
-    long start = Math.max(deletedBefore, Segment.baseOffset(segments.get(0)));
-    if (last == null || start >= end) {
-      return Observed.known(new ReplicaLog(end, end, List.of(), end, OptionalLong.empty()));
-    }
-    if (last.partitionLeaderEpoch() < 0) {
-      return Observed.unknown(
-          Reason.UNSUPPORTED, "its records have a format without leader epochs");
-    }
-    return Observed.known(
-        new ReplicaLog(
-            start,
-            end,
-            epochs(segments, end, last.partitionLeaderEpoch()),
-            // Where it is not known, all may be committed.
-            Math.min(highWatermark, end),
-            last.maxTimestamp() < 0 ? OptionalLong.empty() : OptionalLong.of(last.maxTimestamp())));
+  /** The signs so far that it held more than can be read. Each names a file. */
+  Set<String> damage() {
+    return damage;
   }
 
-  /** All leader epochs with their ends, newest first. */
-  private List<EpochEnd> epochs(List<Path> segments, long end, int last) throws IOException {
-    TreeMap<Integer, Long> starts = new TreeMap<>();
-    for (String[] entry :
-        BrokerDisk.checkpoint(folder.resolve("leader-epoch-checkpoint"), "\\d{1,9} \\d{1,18}")) {
-      starts.put(Integer.parseInt(entry[0]), Long.parseLong(entry[1]));
-    }
-    // A leader notes its epoch before it writes anything.
-    starts.values().removeIf(start -> start >= end);
-    if (starts.isEmpty() || starts.lastKey() != last) {
-      // The checkpoint did not reach the disk: the batches tell the same, and take longer.
-      starts.clear();
-      for (Path file : segments) {
-        try (Segment segment = new Segment(file)) {
-          for (ValidBatch next = segment.next(0); next != null; next = segment.next(next.end())) {
-            starts.putIfAbsent(next.batch().partitionLeaderEpoch(), next.batch().baseOffset());
-          }
-          if (segment.unreadable()) {
-            throw new IOException("%s cannot be read".formatted(file));
-          }
-        }
-      }
-    }
-    List<EpochEnd> epochs = new ArrayList<>();
-    long until = end;
-    for (var entry : starts.descendingMap().entrySet()) {
-      epochs.add(new EpochEnd(entry.getKey(), until));
-      until = entry.getValue();
-    }
-    return epochs;
+  /** Bad files that cost no record. */
+  Set<String> ignored() {
+    return ignored;
   }
 
-  /** Reads a part of it, up to the next damage. */
+  /** Reads batches up to the next damage. The chunk starts behind what had to be skipped. */
   LogChunk chunk(ReplicaLog known, long offset, int maxBytes) throws IOException {
-    List<Path> segments = segments();
-    boolean skipped = false;
-    for (int n = 0; n < segments.size(); n++) {
-      if (n + 1 < segments.size() && Segment.baseOffset(segments.get(n + 1)) <= offset) {
-        continue;
-      }
-      try (Segment segment = new Segment(segments.get(n))) {
+    SegmentFiles segments = SegmentFiles.list(folder);
+    long start = known.localStartOffset().orElse(known.startOffset());
+    if (offset < start) {
+      return new LogChunk(ByteBuffer.allocate(0), start, known.endOffset());
+    }
+    Long base = segments.present().floorKey(offset);
+    boolean skipped = base == null;
+    long from = base == null ? 0 : base;
+    for (Map.Entry<Long, Path> file : segments.present().tailMap(from).entrySet()) {
+      skipped |= !segments.missing().subMap(from, file.getKey()).isEmpty();
+      try (Segment segment = new Segment(file.getKey(), file.getValue())) {
         ValidBatch first = segment.find(offset);
-        skipped |= segment.damaged();
-        damaged |= skipped;
+        if (segment.damaged()) {
+          skipped = true;
+          damage.add("damaged: " + file.getValue());
+        }
         if (first != null) {
-          long from = skipped ? first.batch().baseOffset() : known.startOffset();
           return new LogChunk(
-              valid(segment.read(first, maxBytes)),
-              Math.max(from, known.startOffset()),
+              segment.read(first, maxBytes),
+              skipped ? Math.max(start, first.batch().baseOffset()) : start,
               known.endOffset());
         }
       }
     }
     return new LogChunk(
-        ByteBuffer.allocate(0),
-        skipped ? known.endOffset() : known.startOffset(),
-        known.endOffset());
-  }
-
-  /** The bytes up to the first damaged batch. */
-  private static ByteBuffer valid(ByteBuffer bytes) {
-    int size = 0;
-    try {
-      for (RecordBatch batch : MemoryRecords.readableRecords(bytes).batches()) {
-        if (!batch.isValid()) {
-          break;
-        }
-        size += batch.sizeInBytes();
-      }
-    } catch (KafkaException e) {
-      // What begins there is no batch.
-    }
-    return bytes.limit(size);
+        ByteBuffer.allocate(0), skipped ? known.endOffset() : start, known.endOffset());
   }
 }

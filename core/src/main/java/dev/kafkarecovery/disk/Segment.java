@@ -3,20 +3,38 @@ package dev.kafkarecovery.disk;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.record.internal.FileRecords;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A segment file of a log. Damaged batches are passed over. The offset index makes it quick, and is
- * not trusted: a broker that died may have left anything in it.
+ * A segment file of a log. Damaged bytes are skipped, and every sound batch behind them is found.
+ * The offset index is only a hint: a crash can leave anything in it.
  */
 final class Segment implements AutoCloseable {
-  static final String SUFFIX = ".log";
-
   private static final int INDEX_ENTRY_BYTES = 8;
+
+  // Positions in a batch header. The first three are the same in all message formats.
+  private static final int LENGTH = 8;
+  private static final int BODY = 12;
+  private static final int MAGIC = 16;
+  private static final int V2_ATTRIBUTES = 21;
+  private static final int SMALLEST_BATCH = 26;
+
+  private static final int WINDOW = 64 * 1024;
+
+  /** A longer batch is checked before it is loaded, in case its length is corrupt. */
+  private static final int LARGE_BATCH = 2 * 1024 * 1024;
+
+  /** So many zeros behind the last indexed batch are the unused part of a preallocated file. */
+  private static final int PREALLOCATED = 4 * 1024 * 1024;
 
   /** A batch whose checksum is right, and where it is in the file. */
   record ValidBatch(int position, RecordBatch batch) {
@@ -25,137 +43,210 @@ final class Segment implements AutoCloseable {
     }
   }
 
+  private final long baseOffset;
   private final Path file;
-  private final FileRecords records;
+  private final FileChannel channel;
+  private final int size;
   private boolean damaged;
-  private boolean unreadable;
 
-  Segment(Path file) throws IOException {
+  Segment(long baseOffset, Path file) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException(file + " is a directory");
+    }
+    this.baseOffset = baseOffset;
     this.file = file;
-    records = FileRecords.open(file.toFile(), /* mutable= */ false);
+    size = (int) Math.min(Integer.MAX_VALUE, Files.size(file));
+    channel = FileChannel.open(file);
   }
 
-  /** The offset in the name of a segment file. */
-  static long baseOffset(Path file) {
-    return Long.parseLong(String.valueOf(file.getFileName()).replace(SUFFIX, ""));
-  }
-
-  /** Whether something damaged was passed over so far. */
+  /** Whether damaged bytes were skipped so far. */
   boolean damaged() {
     return damaged;
   }
 
-  /** Whether the disk failed to read something, so that nobody knows what is there. */
-  boolean unreadable() {
-    return unreadable;
+  @Nullable ValidBatch first() throws IOException {
+    return from(0, baseOffset);
   }
 
-  /** The first sound batch that holds this offset or follows it; null if there is none. */
-  @Nullable ValidBatch find(long offset) {
-    ValidBatch found = start(offset);
+  @Nullable ValidBatch after(ValidBatch batch) throws IOException {
+    return from(batch.end(), batch.batch().nextOffset());
+  }
+
+  /** The first sound batch that holds this offset or follows it. */
+  @Nullable ValidBatch find(long offset) throws IOException {
+    ValidBatch found = near(offset);
     while (found != null && found.batch().lastOffset() < offset) {
-      found = next(found.end());
+      // Damage before the offset is of no concern to the caller.
+      damaged = false;
+      found = after(found);
     }
     return found;
   }
 
-  /** The last sound batch; null if there is none. */
-  @Nullable ValidBatch last() {
+  @Nullable ValidBatch last() throws IOException {
     ValidBatch last = null;
-    for (ValidBatch next = start(Long.MAX_VALUE); next != null; next = next(next.end())) {
+    for (ValidBatch next = near(Long.MAX_VALUE); next != null; next = after(next)) {
       last = next;
     }
     return last;
   }
 
-  /** The first sound batch at this position or behind it; null if there is none. */
-  @Nullable ValidBatch next(int position) {
-    int at = position;
-    while (at < records.sizeInBytes()) {
-      RecordBatch batch = batch(at);
-      if (batch != null && sound(batch)) {
-        return new ValidBatch(at, batch);
+  /** Whole, sound batches from this one on: at least one, and else at most so many bytes. */
+  ByteBuffer read(ValidBatch first, int maxBytes) throws IOException {
+    ByteBuffer bytes = bytes(first.position(), Math.max(maxBytes, first.batch().sizeInBytes()));
+    int end = first.batch().sizeInBytes();
+    long expected = first.batch().nextOffset();
+    while (true) {
+      RecordBatch batch = parse(bytes.slice(end, bytes.limit() - end));
+      if (batch == null || !inOrder(new ValidBatch(first.position() + end, batch), expected)) {
+        return bytes.limit(end);
       }
+      end += batch.sizeInBytes();
+      expected = batch.nextOffset();
+    }
+  }
+
+  /** The first sound batch at or behind a position that begins at or after the expected offset. */
+  private @Nullable ValidBatch from(int position, long expected) throws IOException {
+    ValidBatch found = at(position);
+    if (found != null && inOrder(found, expected)) {
+      return found;
+    }
+    int indexed = indexed(Long.MAX_VALUE).position();
+    long zeros = 0;
+    for (long start = position; start < size; start += WINDOW) {
+      ByteBuffer window = bytes((int) start, WINDOW + SMALLEST_BATCH);
+      if (zero(window)) {
+        zeros += WINDOW;
+        if (zeros >= PREALLOCATED && start > indexed && zero(bytes(size - WINDOW, WINDOW))) {
+          break;
+        }
+        continue;
+      }
+      zeros = 0;
       damaged = true;
-      // Where only its records are damaged, a batch still says where the next one begins.
-      int end = batch == null ? at : at + batch.sizeInBytes();
-      RecordBatch next = end == at ? null : batch(end);
-      at = next != null && sound(next) ? end : indexed(at, /* behind= */ true);
+      for (int i = 0; i < WINDOW && i + SMALLEST_BATCH <= window.limit(); i++) {
+        found = plausible(window, i, (int) start + i) ? at((int) start + i) : null;
+        if (found != null && inOrder(found, expected)) {
+          return found;
+        }
+      }
     }
     return null;
   }
 
-  /** What is read as a batch there, whether it is sound or not; null if nothing whole is there. */
-  private @Nullable RecordBatch batch(int position) {
+  /**
+   * The checksum does not cover the base offset. A gap before a batch is normal after compaction,
+   * unless the next batch belongs into that gap or overlaps this one.
+   */
+  private boolean inOrder(ValidBatch candidate, long expected) throws IOException {
+    RecordBatch batch = candidate.batch();
+    if (batch.baseOffset() <= expected) {
+      return batch.baseOffset() == expected;
+    }
+    ValidBatch next = at(candidate.end());
+    return inRange(batch.baseOffset())
+        && (next == null
+            || next.batch().baseOffset() > batch.lastOffset()
+            || next.batch().baseOffset() <= expected);
+  }
+
+  private boolean inRange(long offset) {
+    return offset >= baseOffset && offset - baseOffset <= Integer.MAX_VALUE;
+  }
+
+  private boolean plausible(ByteBuffer bytes, int index, int position) {
+    int length = bytes.getInt(index + LENGTH);
+    return inRange(bytes.getLong(index))
+        && length >= SMALLEST_BATCH - BODY
+        && length <= size - position - BODY
+        && Byte.toUnsignedInt(bytes.get(index + MAGIC)) <= RecordBatch.CURRENT_MAGIC_VALUE;
+  }
+
+  /** The batch that begins exactly here, if its checksum is right. */
+  private @Nullable ValidBatch at(int position) throws IOException {
+    if (position < 0 || position > size - SMALLEST_BATCH) {
+      return null;
+    }
+    ByteBuffer header = bytes(position, SMALLEST_BATCH);
+    int length = BODY + header.getInt(LENGTH);
+    if (!plausible(header, 0, position)
+        || (length > LARGE_BATCH && !soundLargeBatch(header, position, length))) {
+      return null;
+    }
+    RecordBatch batch = parse(bytes(position, length));
+    return batch == null ? null : new ValidBatch(position, batch);
+  }
+
+  private boolean soundLargeBatch(ByteBuffer header, int position, int length) throws IOException {
+    boolean legacy = header.get(MAGIC) < RecordBatch.MAGIC_VALUE_V2;
+    Checksum checksum = legacy ? new CRC32() : new CRC32C();
+    int covered = legacy ? MAGIC : V2_ATTRIBUTES;
+    for (long done = covered; done < length; done += WINDOW) {
+      checksum.update(bytes(position + (int) done, (int) Math.min(WINDOW, length - done)));
+    }
+    return (int) checksum.getValue() == header.getInt(covered - Integer.BYTES);
+  }
+
+  private static @Nullable RecordBatch parse(ByteBuffer bytes) {
     try {
-      var batches = records.batchesFrom(position).iterator();
-      return batches.hasNext() ? batches.next() : null;
+      RecordBatch batch = MemoryRecords.readableRecords(bytes).firstBatch();
+      return batch != null && batch.isValid() && batch.baseOffset() >= 0 ? batch : null;
     } catch (KafkaException e) {
-      unreadable |= e.getCause() instanceof IOException;
       return null;
     }
   }
 
-  private boolean sound(RecordBatch batch) {
+  private static boolean zero(ByteBuffer bytes) {
+    return bytes.equals(ByteBuffer.allocate(bytes.remaining()));
+  }
+
+  private ByteBuffer bytes(int position, int most) throws IOException {
+    ByteBuffer bytes = ByteBuffer.allocate(Math.min(most, size - position));
     try {
-      // The checksum does not cover the base offset.
-      long first = batch.baseOffset() - baseOffset(file);
-      return first >= 0 && first <= Integer.MAX_VALUE && batch.isValid();
-    } catch (KafkaException e) {
-      unreadable |= e.getCause() instanceof IOException;
-      return false;
+      Utils.readFullyOrFail(channel, bytes, position, "record batch");
+    } catch (IOException e) {
+      throw new IOException("%s: %s".formatted(file, e.getMessage()), e);
     }
+    return bytes.flip();
   }
 
-  /** Reads batches from one on, the last one possibly cut off; the first comes whole. */
-  ByteBuffer read(ValidBatch first, int maxBytes) throws IOException {
-    int size = Math.max(maxBytes, first.batch().sizeInBytes());
-    ByteBuffer bytes =
-        ByteBuffer.allocate(Math.min(size, records.sizeInBytes() - first.position()));
-    records.readInto(bytes, first.position());
-    return bytes;
+  /** A batch from which reading on reaches this offset. */
+  private @Nullable ValidBatch near(long offset) throws IOException {
+    IndexEntry entry = indexed(offset);
+    ValidBatch batch = at(entry.position());
+    return batch != null && batch.batch().lastOffset() <= entry.offset() ? batch : first();
   }
 
-  /** A batch from which an offset is found by going on. */
-  private @Nullable ValidBatch start(long offset) {
-    int position = indexed(offset - baseOffset(file), /* behind= */ false);
-    RecordBatch batch = batch(position);
-    return batch != null && sound(batch) && batch.baseOffset() <= offset
-        ? new ValidBatch(position, batch)
-        : next(0);
-  }
+  private record IndexEntry(long offset, int position) {}
 
-  /**
-   * A position out of the index: of its last entry up to a relative offset, or of its first entry
-   * behind a position.
-   */
-  private int indexed(long limit, boolean behind) {
-    Path index = file.resolveSibling(file.getFileName().toString().replace(SUFFIX, ".index"));
+  /** The last index entry up to an offset. */
+  private IndexEntry indexed(long offset) {
+    Path index = file.resolveSibling(String.valueOf(file.getFileName()).replace(".log", ".index"));
     ByteBuffer entry = ByteBuffer.allocate(INDEX_ENTRY_BYTES);
-    int position = behind ? records.sizeInBytes() : 0;
+    IndexEntry found = new IndexEntry(baseOffset, 0);
     try (FileChannel entries = FileChannel.open(index)) {
       long low = 0;
       long high = entries.size() / INDEX_ENTRY_BYTES;
       while (low < high) {
         long middle = (low + high) / 2;
         entries.read(entry.clear(), middle * INDEX_ENTRY_BYTES);
-        // Entries that are not used yet are all zero.
-        boolean used = entry.getInt(0) > 0;
-        boolean before = used && entry.getInt(behind ? Integer.BYTES : 0) <= limit;
-        if (used && before != behind) {
-          position = Math.max(0, entry.getInt(Integer.BYTES));
+        // Unused entries are all zero.
+        if (entry.getInt(0) > 0 && baseOffset + entry.getInt(0) <= offset) {
+          found = new IndexEntry(baseOffset + entry.getInt(0), entry.getInt(Integer.BYTES));
+          low = middle + 1;
+        } else {
+          high = middle;
         }
-        low = before ? middle + 1 : low;
-        high = before ? high : middle;
       }
     } catch (IOException e) {
-      // Without an index it takes longer.
+      // Without an index the segment is read from its start.
     }
-    return position;
+    return found;
   }
 
   @Override
   public void close() throws IOException {
-    records.close();
+    channel.close();
   }
 }

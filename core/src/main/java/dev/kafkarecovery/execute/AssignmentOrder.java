@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.OrderResult.Code;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -18,7 +19,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The orders of replicas that were changed for elections. Puts the old ones back, right after a run
@@ -75,50 +75,43 @@ public final class AssignmentOrder {
 
   /** What would become of each change, by what the cluster shows now. Sends nothing. */
   public List<OrderResult> preview() throws InterruptedException {
-    Set<TopicPartition> ids = Set.copyOf(changes.keySet());
-    Map<TopicPartition, Leadership> shown = cluster.leaders(ids, settings.readTimeout());
+    return look(changes.keySet(), Set.of(), Set.of());
+  }
+
+  /** Reads the assignments last, so that a request can follow at once. */
+  private List<OrderResult> look(
+      Collection<TopicPartition> ids, Set<TopicPartition> led, Set<TopicPartition> sent)
+      throws InterruptedException {
+    Set<TopicPartition> asked = Set.copyOf(ids);
     Observed<Map<TopicPartition, Reassignment>> reassignments =
-        cluster.reassignments(ids, settings.readTimeout());
+        cluster.reassignments(asked, settings.readTimeout());
+    Map<TopicPartition, Leadership> leaders = cluster.leaders(asked, settings.readTimeout());
     String detail = reassignments.why().map(Observed.Unknown::detail).orElse("");
     List<OrderResult> seen = new ArrayList<>();
-    changes.forEach(
-        (id, change) -> {
-          Code code = code(id, change, Optional.ofNullable(shown.get(id)), reassignments);
-          seen.add(new OrderResult(id, change.before(), code, code == Code.NOT_SENT ? detail : ""));
-        });
+    for (TopicPartition id : ids) {
+      OrderChange change = change(id);
+      Leadership shown = leaders.get(id);
+      Code code;
+      if (shown == null) {
+        code = Code.UNKNOWN_PARTITION;
+      } else if (!sent.contains(id)
+          && acknowledged.contains(id)
+          && shown.replicas().equals(change.before())) {
+        // Metadata that shows the old order after the new one was set lags behind.
+        code = Code.NOT_VERIFIED;
+      } else if (!sent.contains(id) && led.contains(id) && shown.leader().isEmpty()) {
+        code = Code.NO_LEADER;
+      } else {
+        code =
+            change.judge(shown, reassignments.map(all -> all.getOrDefault(id, Reassignment.NONE)));
+      }
+      seen.add(new OrderResult(id, change.before(), code, code == Code.NOT_SENT ? detail : ""));
+    }
     return seen;
   }
 
-  /**
-   * Whether a reassignment in flight, if there is one, goes on when the partition gets this order:
-   * it does if the order has all replicas that are being added (docs/kafka-facts.md).
-   */
-  static boolean keepsReassignment(@Nullable Reassignment inFlight, List<Integer> order) {
-    return inFlight == null || order.containsAll(inFlight.adding());
-  }
-
-  private static Code code(
-      TopicPartition id,
-      OrderChange change,
-      Optional<Leadership> shown,
-      Observed<Map<TopicPartition, Reassignment>> reassignments) {
-    if (shown.isEmpty()) {
-      return Code.UNKNOWN_PARTITION;
-    }
-    if (shown.get().replicas().equals(change.before())) {
-      return Code.UNCHANGED;
-    }
-    if (!shown.get().replicas().equals(change.set())) {
-      return Code.CHANGED_SINCE;
-    }
-    if (shown.get().leader().isEmpty()) {
-      return Code.NO_LEADER;
-    }
-    return reassignments
-        .asOptional()
-        .map(
-            all -> keepsReassignment(all.get(id), change.set()) ? Code.RESTORED : Code.REASSIGNMENT)
-        .orElse(Code.NOT_SENT);
+  private OrderChange change(TopicPartition id) {
+    return Optional.ofNullable(changes.get(id)).orElseThrow();
   }
 
   /**
@@ -132,26 +125,9 @@ public final class AssignmentOrder {
     long end = System.nanoTime() + settings.verifyTimeout().toNanos();
     while (!changes.isEmpty() && System.nanoTime() < end) {
       try {
-        Map<TopicPartition, OrderChange> ready = new TreeMap<>(changes);
-        for (OrderResult shown : preview()) {
-          boolean old = shown.code() == Code.UNCHANGED;
-          // Metadata that shows the old order after the new one was set lags behind.
-          OrderResult seen =
-              old && acknowledged.contains(shown.id()) ? shown.with(Code.NOT_VERIFIED) : shown;
-          if (sent.contains(seen.id())) {
-            ready.remove(seen.id());
-            if (old) {
-              settle(seen.with(Code.RESTORED));
-            }
-          } else if (seen.code() != Code.RESTORED) {
-            ready.remove(seen.id());
-            results.put(seen.id(), seen);
-            if (settled(seen, led)) {
-              settle(seen);
-            }
-          }
+        for (List<TopicPartition> chunk : Chunks.of(changes.keySet(), settings.chunk())) {
+          sent.addAll(send(ready(chunk, led, sent)));
         }
-        sent.addAll(send(ready));
       } catch (ClusterException e) {
         // Nobody answers at the moment. The time limit says for how long to ask again.
       }
@@ -160,6 +136,32 @@ public final class AssignmentOrder {
       }
     }
     return results();
+  }
+
+  /** The changes that can be undone now. Settles those that need no further request. */
+  private Map<TopicPartition, OrderChange> ready(
+      List<TopicPartition> ids, Set<TopicPartition> led, Set<TopicPartition> sent)
+      throws InterruptedException {
+    Map<TopicPartition, OrderChange> ready = new TreeMap<>();
+    for (OrderResult seen : look(ids, led, sent)) {
+      TopicPartition id = seen.id();
+      if (sent.contains(id)) {
+        if (seen.code() == Code.UNCHANGED) {
+          settle(seen.with(Code.RESTORED));
+        } else if (seen.code() == Code.CHANGED_SINCE) {
+          settle(seen);
+        }
+      } else if (seen.code() == Code.RESTORED) {
+        ready.put(id, change(id));
+      } else if (seen.code() == Code.NOT_SENT
+          || seen.code() == Code.NOT_VERIFIED
+          || (seen.code() == Code.NO_LEADER && led.contains(id))) {
+        results.put(id, seen);
+      } else {
+        settle(seen);
+      }
+    }
+    return ready;
   }
 
   /** What is known of each change, at any time. */
@@ -175,37 +177,25 @@ public final class AssignmentOrder {
     changes.remove(result.id());
   }
 
-  private static boolean settled(OrderResult seen, Set<TopicPartition> led) {
-    return switch (seen.code()) {
-      case RESTORED, NOT_SENT, NOT_VERIFIED -> false;
-      case NO_LEADER, CHANGED_SINCE, UNCHANGED -> !led.contains(seen.id());
-      default -> true;
-    };
-  }
-
   /** Puts orders back; gives those of which that may have been done. */
   private Set<TopicPartition> send(Map<TopicPartition, OrderChange> ready)
       throws InterruptedException {
     Set<TopicPartition> sent = new HashSet<>();
-    for (List<TopicPartition> chunk : Chunks.of(ready.keySet(), settings.chunk())) {
-      Map<TopicPartition, OrderChange> part = new HashMap<>(ready);
-      part.keySet().retainAll(Set.copyOf(chunk));
-      Map<TopicPartition, ControllerAnswer> answers = requests.restoreOrders(part);
-      part.forEach(
-          (id, change) -> {
-            ControllerAnswer answer = answers.getOrDefault(id, SentElections.NO_ANSWER);
-            String detail = answer.status() == Status.DONE ? "" : answer.text();
-            OrderResult refused = new OrderResult(id, change.before(), Code.REFUSED, detail);
-            switch (answer.status()) {
-              case REFUSED, TOO_LARGE -> settle(refused);
-              case NOT_TAKEN -> results.put(id, refused);
-              case DONE, NOT_NEEDED, UNKNOWN -> {
-                results.put(id, refused.with(Code.NOT_VERIFIED));
-                sent.add(id);
-              }
+    Map<TopicPartition, ControllerAnswer> answers = requests.restoreOrders(ready);
+    ready.forEach(
+        (id, change) -> {
+          ControllerAnswer answer = answers.getOrDefault(id, SentElections.NO_ANSWER);
+          String detail = answer.status() == Status.DONE ? "" : answer.text();
+          OrderResult refused = new OrderResult(id, change.before(), Code.REFUSED, detail);
+          switch (answer.status()) {
+            case REFUSED, TOO_LARGE -> settle(refused);
+            case NOT_TAKEN -> results.put(id, refused);
+            case DONE, NOT_NEEDED, UNKNOWN -> {
+              results.put(id, refused.with(Code.NOT_VERIFIED));
+              sent.add(id);
             }
-          });
-    }
+          }
+        });
     return sent;
   }
 }

@@ -62,7 +62,7 @@ final class ControllerRequests {
   Map<TopicPartition, ControllerAnswer> restoreOrders(Map<TopicPartition, OrderChange> changes)
       throws InterruptedException {
     Map<TopicPartition, OrderChange> back = new HashMap<>();
-    changes.forEach((id, change) -> back.put(id, new OrderChange(change.set(), change.before())));
+    changes.forEach((id, change) -> back.put(id, new OrderChange(change.set(), change.restored())));
     return send("restore-order", back, part -> cluster.assign(orders(part)));
   }
 

@@ -60,11 +60,12 @@ public record ElectionResult(
     }
     int broker = leader.getAsInt();
     // What was written since it leads is no sign of what it had.
-    Optional<ReplicaLog> began =
-        log.asOptional().flatMap(one -> one.until(before.get().leaderEpoch()));
+    Optional<ReplicaLog> began = log.asOptional().flatMap(one -> inherited(before.get(), one));
     Optional<ReplicaLog> had = before.get().log(broker);
     boolean shrunk = began.isPresent() && had.isPresent() && endsBefore(began.get(), had.get());
-    Optional<ReplicaLog> own = shrunk || had.isEmpty() ? began : had;
+    // It has more than it had if it followed another leader in between.
+    Optional<ReplicaLog> own =
+        began.isEmpty() || had.filter(began.get()::sameEnd).isPresent() ? had : began;
     PartitionState seen = withLog(before.get(), broker, own);
     DataLoss loss = DataLoss.of(seen, broker, Set.of());
     boolean agreed =
@@ -89,8 +90,22 @@ public record ElectionResult(
     return new ElectionResult(election, code, leader, Optional.of(seen), "");
   }
 
-  private static PartitionState withLog(
-      PartitionState partition, int broker, Optional<ReplicaLog> log) {
+  /**
+   * What a leader's log holds from before the partition went offline; empty if its epochs do not
+   * tell. A log that was seen then and ends at the same record stands for it, with all its epochs.
+   */
+  static Optional<ReplicaLog> inherited(PartitionState offline, ReplicaLog log) {
+    return log.until(offline.leaderEpoch())
+        .map(
+            then ->
+                offline.replicas().stream()
+                    .flatMap(replica -> replica.log().asOptional().stream())
+                    .filter(seen -> seen.sameEnd(then) && seen.startOffset() == then.startOffset())
+                    .findFirst()
+                    .orElse(then));
+  }
+
+  static PartitionState withLog(PartitionState partition, int broker, Optional<ReplicaLog> log) {
     Observed<ReplicaLog> known =
         log.map(Observed::known).orElse(Observed.unknown(Reason.NOT_REQUESTED, ""));
     return partition.withReplicas(

@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.ControllerAnswer.Status;
 import dev.kafkarecovery.cluster.Leadership;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -140,7 +141,7 @@ public final class EmptyReplicas {
         open.remove(id);
         Optional.ofNullable(before.get(id)).ifPresent(old -> undo.put(id, old));
       } else if (!now.assignment().containsAll(replicas)) {
-        before.putIfAbsent(id, now.assignment());
+        before.putIfAbsent(id, now.brokers(one -> !one.is(Replica.Restriction.UNREGISTERED)));
         assign.put(id, replicas);
       } else if (now.offline()) {
         elect.put(

@@ -5,17 +5,12 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.ControllerAnswer.Status;
-import dev.kafkarecovery.cluster.Observed;
-import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.cluster.Reassignment;
-import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ExecutionListener.Step;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.execute.RecordSaver.Saved;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
-import dev.kafkarecovery.plan.ControllerRule;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlan;
@@ -45,13 +40,6 @@ public final class PlanExecutor {
   private static final int ORDER_ROUNDS = 5;
   private static final long FIRST_PAUSE_MS = 50;
 
-  /** An election that can be sent, with the partition as it was seen. */
-  private record Ready(PlannedElection election, PartitionState partition) {
-    TopicPartition id() {
-      return election.id();
-    }
-  }
-
   private final Cluster cluster;
   private final Journal journal;
   private final ExecutionSettings settings;
@@ -61,6 +49,7 @@ public final class PlanExecutor {
   private final BooleanSupplier stop;
   private final ControllerRequests requests;
   private final AssignmentOrder orders;
+  private final Reordering reordering;
 
   private final Map<TopicPartition, ElectionResult> results = new HashMap<>();
   private final SentElections sent;
@@ -90,6 +79,7 @@ public final class PlanExecutor {
     this.stop = stop;
     requests = new ControllerRequests(cluster, journal);
     orders = new AssignmentOrder(cluster, requests, settings);
+    reordering = new Reordering(cluster, orders, settings.readTimeout(), this::settle);
     sent = new SentElections(cluster, settings, this::settle);
     snapshots = new FreshSnapshot(cluster, clock, settings.readTimeout());
   }
@@ -118,6 +108,7 @@ public final class PlanExecutor {
       fail(Note.Kind.FAULT, e.toString());
     }
     sent.giveUp();
+    notes.addAll(reordering.notes());
     plan.elections().stream()
         .filter(election -> !results.containsKey(election.id()))
         .forEach(election -> settle(election, ResultCode.NOT_STARTED, ""));
@@ -214,12 +205,12 @@ public final class PlanExecutor {
       try {
         listener.onStep(Step.CHECKING);
         snapshots.refresh(ids(open), ids(attempt == 0 ? coming : open));
-        List<Ready> ready = order(save(check(open)), retry, last);
+        List<ReadyElection> ready = order(save(check(open)), retry, last);
         // Setting the orders may take long, as where the broker that took the request is silent.
         for (int round = 0;
             !ready.isEmpty() && !snapshots.fresh() && round < ORDER_ROUNDS;
             round++) {
-          List<PlannedElection> kept = ready.stream().map(Ready::election).toList();
+          List<PlannedElection> kept = ready.stream().map(ReadyElection::election).toList();
           snapshots.refresh(ids(kept), ids(kept));
           ready = order(save(check(kept)), retry, last);
         }
@@ -259,8 +250,8 @@ public final class PlanExecutor {
   }
 
   /** Those that can be elected as planned; the others get their result. */
-  private List<Ready> check(List<PlannedElection> elections) {
-    List<Ready> ready = new ArrayList<>();
+  private List<ReadyElection> check(List<PlannedElection> elections) {
+    List<ReadyElection> ready = new ArrayList<>();
     for (PlannedElection election : elections) {
       PartitionState partition = snapshots.partition(election.id()).orElse(null);
       String clusterId = snapshots.clusterId();
@@ -272,7 +263,7 @@ public final class PlanExecutor {
         Optional<ResultCode> violated =
             Preconditions.violated(election, partition, plan.declaredLost());
         if (violated.isEmpty()) {
-          ready.add(new Ready(election, partition));
+          ready.add(new ReadyElection(election, partition));
         } else if (!sent.contains(election.id())) {
           if (violated.get() == ResultCode.HAS_LEADER) {
             settle(
@@ -288,8 +279,8 @@ public final class PlanExecutor {
   }
 
   /** Saves the records that these elections remove, and looks again if that took time. */
-  private List<Ready> save(List<Ready> ready) throws InterruptedException {
-    List<Ready> open = ready;
+  private List<ReadyElection> save(List<ReadyElection> ready) throws InterruptedException {
+    List<ReadyElection> open = ready;
     for (int round = 0; saver.isPresent() && !open.isEmpty(); round++) {
       listener.onStep(Step.SAVING_RECORDS);
       Saved saved =
@@ -314,7 +305,7 @@ public final class PlanExecutor {
       if (!saved.wrote()) {
         return open;
       }
-      List<PlannedElection> kept = open.stream().map(Ready::election).toList();
+      List<PlannedElection> kept = open.stream().map(ReadyElection::election).toList();
       if (round == SAVING_ROUNDS) {
         kept.forEach(one -> settle(one, ResultCode.SALVAGE_FAILED, "its logs keep changing"));
         return List.of();
@@ -327,100 +318,23 @@ public final class PlanExecutor {
   }
 
   /** Sets the orders of replicas that these elections need; gives those that can be sent. */
-  private List<Ready> order(List<Ready> checked, List<PlannedElection> retry, boolean last)
+  private List<ReadyElection> order(
+      List<ReadyElection> checked, List<PlannedElection> retry, boolean last)
       throws InterruptedException {
-    List<Ready> ready = new ArrayList<>();
-    for (Ready one : checked) {
-      Observed<Reassignment> inFlight = one.partition().reassignment();
-      // An election can end a reassignment, and with it remove the new leader.
-      if (inFlight.isKnown() || inFlight.isUnknown(Reason.NOT_AUTHORIZED)) {
-        ready.add(one);
-      } else {
-        String detail = inFlight.why().map(Observed.Unknown::detail).orElse("");
-        retryOrFail(one.election(), ResultCode.REASSIGNMENT_UNKNOWN, detail, retry, last);
-      }
-    }
-    Map<TopicPartition, OrderChange> wanted = new HashMap<>();
-    for (Ready one : ready) {
-      ControllerRule.orderFor(one.partition(), one.election().leader())
-          .ifPresent(
-              order -> wanted.put(one.id(), new OrderChange(one.partition().assignment(), order)));
-    }
-    if (wanted.isEmpty() || stop.getAsBoolean()) {
-      return ready;
-    }
-    // Read last: a reassignment that began since the partitions were looked at must not be damaged.
-    Observed<Map<TopicPartition, Reassignment>> reassignments =
-        cluster.reassignments(wanted.keySet(), settings.readTimeout());
-    Map<TopicPartition, Reassignment> inFlight = reassignments.asOptional().orElse(Map.of());
-    Map<TopicPartition, OrderChange> free = new HashMap<>(wanted);
-    free.entrySet()
-        .removeIf(
-            one ->
-                !AssignmentOrder.keepsReassignment(
-                    inFlight.get(one.getKey()), one.getValue().set()));
-    Map<TopicPartition, ControllerAnswer> answers =
-        reassignments.isKnown() ? orders.set(free) : Map.of();
-    List<Ready> ordered = new ArrayList<>();
-    for (Ready one : ready) {
-      PlannedElection election = one.election();
-      // The present order does, too, unless somebody comes or goes before the election.
-      boolean chosen =
-          ControllerRule.choice(one.partition())
-              .filter(choice -> choice == election.leader())
-              .isPresent();
-      if (!wanted.containsKey(one.id())) {
-        ordered.add(one);
-      } else if (!reassignments.isKnown()) {
-        if (chosen && reassignments.isUnknown(Reason.NOT_AUTHORIZED)) {
-          ordered.add(one);
-        } else {
-          String detail = reassignments.why().map(Observed.Unknown::detail).orElse("");
-          retryOrFail(election, ResultCode.REASSIGNMENT_UNKNOWN, detail, retry, last);
-        }
-      } else if (!free.containsKey(one.id())) {
-        if (chosen) {
-          ordered.add(one);
-        } else {
-          retryOrFail(election, ResultCode.REASSIGNMENT, "", retry, last);
-        }
-      } else {
-        ControllerAnswer answer = answers.getOrDefault(one.id(), SentElections.NO_ANSWER);
-        switch (answer.status()) {
-          case DONE, NOT_NEEDED -> ordered.add(one);
-          // Not known whether it was set: the next look shows it.
-          case NOT_TAKEN, UNKNOWN ->
-              retryOrFail(election, ResultCode.NO_CONTROLLER, answer.text(), retry, last);
-          case REFUSED, TOO_LARGE -> {
-            if (chosen) {
-              ordered.add(one);
-            } else {
-              settle(election, refused(one.partition(), answer), answer.text());
-            }
-          }
-        }
-      }
-    }
-    return ordered;
+    return stop.getAsBoolean()
+        ? List.of()
+        : reordering.prepare(
+            checked, (election, code, detail) -> retryOrFail(election, code, detail, retry, last));
   }
 
-  /** Kafka gives brokers that take no replicas and such as are not registered the same error. */
-  private static ResultCode refused(PartitionState partition, ControllerAnswer answer) {
-    return answer.error().equals("INVALID_REPLICA_ASSIGNMENT")
-            && partition.replicas().stream()
-                .noneMatch(replica -> replica.state() == Replica.State.NOT_REGISTERED)
-        ? ResultCode.CORDONED
-        : ResultCode.REFUSED;
-  }
-
-  private void send(List<Ready> ready, List<PlannedElection> retry, boolean last)
+  private void send(List<ReadyElection> ready, List<PlannedElection> retry, boolean last)
       throws InterruptedException {
     if (ready.isEmpty() || stop.getAsBoolean()) {
       return;
     }
     Map<TopicPartition, PlannedElection> elections = new LinkedHashMap<>();
     Map<TopicPartition, PartitionState> partitions = new HashMap<>();
-    for (Ready one : ready) {
+    for (ReadyElection one : ready) {
       elections.put(one.id(), one.election());
       partitions.put(one.id(), one.partition());
     }
@@ -429,7 +343,7 @@ public final class PlanExecutor {
     Map<TopicPartition, ControllerAnswer> answers =
         requests.elect(elections, ids -> sent.add(ids, elections, partitions));
     listener.onStep(Step.VERIFYING);
-    for (Ready one : ready) {
+    for (ReadyElection one : ready) {
       ControllerAnswer answer = answers.getOrDefault(one.id(), SentElections.NO_ANSWER);
       sent.answered(one.id(), answer);
       if (answer.status() == Status.REFUSED || answer.status() == Status.TOO_LARGE) {

@@ -6,6 +6,8 @@ import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.ControllerAnswer.Status;
 import dev.kafkarecovery.cluster.Leadership;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
@@ -130,9 +132,60 @@ final class SentElections {
     } catch (ClusterException e) {
       leaders = Map.of();
     }
+    Map<Sent, Leadership> moved = new HashMap<>();
     for (Sent one : List.copyOf(open.values())) {
-      checkLeader(one, Optional.ofNullable(leaders.get(one.election().id())));
+      Leadership shown = leaders.get(one.election().id());
+      if (shown != null
+          && shown.leaderEpoch() > one.partition().leaderEpoch() + 1
+          && shown.leader().orElse(one.election().leader()) != one.election().leader()) {
+        moved.put(one, shown);
+      } else {
+        checkLeader(one, Optional.ofNullable(shown));
+      }
     }
+    if (!moved.isEmpty()) {
+      checkSuccessors(moved);
+    }
+  }
+
+  /**
+   * Leadership changed more than once, so the designated leader may have handed over already. The
+   * present leader's log shows whose records were kept.
+   */
+  private void checkSuccessors(Map<Sent, Leadership> moved) throws InterruptedException {
+    Map<TopicPartition, Integer> leaders = new HashMap<>();
+    moved.forEach((one, shown) -> leaders.put(one.election().id(), shown.leader().orElseThrow()));
+    Map<TopicPartition, PartitionState> states = new HashMap<>();
+    try {
+      cluster
+          .snapshot(Targets.of(cluster.served(leaders, LEADER_TIMEOUT)), settings.readTimeout())
+          .partitions()
+          .forEach(now -> states.put(now.id(), now));
+    } catch (ClusterException e) {
+      // Asked again until the time is up.
+    }
+    moved.forEach(
+        (one, shown) -> {
+          int leader = shown.leader().orElseThrow();
+          Optional<ReplicaLog> log =
+              Optional.ofNullable(states.get(one.election().id())).flatMap(now -> now.log(leader));
+          if (log.isPresent() || one.olderThan(settings.verifyTimeout())) {
+            Optional<ReplicaLog> inherited =
+                log.flatMap(known -> ElectionResult.inherited(one.partition(), known));
+            boolean same =
+                inherited.isPresent()
+                    && one.partition()
+                        .log(one.election().leader())
+                        .filter(inherited.get()::sameEnd)
+                        .isPresent();
+            PartitionState seen =
+                same ? one.partition() : ElectionResult.withLog(one.partition(), leader, inherited);
+            settle(
+                new Sent(one.election(), seen, one.answer(), one.nanoTime()),
+                same ? ResultCode.ELECTED : ResultCode.OTHER_LEADER,
+                shown.leader());
+          }
+        });
   }
 
   private void checkLeader(Sent one, Optional<Leadership> shown) {

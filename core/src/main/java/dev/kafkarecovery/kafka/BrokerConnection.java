@@ -2,6 +2,8 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Observed.Reason;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.clients.ApiVersions;
@@ -46,6 +48,9 @@ final class BrokerConnection implements AutoCloseable {
   /** How soon an interrupt is noticed while connecting. */
   private static final long SLICE_MS = 100;
 
+  /** How long one address of a host may stay silent while others are left to try. */
+  private static final Duration ADDRESS_LIMIT = Duration.ofSeconds(5);
+
   private static final String STRANGER =
       " at the first request: it may want a login, or another security protocol";
 
@@ -53,6 +58,11 @@ final class BrokerConnection implements AutoCloseable {
   private final Node node;
   private final Metrics metrics;
   private final NetworkClient client;
+
+  /** The one of the host's addresses that is being tried or used. */
+  private InetAddress[] current = {};
+
+  private boolean connected;
   private boolean usable = true;
   private boolean answered;
 
@@ -83,7 +93,7 @@ final class BrokerConnection implements AutoCloseable {
     client = client(settings.config(), node, metrics, logContext);
   }
 
-  private static NetworkClient client(
+  private NetworkClient client(
       AdminClientConfig config, Node node, Metrics metrics, LogContext logContext) {
     ChannelBuilder builder = ClientUtils.createChannelBuilder(config, Time.SYSTEM, logContext);
     Selector selector =
@@ -100,8 +110,9 @@ final class BrokerConnection implements AutoCloseable {
             MemoryPool.NONE,
             logContext);
     return new NetworkClient(
-        selector,
         new ManualMetadataUpdater(List.of(node)),
+        /* metadata= */ null,
+        selector,
         String.valueOf(config.getString(AdminClientConfig.CLIENT_ID_CONFIG)),
         /* maxInFlightRequestsPerConnection= */ 1,
         BACKOFF_MS,
@@ -116,7 +127,11 @@ final class BrokerConnection implements AutoCloseable {
         Time.SYSTEM,
         /* discoverBrokerVersions= */ true,
         new ApiVersions(),
+        /* throttleTimeSensor= */ null,
         logContext,
+        host -> current,
+        /* clientTelemetrySender= */ null,
+        /* rebootstrapTriggerMs= */ Long.MAX_VALUE,
         MetadataRecoveryStrategy.NONE,
         BootstrapConfiguration.DISABLED,
         /* metadataClusterCheckEnable= */ false);
@@ -140,6 +155,39 @@ final class BrokerConnection implements AutoCloseable {
 
   /** Connects, if it is not connected, including the exchange of versions and authentication. */
   void connect(Deadline deadline) throws BrokerException, InterruptedException {
+    if (connected) {
+      awaitReady(deadline);
+      return;
+    }
+    List<InetAddress> addresses = settings.addresses(node.host());
+    BrokerException failure =
+        failed(Reason.UNREACHABLE, "cannot resolve the host name " + node.host());
+    for (int tried = 0; tried < addresses.size(); tried++) {
+      int left = addresses.size() - tried;
+      current = new InetAddress[] {addresses.get(tried)};
+      try {
+        awaitReady(
+            left == 1
+                ? deadline
+                : deadline
+                    .atMost(ADDRESS_LIMIT)
+                    .atMost(deadline.remaining().dividedBy(Math.min(left, 3))));
+        connected = true;
+        usable = true;
+        return;
+      } catch (BrokerException e) {
+        if (e.reason() == Reason.NOT_AUTHORIZED) {
+          throw e;
+        }
+        // A closed port says less than a silent broker or a strange answer.
+        failure = failure.reason() == Reason.UNREACHABLE ? e : failure;
+        client.close(node.idString());
+      }
+    }
+    throw failure;
+  }
+
+  private void awaitReady(Deadline deadline) throws BrokerException, InterruptedException {
     boolean ready = false;
     try {
       do {

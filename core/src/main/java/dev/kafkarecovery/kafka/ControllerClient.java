@@ -284,7 +284,7 @@ final class ControllerClient {
     return all;
   }
 
-  private static ControllerAnswer answer(Errors error, @Nullable String message) {
+  static ControllerAnswer answer(Errors error, @Nullable String message) {
     Status status =
         switch (error) {
           case NONE -> Status.DONE;

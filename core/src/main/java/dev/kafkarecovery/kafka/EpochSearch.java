@@ -21,6 +21,9 @@ final class EpochSearch {
   /** An epoch to look up in the log of a broker's replica. */
   record Lookup(int broker, int epoch) {}
 
+  /** Leadership can move several times right after an election, as when a reassignment ends. */
+  private static final int RECENT_EPOCHS = 8;
+
   private final PartitionState partition;
   private final List<Integer> brokers;
   private final Map<Lookup, Optional<EpochEnd>> answers = new HashMap<>();
@@ -33,7 +36,13 @@ final class EpochSearch {
     this.partition = partition;
     brokers =
         partition.replicas().stream()
-            .filter(replica -> replica.log().asOptional().filter(log -> !log.empty()).isPresent())
+            .filter(
+                replica ->
+                    replica
+                        .log()
+                        .asOptional()
+                        .filter(log -> !log.empty() && !log.legacyFormat())
+                        .isPresent())
             .map(replica -> replica.broker())
             .toList();
   }
@@ -55,13 +64,27 @@ final class EpochSearch {
     return List.copyOf(lookups.values());
   }
 
+  /** Walks back through the recent epochs of the leader's log. */
   private Optional<Lookup> beforeElection() {
     int leader = partition.leader().orElse(-1);
-    return partition
-        .log(leader)
-        .filter(log -> !log.empty() && log.lastEpoch() == partition.leaderEpoch())
-        .map(log -> new Lookup(leader, log.lastEpoch() - 1))
-        .filter(lookup -> lookup.epoch() >= 0 && !answers.containsKey(lookup));
+    if (!brokers.contains(leader)) {
+      return Optional.empty();
+    }
+    ReplicaLog log = partition.log(leader).orElseThrow();
+    int epoch = log.lastEpoch();
+    while (epoch > Math.max(0, partition.leaderEpoch() - RECENT_EPOCHS)) {
+      Lookup lookup = new Lookup(leader, epoch - 1);
+      Optional<EpochEnd> found = answers.get(lookup);
+      if (found == null) {
+        return Optional.of(lookup);
+      }
+      epoch =
+          found
+              .filter(end -> end.endOffset() > log.startOffset())
+              .map(end -> Math.min(end.epoch(), lookup.epoch()))
+              .orElse(0);
+    }
+    return Optional.empty();
   }
 
   private Optional<Lookup> next(int one, int other) {

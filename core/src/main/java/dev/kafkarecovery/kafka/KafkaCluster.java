@@ -1,5 +1,6 @@
 package dev.kafkarecovery.kafka;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -17,11 +18,13 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kafka.ControllerClient.Reassignments;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
+import dev.kafkarecovery.plan.KeepDown;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -30,6 +33,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -41,6 +45,8 @@ public final class KafkaCluster implements Cluster {
 
   private static final Duration METADATA_LIMIT = Duration.ofSeconds(5);
 
+  private static final Duration RULES_LIMIT = Duration.ofSeconds(3);
+
   private final BrokerClient brokers;
 
   /** Elections can take long, and must not hold up what is read meanwhile. */
@@ -48,14 +54,14 @@ public final class KafkaCluster implements Cluster {
 
   private final ControllerClient controller;
   private final HiddenTopics hiddenTopics;
+  private final TieredTopics tieredTopics;
   private final Optional<AddOnClient> addOns;
   private final BrokerDisks disks;
   private final Clock clock;
   private volatile Map<Integer, Node> live = Map.of();
   private volatile int controllerId = -1;
 
-  private KafkaCluster(
-      ClientSettings settings, Optional<AddOns> addOns, BrokerDisks disks, Clock clock) {
+  KafkaCluster(ClientSettings settings, Optional<AddOns> addOns, BrokerDisks disks, Clock clock) {
     this.clock = clock;
     this.addOns = addOns.map(AddOnClient::new);
     this.disks = disks;
@@ -63,6 +69,7 @@ public final class KafkaCluster implements Cluster {
     controllerBrokers = new BrokerClient(settings);
     controller = new ControllerClient(controllerBrokers, this::controllerRoute);
     hiddenTopics = new HiddenTopics(controllerBrokers);
+    tieredTopics = new TieredTopics(brokers);
   }
 
   /**
@@ -116,15 +123,22 @@ public final class KafkaCluster implements Cluster {
     // Beside the logs.
     CompletableFuture<Reassignments> reassignments =
         CompletableFuture.supplyAsync(() -> reassignmentsOrUnknown(offline, deadline));
+    CompletableFuture<AssignmentRules> rules =
+        reassignments.thenCompose(found -> rules(found.way(), metadata));
     CompletableFuture<Optional<Gap>> hidden =
         targets.listed().isEmpty()
             ? hiddenTopics.gap(metadata, offline.isEmpty())
             : CompletableFuture.completedFuture(Optional.empty());
     ReplicaCollector collector =
         new ReplicaCollector(brokers, metadata.liveNodes(), disks, timeLimit);
-    List<PartitionState> partitions = collector.collect(metadata.partitions());
+    List<PartitionState> wanted = new ArrayList<>(metadata.partitions());
+    int listed = wanted.size();
+    wanted.addAll(unlisted(targets, timeLimit));
+    List<PartitionState> collected = collector.collect(wanted, tieredTopics.of(wanted));
+    List<PartitionState> partitions = collected.subList(0, listed);
     List<Gap> gaps = new ArrayList<>(metadata.gaps());
     gaps.addAll(collector.gaps());
+    gaps.addAll(KeepDown.gaps(collected.subList(listed, collected.size())));
     if (addOns.isPresent()) {
       partitions = addOns.get().addLogs(partitions, metadata.brokers(), gaps, CONTROLLER_LIMIT);
     }
@@ -139,17 +153,46 @@ public final class KafkaCluster implements Cluster {
         new ClusterSnapshot(
             metadata.clusterId(),
             takenAt,
-            List.copyOf(metadata.brokers().values()),
+            metadata.brokers().values().stream().map(collector::withLogDirs).toList(),
             metadata.totalPartitions(),
-            partitions.stream().map(partition -> withReassignment(partition, inFlight)).toList(),
+            partitions.stream()
+                .map(partition -> rules.join().describe(partition, inFlight))
+                .toList(),
             gaps);
     return new Look(seen, found.way());
   }
 
-  private static PartitionState withReassignment(
-      PartitionState partition, Observed<Map<TopicPartition, Reassignment>> inFlight) {
-    return partition.withReassignment(
-        inFlight.map(all -> all.getOrDefault(partition.id(), Reassignment.NONE)));
+  private CompletableFuture<AssignmentRules> rules(Optional<Node> way, ClusterMetadata metadata) {
+    Collection<Broker> all = metadata.brokers().values();
+    AssignmentRules fallback = AssignmentRules.of(all);
+    if (way.isEmpty() || metadata.partitions().stream().noneMatch(PartitionState::offline)) {
+      return CompletableFuture.completedFuture(fallback);
+    }
+    Deadline deadline = Deadline.after(RULES_LIMIT);
+    return controllerBrokers
+        .ask(way.get(), broker -> AssignmentRules.read(broker, all, deadline))
+        .thenApply(answer -> answer.asOptional().orElse(fallback))
+        .completeOnTimeout(fallback, RULES_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  /**
+   * The offline partitions beside the listed ones for which a supplied disk was in sync last.
+   * Whether its broker may be started depends on them too.
+   */
+  private List<PartitionState> unlisted(Targets targets, Duration timeLimit)
+      throws InterruptedException {
+    Set<Integer> stopped = disks.brokers();
+    if (stopped.isEmpty() || targets.listed().isEmpty()) {
+      return List.of();
+    }
+    Deadline deadline = Deadline.after(timeLimit);
+    return brokers
+        .askAny(broker -> new MetadataReader(broker, deadline).read(Targets.ALL_OFFLINE), deadline)
+        .partitions()
+        .stream()
+        .filter(one -> !targets.listed().get().contains(one.id()))
+        .filter(one -> !Collections.disjoint(stopped, one.lastInSync()))
+        .toList();
   }
 
   private Reassignments reassignmentsOrUnknown(Set<TopicPartition> partitions, Deadline deadline) {

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.kafka;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
@@ -9,6 +10,7 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.disk.DiskHints;
 import dev.kafkarecovery.kafka.EpochSearch.Lookup;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -21,11 +23,14 @@ import org.apache.kafka.common.Node;
 
 /** Collects what the logs of all replicas hold, from all live brokers at once. */
 final class ReplicaCollector {
+  private static final Duration STORAGE_LIMIT = Duration.ofSeconds(2);
+
   private final BrokerClient brokers;
   private final Map<Integer, Node> live;
   private final BrokerDisks disks;
   private final Duration timeLimit;
   private final List<Gap> gaps = new ArrayList<>();
+  private final Map<Integer, BrokerStorage> storage = new HashMap<>();
 
   /**
    * @param timeLimit for each step: a broker that is not responding takes all of one, and what the
@@ -40,7 +45,8 @@ final class ReplicaCollector {
   }
 
   /** The partitions with their logs. */
-  List<PartitionState> collect(List<PartitionState> partitions) throws InterruptedException {
+  List<PartitionState> collect(List<PartitionState> partitions, Map<String, Boolean> tiered)
+      throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
     Map<Integer, List<PartitionState>> byBroker = new TreeMap<>();
     for (PartitionState partition : partitions) {
@@ -58,19 +64,63 @@ final class ReplicaCollector {
             id ->
                 broker ->
                     new ReplicaLogReader(broker, deadline)
-                        .read(byBroker.getOrDefault(id, List.of())),
+                        .read(
+                            byBroker.getOrDefault(id, List.of()),
+                            topic -> tiered.getOrDefault(topic, false)),
             deadline);
     answers.forEach(
         (id, answer) ->
             answer
                 .why()
                 .ifPresent(why -> gaps.add(new Gap(Gap.Kind.BROKER_LOGS, "" + id, why.detail()))));
+    readStorage(
+        byBroker,
+        live.keySet().stream()
+            .filter(
+                id ->
+                    answers.get(id) instanceof Observed.Known<?>
+                        || (byBroker.isEmpty() && !disks.brokers().isEmpty()))
+            .toList());
+    int logDirs =
+        storage.values().stream().mapToInt(one -> one.directories().size()).max().orElse(0);
     return compare(
         disks.addLogs(
-            partitions.stream().map(partition -> withLogs(partition, answers)).toList(),
+            partitions.stream()
+                .map(partition -> withStorage(withLogs(partition, answers)))
+                .toList(),
             live.keySet(),
+            new DiskHints(tiered, logDirs),
             gaps,
             timeLimit));
+  }
+
+  /** A step of its own, so that a hung volume cannot hide the logs that were just read. */
+  private void readStorage(Map<Integer, List<PartitionState>> byBroker, List<Integer> asked)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit).atMost(STORAGE_LIMIT);
+    brokers
+        .askAll(
+            nodes(asked),
+            id ->
+                broker ->
+                    BrokerStorage.read(broker, byBroker.getOrDefault(id, List.of()), deadline),
+            deadline)
+        .forEach((id, answer) -> answer.asOptional().ifPresent(known -> storage.put(id, known)));
+  }
+
+  private PartitionState withStorage(PartitionState partition) {
+    return partition.mapReplicas(
+        replica ->
+            Optional.ofNullable(storage.get(replica.broker()))
+                .map(known -> known.describe(partition.id(), replica))
+                .orElse(replica));
+  }
+
+  /** The broker with its log directories, if they were read. */
+  Broker withLogDirs(Broker broker) {
+    return Optional.ofNullable(storage.get(broker.id()))
+        .map(known -> known.describe(broker))
+        .orElse(broker);
   }
 
   private Map<Integer, Node> nodes(Iterable<Integer> ids) {

@@ -18,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
@@ -65,8 +66,13 @@ final class ReplicaLogReader {
     this.deadline = deadline;
   }
 
-  /** What the logs of these partitions hold, with their last epoch alone. */
-  Map<TopicPartition, Observed<ReplicaLog>> read(Collection<PartitionState> partitions)
+  /**
+   * What the logs of these partitions hold, with their last epoch alone.
+   *
+   * @param tiered whether a topic is known to use tiered storage
+   */
+  Map<TopicPartition, Observed<ReplicaLog>> read(
+      Collection<PartitionState> partitions, Predicate<String> tiered)
       throws BrokerException, InterruptedException {
     Map<TopicPartition, Observed<ReplicaLog>> logs = new HashMap<>();
     Map<TopicPartition, Position> open = new LinkedHashMap<>();
@@ -87,7 +93,58 @@ final class ReplicaLogReader {
       }
     }
     readLastBatches(open, logs);
+    findLastEpochs(partitions, logs);
+    offsets(
+            logs.keySet().stream().filter(id -> tiered.test(id.topic())).toList(),
+            Requests.DEBUGGING_REPLICA,
+            ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP)
+        .forEach(
+            (id, local) ->
+                local
+                    .asOptional()
+                    .ifPresent(
+                        offset ->
+                            logs.computeIfPresent(
+                                id,
+                                (same, log) -> log.map(known -> known.offloadedBefore(offset)))));
     return logs;
+  }
+
+  /** Looks up the last epoch of the logs that have no local batch to show it. */
+  private void findLastEpochs(
+      Collection<PartitionState> partitions, Map<TopicPartition, Observed<ReplicaLog>> logs)
+      throws BrokerException, InterruptedException {
+    Map<PartitionState, LastEpochSearch> searches = new HashMap<>();
+    for (PartitionState partition : partitions) {
+      if (logs.get(partition.id()) instanceof Observed.Known<ReplicaLog> log
+          && log.value().localStartOffset().isPresent()) {
+        searches.put(
+            partition, new LastEpochSearch(log.value().endOffset(), partition.leaderEpoch()));
+      }
+    }
+    Map<PartitionState, LastEpochSearch> open = new HashMap<>(searches);
+    while (!open.isEmpty()) {
+      Map<PartitionState, Integer> lookups = new HashMap<>();
+      open.forEach((partition, search) -> lookups.put(partition, search.next()));
+      Map<TopicPartition, Optional<EpochEnd>> answers = epochs(lookups);
+      open.keySet().removeIf(partition -> !answers.containsKey(partition.id()));
+      open.forEach(
+          (partition, search) ->
+              search.answer(answers.getOrDefault(partition.id(), Optional.empty())));
+      open.values().removeIf(LastEpochSearch::done);
+    }
+    Observed<ReplicaLog> unknown =
+        Observed.unknown(
+            Reason.FAILED, "its log is in tiered storage and its last epoch is unknown");
+    searches.forEach(
+        (partition, search) ->
+            logs.computeIfPresent(
+                partition.id(),
+                (same, log) ->
+                    search
+                        .result()
+                        .map(last -> log.map(known -> known.withEpochs(List.of(last))))
+                        .orElse(unknown)));
   }
 
   private static final OptionalLong NO_TIMESTAMP = OptionalLong.empty();
@@ -141,6 +198,13 @@ final class ReplicaLogReader {
       // All its records were deleted: it begins where it ends.
       return Optional.of(Observed.known(new ReplicaLog(end, end, List.of(), end, NO_TIMESTAMP)));
     }
+    long start = Math.min(end, Math.max(0, data.logStartOffset()));
+    long committed = Math.max(0, data.highWatermark());
+    if (error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE) {
+      return Optional.of(
+          Observed.known(
+              new ReplicaLog(start, end, List.of(), committed, NO_TIMESTAMP).offloadedBefore(end)));
+    }
     if (error != Errors.NONE) {
       return Optional.of(ReadErrors.unknown(error, "READ", position.partition().id().topic()));
     }
@@ -158,17 +222,15 @@ final class ReplicaLogReader {
           ? Optional.of(Observed.unknown(Reason.FAILED, "its last batch cannot be read"))
           : Optional.empty();
     }
-    if (last.partitionLeaderEpoch() < 0) {
-      return Optional.of(
-          Observed.unknown(Reason.UNSUPPORTED, "its records have a format without leader epochs"));
-    }
+    // Message formats v0 and v1 have no leader epochs.
+    int epoch = last.partitionLeaderEpoch();
     return Optional.of(
         Observed.known(
             new ReplicaLog(
-                Math.min(end, Math.max(0, data.logStartOffset())),
+                start,
                 end,
-                List.of(new EpochEnd(last.partitionLeaderEpoch(), end)),
-                Math.max(0, data.highWatermark()),
+                epoch < 0 ? List.of() : List.of(new EpochEnd(epoch, end)),
+                committed,
                 last.maxTimestamp() < 0 ? NO_TIMESTAMP : OptionalLong.of(last.maxTimestamp()))));
   }
 
@@ -278,7 +340,8 @@ final class ReplicaLogReader {
       return Observed.unknown(Reason.FAILED, "it is missing in the answer");
     }
     Errors error = Errors.forCode(data.get().errorCode());
-    if (error != Errors.NONE && error != Errors.OFFSET_OUT_OF_RANGE) {
+    boolean offloaded = error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE;
+    if (error != Errors.NONE && error != Errors.OFFSET_OUT_OF_RANGE && !offloaded) {
       return ReadErrors.unknown(error, "READ", id.topic());
     }
     ByteBuffer batches =
@@ -290,7 +353,12 @@ final class ReplicaLogReader {
       return Observed.known(new LogChunk(batches, data.get().logStartOffset(), Long.MAX_VALUE));
     }
     // An answer without records does not say where the log begins and ends.
-    Observed<Long> start = offset(id, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+    Observed<Long> start =
+        offset(
+            id,
+            offloaded
+                ? ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP
+                : ListOffsetsRequest.EARLIEST_TIMESTAMP);
     Observed<Long> end = offset(id, ListOffsetsRequest.LATEST_TIMESTAMP);
     return start.flatMap(from -> end.map(to -> new LogChunk(batches, from, to)));
   }

@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Replica;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -45,16 +46,32 @@ public final class ControllerRule {
   }
 
   /**
-   * Whether any election removes this replica and its log (docs/kafka-facts.md): it ends a
-   * reassignment whose new replicas are all in the ISR, down or not.
+   * Whether any election removes this replica and its log. The controller first completes a
+   * reassignment that the present ISR satisfies, even if its members are down.
    */
   public static boolean removes(PartitionState partition, int broker) {
     Reassignment inFlight = partition.reassignment().asOptional().orElse(Reassignment.NONE);
-    List<Integer> stay = new ArrayList<>(partition.isr());
-    stay.removeAll(inFlight.removing());
-    return inFlight.removing().contains(broker)
-        && !stay.isEmpty()
-        && stay.containsAll(inFlight.adding());
+    if (!inFlight.removing().contains(broker)) {
+      return false;
+    }
+    List<Integer> targets =
+        partition.brokers(replica -> !inFlight.removing().contains(replica.broker()));
+    boolean allInSync = partition.isr().containsAll(targets);
+    boolean addedInSync =
+        partition.isr().containsAll(inFlight.adding())
+            && !Collections.disjoint(partition.isr(), targets);
+    return switch (inFlight.completion().orElse(Reassignment.Completion.ADDED)) {
+      case ADDED -> addedInSync;
+      case ADDED_UNLESS_SHRINKING ->
+          inFlight.adding().size() < inFlight.removing().size() ? allInSync : addedInSync;
+      case ALL_TARGETS -> allInSync;
+      case ZOOKEEPER -> false;
+    };
+  }
+
+  /** Whether the controller would elect another broker in the present order. */
+  public static boolean needsReorder(PartitionState partition, int leader) {
+    return !choice(partition).equals(Optional.of(leader));
   }
 
   private static List<Integer> online(PartitionState partition) {
@@ -63,7 +80,8 @@ public final class ControllerRule {
 
   /**
    * The assignment order to set before the election, so that the controller takes this broker, and
-   * should it be fenced in between, the next best. Empty if the present order does.
+   * should it be fenced in between, the next best. Empty if the present order does. It leaves out
+   * unregistered brokers, which the controller would refuse.
    */
   public static Optional<List<Integer>> orderFor(PartitionState partition, int leader) {
     List<Replica> others =
@@ -78,13 +96,16 @@ public final class ControllerRule {
                 // One that is offline now and stands before it could be back by then.
                 || (before.stream().allMatch(partition::inSync)
                     && ReplicaRanking.isRanked(others)));
-    if (stays) {
+    List<Integer> unregistered =
+        partition.brokers(replica -> replica.is(Replica.Restriction.UNREGISTERED));
+    // A reorder that is only a precaution is not worth removing a replica.
+    if (stays || (!unregistered.isEmpty() && !needsReorder(partition, leader))) {
       return Optional.empty();
     }
     List<Integer> order = new ArrayList<>(List.of(leader));
     ReplicaRanking.rank(partition).stream()
         .map(Replica::broker)
-        .filter(broker -> broker != leader)
+        .filter(broker -> broker != leader && !unregistered.contains(broker))
         .forEach(order::add);
     return Optional.of(order);
   }

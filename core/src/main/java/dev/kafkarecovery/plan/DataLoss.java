@@ -240,6 +240,8 @@ public record DataLoss(
   private static boolean lacksCommitted(ReplicaLog log, ReplicaLog other) {
     // What an older log has more was abandoned.
     return log.endsBefore(other.lastEpoch(), other.endOffset())
-        && log.endOffset() < committed(other).endOffset();
+
+        // A high watermark can be 0 after a crash, which must not excuse a log without any offset.
+        && (log.endOffset() == 0 || log.endOffset() < committed(other).endOffset());
   }
 }

@@ -18,6 +18,8 @@ import java.util.OptionalInt;
  *     lost, and remove it once another leads
  * @param timeLeft until they have loaded their logs; {@link Observed.Reason#NOT_REQUESTED} unless
  *     all of them are starting and nobody else can lead
+ * @param keepDown brokers of its replicas that must not be started yet, because of this partition
+ *     or another: see {@link KeepDown}
  */
 public record Decision(
     PartitionState partition,
@@ -26,7 +28,8 @@ public record Decision(
     DataLoss loss,
     List<Integer> brokers,
     List<Integer> partly,
-    Observed<Duration> timeLeft) {
+    Observed<Duration> timeLeft,
+    List<Integer> keepDown) {
   /** The kinds of decisions, in the order in which they are best dealt with. */
   public enum Kind {
     /** An in-sync replica is online. Electing it loses nothing, unless its log lost records. */
@@ -46,6 +49,7 @@ public record Decision(
   public Decision {
     brokers = List.copyOf(brokers);
     partly = List.copyOf(partly);
+    keepDown = List.copyOf(keepDown);
   }
 
   /** True if every broker with a replica was declared lost. */
@@ -55,9 +59,20 @@ public record Decision(
 
   /** The broker whose return alone gives the partition a leader, if there is one. */
   public OptionalInt bringsBack() {
-    return brokers.size() == 1 && partition.lastInSync().contains(brokers.get(0))
+    return brokers.size() == 1
+            && heldBack().isEmpty()
+            && partition
+                .replica(brokers.get(0))
+                .filter(replica -> DataLoss.lostRecords(partition, replica))
+                .isEmpty()
+            && partition.lastInSync().contains(brokers.get(0))
         ? OptionalInt.of(brokers.get(0))
         : OptionalInt.empty();
+  }
+
+  /** Brokers whose return would help this partition, but truncate another. */
+  public List<Integer> heldBack() {
+    return keepDown.isEmpty() ? keepDown : keepDown.stream().filter(brokers::contains).toList();
   }
 
   public TopicPartition id() {

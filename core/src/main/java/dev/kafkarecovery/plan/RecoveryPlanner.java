@@ -19,8 +19,10 @@ import java.util.Set;
  *
  * @param declaredLost brokers that will not come back with their data
  * @param recovery of brokers that do not serve yet, where anybody knows of it
+ * @param keepDown see {@link KeepDown}
  */
-public record RecoveryPlanner(Set<Integer> declaredLost, Map<Integer, BrokerRecovery> recovery) {
+public record RecoveryPlanner(
+    Set<Integer> declaredLost, Map<Integer, BrokerRecovery> recovery, Set<Integer> keepDown) {
   /** By the snapshot alone. */
   public static final RecoveryPlanner SNAPSHOT_ONLY = new RecoveryPlanner(Set.of(), Map.of());
 
@@ -29,11 +31,18 @@ public record RecoveryPlanner(Set<Integer> declaredLost, Map<Integer, BrokerReco
   public RecoveryPlanner {
     declaredLost = Set.copyOf(declaredLost);
     recovery = Map.copyOf(recovery);
+    keepDown = Set.copyOf(keepDown);
+  }
+
+  public RecoveryPlanner(Set<Integer> declaredLost, Map<Integer, BrokerRecovery> recovery) {
+    this(declaredLost, recovery, Set.of());
   }
 
   /** A decision for each partition, in the order of the snapshot. */
   public List<Decision> decide(ClusterSnapshot snapshot) {
-    return snapshot.partitions().parallelStream().map(this::decide).toList();
+    RecoveryPlanner informed =
+        new RecoveryPlanner(declaredLost, recovery, KeepDown.brokers(snapshot, declaredLost));
+    return snapshot.partitions().parallelStream().map(informed::decide).toList();
   }
 
   public Decision decide(PartitionState partition) {
@@ -70,7 +79,10 @@ public record RecoveryPlanner(Set<Integer> declaredLost, Map<Integer, BrokerReco
    * @param by who made it
    */
   public Decision decide(PartitionState partition, Decision last, RecoveryPlanner by) {
-    boolean same = declaredLost.equals(by.declaredLost) && last.partition().equals(partition);
+    boolean same =
+        declaredLost.equals(by.declaredLost)
+            && keepDown.equals(by.keepDown)
+            && last.partition().equals(partition);
     for (int broker : last.brokers()) {
       same &= comingBack(broker) == by.comingBack(broker);
     }
@@ -87,7 +99,8 @@ public record RecoveryPlanner(Set<Integer> declaredLost, Map<Integer, BrokerReco
             last.loss(),
             last.brokers(),
             last.partly(),
-            time);
+            time,
+            last.keepDown());
   }
 
   /**
@@ -147,13 +160,19 @@ public record RecoveryPlanner(Set<Integer> declaredLost, Map<Integer, BrokerReco
         loss,
         awaited,
         loss.none() ? List.of() : partly(partition, loss),
-        timeLeft(kind, awaited));
+        timeLeft(kind, awaited),
+        keepDown.isEmpty()
+            ? List.of()
+            : partition.brokers(replica -> keepDown.contains(replica.broker())));
   }
 
   private List<Integer> partly(PartitionState partition, DataLoss loss) {
     List<Integer> inSync = partition.lastInSync();
     return partition.replicas().stream()
-        .filter(replica -> replica.log().isUnknown(Reason.NOT_LIVE))
+        .filter(
+            replica ->
+                replica.log().isUnknown(Reason.NOT_LIVE)
+                    || replica.log().isUnknown(Reason.NOT_SUPPLIED))
         .map(Replica::broker)
         .filter(id -> !declaredLost.contains(id) && !inSync.contains(id))
         .filter(id -> !loss.unseen().contains(id))

@@ -2,7 +2,7 @@ package dev.kafkarecovery.plan;
 
 /** What became of a planned election, and why. The names are stable, for scripts. */
 public enum ResultCode {
-  /** The designated leader was elected and answers as leader. */
+  /** The designated leader answers as leader, or a successor with the same records does. */
   ELECTED(Outcome.ELECTED),
   /** There was a leader before anything was sent. */
   HAS_LEADER(Outcome.NOT_NEEDED),

@@ -1,7 +1,9 @@
 package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
@@ -45,5 +47,17 @@ public final class Truncation {
         kept < leader.startOffset()
             ? follower.startOffset()
             : Math.max(kept, follower.startOffset()));
+  }
+
+  /** How many of the offsets that a follower removes are only in tiered storage. */
+  public static long offloaded(PartitionState partition, int leader, int follower) {
+    Optional<ReplicaLog> log =
+        partition.log(follower).filter(one -> one.localStartOffset().isPresent());
+    if (log.isEmpty() || partition.log(leader).isEmpty()) {
+      return 0;
+    }
+    long localStart = log.get().localStartOffset().getAsLong();
+    return Math.max(
+        0, localStart - offset(partition.log(leader).get(), log.get()).orElse(localStart));
   }
 }

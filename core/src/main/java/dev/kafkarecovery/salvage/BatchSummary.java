@@ -7,6 +7,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.stream.StreamSupport;
 import java.util.zip.CRC32C;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.errors.CorruptRecordException;
@@ -22,6 +23,7 @@ final class BatchSummary {
   private long firstOffset = -1;
   private long lastOffset = -1;
   private int lastEpoch;
+  private boolean legacy;
   private long lastChecksum;
   private String fault = "";
 
@@ -81,14 +83,20 @@ final class BatchSummary {
       crc.update(chunk.slice(chunk.position() + size, batch.sizeInBytes()));
       size += batch.sizeInBytes();
       bytes += batch.sizeInBytes();
-      // Batches before version 2 do not say how many records they hold.
-      records += batch.countOrNull() == null ? 1 : batch.countOrNull();
+      records += count(batch);
+      legacy |= batch.countOrNull() == null;
       firstOffset = firstOffset < 0 ? batch.baseOffset() : firstOffset;
       lastOffset = batch.lastOffset();
       lastEpoch = batch.partitionLeaderEpoch();
       lastChecksum = batch.checksum();
     }
     return size;
+  }
+
+  /** Batches before format v2 do not say how many records they hold. */
+  private static long count(RecordBatch batch) {
+    Integer declared = batch.countOrNull();
+    return declared != null ? declared : StreamSupport.stream(batch.spliterator(), false).count();
   }
 
   /** Whether this is the last batch, as far as its checksum tells. */
@@ -100,7 +108,10 @@ final class BatchSummary {
 
   /** Whether the whole file is sound and as the manifest says. */
   boolean is(SavedFile expected) {
-    return fault.isEmpty() && file().equals(expected);
+    // Earlier releases counted a compressed batch of format v0 or v1 as one record.
+    long counted = legacy ? expected.records() : records;
+    return fault.isEmpty()
+        && new SavedFile(bytes, counted, firstOffset, lastOffset, file().crc32c()).equals(expected);
   }
 
   /** What the manifest says of the sound part of the file. */

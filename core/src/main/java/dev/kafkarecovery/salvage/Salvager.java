@@ -6,6 +6,8 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.RecordSaver;
+import dev.kafkarecovery.execute.RecordSaver.Removal;
+import dev.kafkarecovery.execute.RecordSaver.Saved;
 import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.io.IOException;
@@ -53,6 +55,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
 
   /** Files that were checked or written, so that a next call need not read them again. */
   private final Map<Path, ReplicaFiles> replicas = new ConcurrentHashMap<>();
+
+  /** The offset before which a range is only in tiered storage. */
+  private final Map<TruncatedRange, Long> remote = new ConcurrentHashMap<>();
 
   Salvager(
       Path directory,
@@ -135,6 +140,10 @@ public final class Salvager implements RecordSaver, AutoCloseable {
           long leaderEnd = leaderLog.map(ReplicaLog::endOffset).orElse(0L);
           ranges.add(
               new TruncatedRange(id, topicId, broker, leader, from.getAsLong(), end, leaderEnd));
+          long offloaded = Truncation.offloaded(partition, leader, broker);
+          if (offloaded > 0) {
+            remote.put(ranges.get(ranges.size() - 1), from.getAsLong() + offloaded);
+          }
         } else {
           String why =
               log.isPresent() ? "what it would remove is unknown" : RangeSaver.text(replica.log());
@@ -214,7 +223,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
       replicas.put(path, files);
       for (Offsets gone : deleted) {
         notes.add(
-            "%s: broker %d has deleted the offsets %d to %d, or they are damaged"
+            (gone.to() <= remote.getOrDefault(range, 0L)
+                    ? "%s: broker %d has offsets %d to %d only in tiered storage, so they cannot be salvaged from its disk"
+                    : "%s: broker %d has deleted the offsets %d to %d, or they are damaged")
                 .formatted(range.partition(), range.broker(), gone.from(), gone.to() - 1));
       }
     }

@@ -82,7 +82,7 @@ final class BrokerDisksTest {
   private Replica replica(BrokerDisks disks, Set<Integer> live, String topicId) {
     try {
       return disks
-          .addLogs(List.of(partition(topicId, 3)), live, gaps, LIMIT)
+          .addLogs(List.of(partition(topicId, 3)), live, DiskHints.NONE, gaps, LIMIT)
           .get(0)
           .replicas()
           .get(0);
@@ -167,6 +167,7 @@ final class BrokerDisksTest {
     log.fill(1, 30);
     Files.delete(log.segment());
     log.roll();
+    Files.writeString(log.folder.resolve("leader-epoch-checkpoint"), "0\n1\n1 30\n");
     assertThat(log()).isEqualTo(new ReplicaLog(30, 30, List.of(), 30, OptionalLong.empty()));
   }
 
@@ -308,7 +309,7 @@ final class BrokerDisksTest {
     List<PartitionState> wanted =
         List.of(partition(DiskFolder.TOPIC_ID, 3, 4), partition(other, DiskFolder.TOPIC_ID, 3, 4));
     for (int look = 1; look <= 2; look++) {
-      assertThat(disks.addLogs(wanted, Set.of(), gaps, Duration.ofMillis(500)))
+      assertThat(disks.addLogs(wanted, Set.of(), DiskHints.NONE, gaps, Duration.ofMillis(500)))
           .extracting(one -> one.log(3).isPresent() + " " + one.log(4).isPresent())
           .containsExactly("true false", "false true");
       assertThat(gaps).extracting(Gap::subject).hasSize(look).containsOnly("4");

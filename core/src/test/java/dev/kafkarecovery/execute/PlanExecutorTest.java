@@ -340,7 +340,7 @@ final class PlanExecutorTest {
             .reassigning(List.of(4), List.of(1)));
     assertThat(elect(2)).isEqualTo(ResultCode.ELECTED);
     assertThat(cluster.orders())
-        .containsExactly(Map.of(FOO, List.of(2, 4, 1)), Map.of(FOO, List.of(4, 2, 1)));
+        .containsExactly(Map.of(FOO, List.of(2, 4, 1)), Map.of(FOO, List.of(4, 2)));
     assertThat(cluster.state(FOO).reassignment().asOptional())
         .hasValue(new Reassignment(List.of(4), List.of(1)));
   }
@@ -392,7 +392,12 @@ final class PlanExecutorTest {
   void broker_whose_directories_are_cordoned_cannot_be_put_first() {
     cluster.put(foo());
     cluster.answer(
-        Call.ORDER, new ControllerAnswer(Status.REFUSED, "INVALID_REPLICA_ASSIGNMENT", ""), false);
+        Call.ORDER,
+        new ControllerAnswer(
+            Status.REFUSED,
+            "INVALID_REPLICA_ASSIGNMENT",
+            "includes broker 3, but all its log directories are cordoned."),
+        false);
     RecoveryReport report = run(plan(3));
     assertThat(only(report).code()).isEqualTo(ResultCode.CORDONED);
     assertThat(report.orders()).as("nothing was changed").isEmpty();

@@ -22,7 +22,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -67,6 +66,7 @@ public final class FakeCluster implements Cluster {
   private final TreeMap<TopicPartition, PartitionState> partitions = new TreeMap<>();
   private final Map<TopicPartition, Change> changes = new HashMap<>();
   private final Set<Integer> frozen = new TreeSet<>();
+  private final Set<Integer> unregistered = new TreeSet<>();
   private final Map<Call, Runnable> before = new EnumMap<>(Call.class);
   private final Map<Call, Deque<Scripted>> scripted = new EnumMap<>(Call.class);
   private final Map<TopicPartition, ControllerAnswer> refused = new HashMap<>();
@@ -247,7 +247,15 @@ public final class FakeCluster implements Cluster {
               case NOT_REGISTERED -> Broker.State.NOT_REGISTERED;
               case NOT_LIVE, ON_DISK, ON_DISK_DAMAGED -> Broker.State.NOT_LIVE;
             };
-        brokers.put(one.broker(), new Broker(one.broker(), "b" + one.broker(), 9092, "", of));
+        brokers.put(
+            one.broker(),
+            new Broker(
+                one.broker(),
+                "b" + one.broker(),
+                9092,
+                "",
+                of,
+                Optional.of(List.of(Partitions.LOG_DIR)).filter(any -> one.online())));
       }
     }
     return List.copyOf(brokers.values());
@@ -322,23 +330,41 @@ public final class FakeCluster implements Cluster {
         () -> orders.add(Map.copyOf(wanted)),
         id -> {
           List<Integer> order = wanted.get(id);
-          if (!state(id).assignment().containsAll(order)) {
-            change(id, state -> movingTo(order, state));
-            return ControllerAnswer.DONE;
+          for (int broker : order) {
+            if (unregistered.contains(broker)) {
+              return new ControllerAnswer(
+                  Status.REFUSED,
+                  "INVALID_REPLICA_ASSIGNMENT",
+                  "The manual partition assignment includes broker %d, but no such broker is registered."
+                      .formatted(broker));
+            }
           }
-          Reassignment old = state(id).reassignment().asOptional().orElse(Reassignment.NONE);
-          boolean ends =
-              state(id).leader().isPresent() && Collections.disjoint(order, old.removing());
-          boolean goesOn = order.containsAll(old.adding()) && !ends;
-          change(
-              id,
-              state ->
-                  state
-                      .withReplicas(
-                          order.stream().flatMap(one -> state.replica(one).stream()).toList())
-                      .withReassignment(Observed.known(goesOn ? old : Reassignment.NONE)));
+          change(id, state -> completed(movingTo(order, state)));
           return ControllerAnswer.DONE;
         });
+  }
+
+  /** From now on no assignment may name this broker. Its replicas look as before. */
+  public synchronized void unregister(int broker) {
+    unregistered.add(broker);
+  }
+
+  /** Completes a reassignment whose new replicas, or whose leader if there are none, are there. */
+  private static PartitionState completed(PartitionState state) {
+    Reassignment inFlight = state.reassignment().asOptional().orElseThrow();
+    int leader = state.leader().orElse(-1);
+    boolean ends =
+        leader >= 0
+            && !inFlight.removing().contains(leader)
+            && (inFlight.adding().isEmpty() || inFlight.adding().contains(leader));
+    return ends
+        ? state
+            .withReplicas(
+                state.replicas().stream()
+                    .filter(one -> !inFlight.removing().contains(one.broker()))
+                    .toList())
+            .withReassignment(Observed.known(Reassignment.NONE))
+        : state;
   }
 
   /** New replicas are empty, and come first; the others stay until there is a leader. */
@@ -356,9 +382,15 @@ public final class FakeCluster implements Cluster {
     List<Integer> removing = new ArrayList<>(state.assignment());
     removing.removeAll(wanted);
     removing.forEach(broker -> state.replica(broker).ifPresent(replicas::add));
+    // The controller keeps each list of a reassignment in flight unless the request has its own.
+    Reassignment old = state.reassignment().asOptional().orElse(Reassignment.NONE);
     return state
         .withReplicas(replicas)
-        .withReassignment(Observed.known(new Reassignment(adding, removing)));
+        .withReassignment(
+            Observed.known(
+                new Reassignment(
+                    adding.isEmpty() ? old.adding() : adding,
+                    removing.isEmpty() ? old.removing() : removing)));
   }
 
   @Override

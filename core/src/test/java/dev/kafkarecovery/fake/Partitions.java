@@ -1,6 +1,7 @@
 package dev.kafkarecovery.fake;
 
 import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.LogDirectory;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -16,6 +17,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.function.UnaryOperator;
 
 /**
  * Builds offline partitions for tests: the replicas in assignment order, then who was in sync.
@@ -24,6 +26,10 @@ import java.util.OptionalLong;
  * "0:100 2:120"} holds 100 offsets of epoch 0, then 20 of epoch 2.
  */
 public final class Partitions {
+  public static final LogDirectory LOG_DIR =
+      new LogDirectory(
+          "/data/kafka", false, false, OptionalLong.of(100L << 30), OptionalLong.of(60L << 30));
+
   private static final long DEFAULT = Long.MAX_VALUE;
   private static final long SOME_TIME_MS = 1_796_000_000_000L;
 
@@ -95,7 +101,14 @@ public final class Partitions {
   }
 
   public Partitions replica(int broker, Replica.State state, Observed<ReplicaLog> log) {
-    replicas.add(new Replica(broker, state, log));
+    replicas.add(
+        new Replica(broker, state, log)
+            .withStorage(
+                log.asOptional()
+                    .map(
+                        known ->
+                            new Replica.Storage(
+                                LOG_DIR.path(), 100 * (known.endOffset() - known.startOffset())))));
     return this;
   }
 
@@ -201,7 +214,12 @@ public final class Partitions {
 
   private static ReplicaLog with(ReplicaLog log, long highWatermark) {
     return new ReplicaLog(
-        log.startOffset(), log.endOffset(), log.epochs(), highWatermark, log.lastTimestampMs());
+        log.startOffset(),
+        log.endOffset(),
+        log.epochs(),
+        highWatermark,
+        log.lastTimestampMs(),
+        log.localStartOffset());
   }
 
   /** The log that these epochs make. */
@@ -218,5 +236,16 @@ public final class Partitions {
         epochs,
         DEFAULT,
         epochs.isEmpty() ? OptionalLong.empty() : OptionalLong.of(SOME_TIME_MS + end));
+  }
+
+  /** A stopped broker whose supplied disk has no log of the partition, for this reason. */
+  public Partitions notOnDisk(int broker, Reason reason) {
+    return replica(broker, Replica.State.FENCED, Observed.unknown(reason, ""));
+  }
+
+  /** Changes the replica that was added last. */
+  public Partitions with(UnaryOperator<Replica> change) {
+    replicas.add(change.apply(replicas.remove(replicas.size() - 1)));
+    return this;
   }
 }

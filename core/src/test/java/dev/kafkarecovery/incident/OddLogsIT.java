@@ -6,11 +6,13 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Reassignment;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionSettings;
+import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.lab.Incident;
 import dev.kafkarecovery.lab.Lab;
@@ -26,9 +28,13 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.apache.kafka.clients.admin.AlterConfigOp;
+import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
 import org.apache.kafka.clients.admin.NewTopic;
 import org.apache.kafka.clients.admin.RecordsToDelete;
+import org.apache.kafka.common.config.ConfigResource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -50,6 +56,9 @@ final class OddLogsIT {
   private static final TopicPartition WAITING = new TopicPartition("waiting", 0);
   private static final TopicPartition FROZEN = new TopicPartition("frozen", 0);
 
+  private static final TopicPartition HANDED_OVER = new TopicPartition("handed.over", 0);
+  private static final TopicPartition RESTRICTED = new TopicPartition("restricted", 0);
+
   private Lab lab;
   private KafkaCluster cluster;
 
@@ -63,7 +72,16 @@ final class OddLogsIT {
     @Override
     public void bringAbout(Lab lab, Progress progress) throws Exception {
       List<TopicPartition> topics =
-          List.of(PLAIN, EMPTIED, LARGE, NEVER_WRITTEN, MOVING, WAITING, FROZEN);
+          List.of(
+              PLAIN,
+              EMPTIED,
+              LARGE,
+              NEVER_WRITTEN,
+              MOVING,
+              WAITING,
+              FROZEN,
+              HANDED_OVER,
+              RESTRICTED);
       lab.admin()
           .createTopics(
               topics.stream()
@@ -84,6 +102,7 @@ final class OddLogsIT {
                   RecordsToDelete.beforeOffset(10)))
           .all()
           .get();
+      LabCluster.write(lab, HANDED_OVER, 7, 10);
       lab.stopBroker(1);
       LabCluster.write(lab, PLAIN, 5, 10);
       lab.killBroker(3);
@@ -166,7 +185,7 @@ final class OddLogsIT {
     lab.killBroker(2);
     lab.startBroker(2);
     ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, LIMIT.multipliedBy(2));
-    assertThat(snapshot.partitions()).hasSize(7).allMatch(one -> one.log(2).isPresent());
+    assertThat(snapshot.partitions()).hasSize(9).allMatch(one -> one.log(2).isPresent());
     assertThat(snapshot.has(Gap.Kind.BROKER_LOGS)).isFalse();
     lab.awaitServing(2);
   }
@@ -203,6 +222,89 @@ final class OddLogsIT {
 
   @Test
   @Order(5)
+  void leader_that_a_reassignment_removes_hands_over_without_a_failure() throws Exception {
+    lab.admin()
+        .alterPartitionReassignments(
+            Map.of(
+                new org.apache.kafka.common.TopicPartition(HANDED_OVER.topic(), 0),
+                Optional.of(new NewPartitionReassignment(List.of(2)))))
+        .all()
+        .get();
+    ClusterSnapshot seen = lookUntil(HANDED_OVER, partition -> partition.assignment().get(0) == 2);
+    assertThat(
+            seen.partitions().get(0).reassignment().asOptional().flatMap(Reassignment::completion))
+        .hasValue(Reassignment.Completion.ADDED_UNLESS_SHRINKING);
+
+    RecoveryReport report =
+        LabCluster.elect(cluster, seen, Map.of(HANDED_OVER, 1), ExecutionSettings.DEFAULT);
+
+    assertThat(report.success()).as("%s", report).isTrue();
+    assertLog(
+        lookUntil(HANDED_OVER, partition -> partition.assignment().equals(List.of(2)))
+            .partitions()
+            .get(0)
+            .log(2),
+        0,
+        7,
+        0);
+  }
+
+  @Test
+  @Order(6)
+  void cordoned_broker_is_seen_and_an_unregistered_one_is_removed() throws Exception {
+    for (AlterConfigOp.OpType change :
+        List.of(AlterConfigOp.OpType.SET, AlterConfigOp.OpType.DELETE)) {
+      lab.admin()
+          .incrementalAlterConfigs(
+              Map.of(
+                  new ConfigResource(ConfigResource.Type.BROKER, "1"),
+                  List.of(new AlterConfigOp(new ConfigEntry("cordoned.log.dirs", "*"), change))))
+          .all()
+          .get();
+      lookUntil(
+          RESTRICTED,
+          partition ->
+              partition.replica(1).orElseThrow().is(Replica.Restriction.CORDONED)
+                  == (change == AlterConfigOp.OpType.SET));
+    }
+    lab.admin().unregisterBroker(3).all().get();
+    ClusterSnapshot seen =
+        lookUntil(
+            RESTRICTED,
+            partition ->
+                partition.replica(3).orElseThrow().state() == Replica.State.NOT_REGISTERED);
+
+    // The controller hears of the lifted cordon with the broker's next heartbeat.
+    long end = System.nanoTime() + LIMIT.toNanos();
+    RecoveryReport report;
+    do {
+      report = LabCluster.elect(cluster, seen, Map.of(RESTRICTED, 2), ExecutionSettings.DEFAULT);
+    } while (report.results().get(0).code() == ResultCode.CORDONED && System.nanoTime() < end);
+
+    assertThat(report.success()).as("%s", report).isTrue();
+    assertThat(
+            lookUntil(RESTRICTED, partition -> partition.assignment().equals(List.of(1, 2)))
+                .partitions()
+                .get(0)
+                .leader())
+        .hasValue(2);
+  }
+
+  private ClusterSnapshot lookUntil(TopicPartition id, Predicate<PartitionState> condition)
+      throws InterruptedException {
+    long end = System.nanoTime() + LIMIT.toNanos();
+    while (true) {
+      ClusterSnapshot seen = cluster.snapshot(Targets.of(Set.of(id)), LIMIT);
+      if (condition.test(seen.partitions().get(0))) {
+        return seen;
+      }
+      assertThat(System.nanoTime()).as("still waiting at %s", seen).isLessThan(end);
+      Thread.sleep(100);
+    }
+  }
+
+  @Test
+  @Order(7)
   void broker_that_freezes_before_its_election_is_not_called_elected() throws Exception {
     ClusterSnapshot seen = cluster.snapshot(Targets.of(Set.of(FROZEN)), LIMIT);
     lab.suspendBroker(2);

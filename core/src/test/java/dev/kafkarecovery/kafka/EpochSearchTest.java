@@ -90,13 +90,17 @@ final class EpochSearchTest {
   @Test
   void where_a_leader_had_ended_before_it_wrote_is_looked_up() {
     PartitionState elected = partition("foo", 0).alive(1, "7:50").leader(1).build();
-    assertThat(new EpochSearch(elected).next()).isEmpty();
+    assertThat(new EpochSearch(elected).next())
+        .as("epoch 7 may be that of a leader who handed over")
+        .containsExactly(new Lookup(1, 6));
     PartitionState led =
         elected.withReplicas(partition("foo", 0).alive(1, "8:60").build().replicas());
     EpochSearch search = new EpochSearch(led);
     Lookup before = new Lookup(1, led.leaderEpoch() - 1);
     assertThat(search.next()).containsExactly(before);
     search.answer(before, Optional.of(new EpochEnd(4, 50)));
+    // The search goes on through the recent epochs, until it reaches the log start.
+    search.answer(new Lookup(1, 3), Optional.of(new EpochEnd(3, 0)));
     assertThat(search.next()).isEmpty();
     assertThat(log(search.result(), 1).until(led.leaderEpoch() - 1).orElseThrow().endOffset())
         .isEqualTo(50);

@@ -14,8 +14,11 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kafka.FakePort.Listener;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.UnknownHostException;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -27,6 +30,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
@@ -430,5 +434,34 @@ final class KafkaClusterTest {
     assertThatThrownBy(() -> KafkaCluster.open(properties, Optional.empty(), Clock.systemUTC()))
         .isInstanceOf(ClusterException.class)
         .hasMessage("the client properties cannot be used: sasl.jaas.config is malformed");
+  }
+
+  @Test
+  void every_address_of_a_bootstrap_name_is_tried_and_the_name_may_vanish_later() throws Exception {
+    broker(1, withController());
+    Properties properties = new Properties();
+    properties.setProperty("bootstrap.servers", "localhost:" + ports.get(1));
+    AtomicBoolean resolves = new AtomicBoolean(true);
+    ClientSettings settings =
+        new ClientSettings(
+            properties,
+            host -> {
+              if (!resolves.get()) {
+                throw new UnknownHostException(host);
+              }
+              return new InetAddress[] {
+                InetAddress.getByName("127.0.0.2"),
+                InetAddress.getByName("127.0.0.3"),
+                InetAddress.getByName("127.0.0.1")
+              };
+            });
+    for (boolean known : List.of(true, false)) {
+      resolves.set(known);
+      try (KafkaCluster cluster =
+          new KafkaCluster(
+              settings, Optional.empty(), new BrokerDisks(List.of()), Clock.systemUTC())) {
+        assertThat(cluster.leaders(Set.of(FOO), LIMIT.multipliedBy(4))).containsKey(FOO);
+      }
+    }
   }
 }

@@ -1,0 +1,102 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogDirectory;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.ElectionWarning;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.Truncation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The warnings of an election review, each with its remedy. */
+public final class WarningText {
+  private WarningText() {}
+
+  public static List<String> sentences(List<PlannedElection> elections, ClusterSnapshot snapshot) {
+    return ElectionWarning.of(elections, snapshot).entrySet().stream()
+        .map(one -> sentence(one.getKey(), one.getValue()))
+        .toList();
+  }
+
+  private static String sentence(ElectionWarning warning, List<TopicPartition> ids) {
+    int broker = warning.broker();
+    String partitions =
+        ids.size() == 1 ? ids.get(0).toString() : Words.count(ids.size(), "partition");
+    String dir = warning.directory().map(LogDirectory::path).orElse("");
+    return switch (warning.kind()) {
+      case REORDER_CORDONED, REORDER_CORDONED_DOWN ->
+          "Broker %d is cordoned, and Kafka 4.4 or newer refuses the replica reorder needed for %s. First %s"
+              .formatted(
+                  broker,
+                  partitions,
+                  uncordon(broker, warning.kind() == ElectionWarning.Kind.REORDER_CORDONED));
+      case REMOVES_UNREGISTERED ->
+          "Broker %d is unregistered: %s will be reassigned to the registered replicas first, which lowers the replication factor."
+              .formatted(broker, partitions);
+      case MAY_REMOVE_UNREGISTERED ->
+          "If broker %d was unregistered, which cannot be checked from here, %s will be reassigned to the registered replicas first."
+              .formatted(broker, partitions);
+      case DISK_NEARLY_FULL ->
+          "Broker %d, the new leader of %s, has only %s free in %s. A full disk takes its partitions offline again."
+              .formatted(
+                  broker,
+                  partitions,
+                  Words.size(warning.directory().orElseThrow().usableBytes().orElseThrow()),
+                  dir);
+      case OTHER_DISK_OFFLINE ->
+          "Broker %d, the new leader of %s, has an offline log directory (%s). Let other replicas catch up before you restart it."
+              .formatted(broker, partitions, dir);
+      case LEADER_LEAVES ->
+          "A reassignment in flight removes broker %d from %s, so it cannot stay leader."
+              .formatted(broker, partitions);
+      case LEADER_CORDONED ->
+          "Broker %d holds %s in the cordoned log directory %s, which may be due for removal."
+              .formatted(broker, partitions, dir);
+      case OFFLOADED_NOT_SALVAGEABLE ->
+          "Some records that broker %d truncates from %s are only in tiered storage and cannot be salvaged from its disk."
+              .formatted(broker, partitions);
+      case NO_LEADER_EPOCHS ->
+          "Logs of %s are in message format v0 or v1, without leader epochs. They are compared by length; if they diverged, more is lost than shown."
+              .formatted(partitions);
+      case DISK_UNKNOWN ->
+          "Free disk space is unknown for the new %s of %s."
+              .formatted(ids.size() == 1 ? "leader" : "leaders", partitions);
+    };
+  }
+
+  /** How to make the controller accept assignments that name a cordoned broker. */
+  static String uncordon(int broker, boolean live) {
+    return (live
+            ? "uncordon it: kafka-configs.sh --bootstrap-server HOST:PORT --alter --broker %d --delete-config cordoned.log.dirs"
+            : "unregister it, or clear its cordoned.log.dirs once it runs: kafka-cluster.sh unregister --bootstrap-server HOST:PORT --id %d")
+        .formatted(broker);
+  }
+
+  /** What limits the figures of one partition, if this broker is elected. */
+  static List<String> limits(PartitionState partition, int leader) {
+    List<String> sentences = new ArrayList<>();
+    for (Replica replica : partition.replicas()) {
+      long offloaded = Truncation.offloaded(partition, leader, replica.broker());
+      if (offloaded > 0) {
+        sentences.add(
+            "%s that broker %d truncates %s only in tiered storage and cannot be salvaged from its disk."
+                .formatted(
+                    Words.count(offloaded, "record"), replica.broker(), Words.are(offloaded)));
+      }
+    }
+    if (partition.replicas().stream()
+        .flatMap(replica -> replica.log().asOptional().stream())
+        .anyMatch(ReplicaLog::legacyFormat)) {
+      sentences.add(
+          sentence(
+              new ElectionWarning(ElectionWarning.Kind.NO_LEADER_EPOCHS, -1, Optional.empty()),
+              List.of(partition.id())));
+    }
+    return sentences;
+  }
+}

@@ -1,0 +1,164 @@
+package dev.kafkarecovery.text;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.LogDirectory;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.KeepDown;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.RecoveryPlanner;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+
+/** What the operator is told before starting a broker or electing a leader. */
+final class AdviceTest {
+  private static ClusterSnapshot snapshot(Partitions... partitions) {
+    return new FakeCluster(Clock.systemUTC())
+        .put(partitions)
+        .snapshot(Targets.ALL_OFFLINE, Duration.ZERO);
+  }
+
+  private static List<PlannedElection> elections(ClusterSnapshot snapshot) {
+    return snapshot.partitions().stream()
+        .map(one -> PlannedElection.of(one, 1, Set.of(), ""))
+        .toList();
+  }
+
+  private static String everything(ClusterSnapshot snapshot) {
+    List<Decision> decisions = RecoveryPlanner.SNAPSHOT_ONLY.decide(snapshot);
+    return Stream.of(
+            PartitionReport.brokers(snapshot, decisions, Map.of()),
+            PartitionReport.summary(decisions).lines(),
+            PartitionReport.reasons(decisions, Map.of()).lines(),
+            new PlanSummary(elections(snapshot)).sentences(decisions))
+        .flatMap(List::stream)
+        .collect(Collectors.joining("\n"));
+  }
+
+  private static Partitions intact() {
+    return partition("intact", 0).onDisk(3, "0:200").alive(1, "0:100").isr(3);
+  }
+
+  private static Partitions missing(Reason reason) {
+    return partition("missing", 0).notOnDisk(3, reason).alive(1, "0:100").isr(3);
+  }
+
+  @Test
+  void one_lost_log_overrides_the_advice_to_start_the_broker_everywhere() {
+    assertThat(everything(snapshot(intact())))
+        .contains("start 3, or elect", "brings back 1", "Bring broker 3 back");
+    assertThat(
+            everything(
+                snapshot(
+                    intact(),
+                    missing(Reason.NO_REPLICA),
+                    partition("alone", 0).onDisk(3, "0:5").isr(3))))
+        .contains(
+            "KEEP IT DOWN: lost records of 1 partition",
+            "keep 3 down, elect",
+            "keep 3 down for now")
+        .doesNotContain("start 3", "brings back", "Bring ");
+  }
+
+  @Test
+  void lost_log_of_a_partition_that_was_not_asked_for_overrides_it_too() {
+    ClusterSnapshot seen = snapshot(intact());
+    List<Gap> gaps = KeepDown.gaps(List.of(missing(Reason.NO_REPLICA).build()));
+
+    assertThat(
+            everything(
+                new ClusterSnapshot(
+                    "c", seen.takenAt(), seen.brokers(), 2, seen.partitions(), gaps)))
+        .contains("KEEP IT DOWN")
+        .doesNotContain("start 3");
+  }
+
+  @Test
+  void lost_log_without_another_replica_keeps_nobody_down() {
+    assertThat(
+            everything(
+                snapshot(intact(), partition("alone", 0).notOnDisk(3, Reason.NO_REPLICA).isr(3))))
+        .contains("start 3, or elect")
+        .doesNotContainIgnoringCase("keep");
+  }
+
+  @Test
+  void directories_that_were_not_supplied_or_read_are_stated() {
+    assertThat(everything(snapshot(missing(Reason.NOT_SUPPLIED))))
+        .contains("supply its other log dirs")
+        .doesNotContain("start 3");
+    assertThat(everything(snapshot(missing(Reason.NOT_LIVE))))
+        .contains("start 3 if intact", "if its data is intact", "only with its data intact");
+  }
+
+  @Test
+  void review_warns_of_what_blocks_the_reorder_or_limits_the_salvage() {
+    ClusterSnapshot seen =
+        snapshot(
+            partition("a", 0).gone(3).alive(2, "0:1").alive(1, "0:9").isr(3),
+            partition("in-order", 0).gone(3).alive(1, "0:9").alive(2, "0:1").isr(3),
+            partition("b", 0)
+                .alive(5, "0:1")
+                .with(one -> one.withRestriction(Optional.of(Replica.Restriction.CORDONED)))
+                .alive(1, "0:9")
+                .dead(4)
+                .isr(4),
+            partition("c", 0)
+                .alive(1, "0:50")
+                .onDisk(4, "0:1000")
+                .with(one -> one.withLog(one.log().map(log -> log.offloadedBefore(832))))
+                .isr(4));
+
+    assertThat(WarningText.sentences(elections(seen), seen))
+        .satisfiesExactly(
+            one -> assertThat(one).contains("b-0", "--broker 5 --delete-config cordoned.log.dirs"),
+            one -> assertThat(one).startsWith("Broker 3 is unregistered: a-0 will be reassigned"),
+            one -> assertThat(one).contains("c-0", "cannot be salvaged"));
+    assertThat(everything(seen))
+        .contains("950 records", "782 records that broker 4 truncates are only in tiered storage");
+  }
+
+  @Test
+  void review_warns_of_a_leader_whose_disks_are_full_offline_or_unknown() {
+    ClusterSnapshot seen = snapshot(intact());
+    Function<Optional<List<LogDirectory>>, List<String>> with =
+        dirs ->
+            WarningText.sentences(
+                elections(seen),
+                new ClusterSnapshot(
+                    "c",
+                    seen.takenAt(),
+                    List.of(new Broker(1, "h", 1, "", Broker.State.LIVE, dirs)),
+                    1,
+                    seen.partitions(),
+                    List.of()));
+    LogDirectory full =
+        new LogDirectory(
+            "/data/kafka", false, false, OptionalLong.of(100L << 30), OptionalLong.of(2L << 30));
+    LogDirectory offline =
+        new LogDirectory("/data/b", true, false, OptionalLong.empty(), OptionalLong.empty());
+
+    assertThat(with.apply(Optional.of(List.of(Partitions.LOG_DIR)))).isEmpty();
+    assertThat(with.apply(Optional.of(List.of(full, offline))).toString())
+        .contains("only 2.0 GiB free in /data/kafka", "offline log directory (/data/b)");
+    assertThat(with.apply(Optional.empty()).toString()).contains("disk space is unknown");
+  }
+}

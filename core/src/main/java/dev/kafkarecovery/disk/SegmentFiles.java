@@ -1,0 +1,61 @@
+package dev.kafkarecovery.disk;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * The segment files of a log, as Kafka would load them. Files ending in {@code .deleted} or {@code
+ * .cleaned} do not count. A {@code .swap} file is a finished compaction that was not renamed yet.
+ *
+ * @param present by base offset
+ * @param missing segments after the first of which only an index is left, by base offset
+ */
+record SegmentFiles(NavigableMap<Long, Path> present, NavigableMap<Long, Path> missing) {
+  private static final Pattern NAME = Pattern.compile("(00\\d{18})\\.(.+)");
+
+  static SegmentFiles list(Path folder) throws IOException {
+    NavigableMap<Long, Set<String>> suffixes = new TreeMap<>();
+    try (Stream<Path> files = Files.list(folder)) {
+      files
+          .map(file -> NAME.matcher(String.valueOf(file.getFileName())))
+          .filter(Matcher::matches)
+          .forEach(
+              name ->
+                  suffixes
+                      .computeIfAbsent(Long.valueOf(name.group(1)), base -> new HashSet<>())
+                      .add(name.group(2)));
+    }
+    SegmentFiles found = new SegmentFiles(new TreeMap<>(), new TreeMap<>());
+    boolean cleaning = false;
+    for (Map.Entry<Long, Set<String>> entry : suffixes.entrySet()) {
+      long base = entry.getKey();
+      Set<String> has = entry.getValue();
+      // Swap files from the first unfinished one on may be an incomplete set.
+      cleaning |= has.stream().anyMatch(suffix -> suffix.endsWith(".cleaned"));
+      if (has.contains("log.swap") && !(cleaning && has.contains("log"))) {
+        found.present.put(base, file(folder, base, "log.swap"));
+      } else if (has.contains("log")) {
+        found.present.put(base, file(folder, base, "log"));
+      } else if (has.contains("index")
+          && !has.contains("log.deleted")
+          && !found.present.isEmpty()) {
+        found.missing.put(base, file(folder, base, "log"));
+      }
+    }
+    return found;
+  }
+
+  private static Path file(Path folder, long base, String suffix) {
+    String digits = Long.toString(base);
+    return folder.resolve("0".repeat(20 - digits.length()) + digits + "." + suffix);
+  }
+}

@@ -1,0 +1,90 @@
+package dev.kafkarecovery.kafka;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.LogDirectory;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData;
+import org.apache.kafka.common.message.DescribeLogDirsRequestData.DescribableLogDirTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeLogDirsResponse;
+
+/** A live broker's log directories, and where in them some of its replicas are. */
+record BrokerStorage(
+    List<LogDirectory> directories, Map<TopicPartition, Replica.Storage> replicas) {
+  /** Needs DESCRIBE on the cluster. */
+  static BrokerStorage read(
+      BrokerConnection broker, List<PartitionState> partitions, Deadline deadline)
+      throws BrokerException, InterruptedException {
+    DescribeLogDirsRequestData request = new DescribeLogDirsRequestData();
+    partitions.stream()
+        .map(PartitionState::id)
+        .collect(
+            Collectors.groupingBy(
+                TopicPartition::topic,
+                Collectors.mapping(TopicPartition::partition, Collectors.toList())))
+        .forEach(
+            (topic, numbers) ->
+                request
+                    .topics()
+                    .add(new DescribableLogDirTopic().setTopic(topic).setPartitions(numbers)));
+    var results =
+        broker.send(Requests.of(request), DescribeLogDirsResponse.class, deadline).data().results();
+    if (results.isEmpty()) {
+      throw new BrokerException(
+          Reason.NOT_AUTHORIZED, "missing DESCRIBE permission on the cluster");
+    }
+    BrokerStorage storage = new BrokerStorage(new ArrayList<>(), new HashMap<>());
+    for (var dir : results) {
+      storage.directories.add(
+          new LogDirectory(
+              dir.logDir(),
+              dir.errorCode() == Errors.KAFKA_STORAGE_ERROR.code(),
+              dir.isCordoned(),
+              bytes(dir.totalBytes()),
+              bytes(dir.usableBytes())));
+      for (var topic : dir.topics()) {
+        topic.partitions().stream()
+            .filter(one -> !one.isFutureKey())
+            .forEach(
+                one ->
+                    storage.replicas.put(
+                        new TopicPartition(topic.name(), one.partitionIndex()),
+                        new Replica.Storage(dir.logDir(), one.partitionSize())));
+      }
+    }
+    return storage;
+  }
+
+  private static OptionalLong bytes(long reported) {
+    return reported < 0 ? OptionalLong.empty() : OptionalLong.of(reported);
+  }
+
+  /** The replica with its directory and size, and restricted if every directory is cordoned. */
+  Replica describe(TopicPartition id, Replica replica) {
+    Replica stored = replica.withStorage(Optional.ofNullable(replicas.get(id)));
+    boolean cordoned =
+        directories.stream().anyMatch(LogDirectory::cordoned)
+            && directories.stream().allMatch(dir -> dir.cordoned() || dir.offline());
+    return cordoned ? stored.withRestriction(Optional.of(Replica.Restriction.CORDONED)) : stored;
+  }
+
+  Broker describe(Broker broker) {
+    return new Broker(
+        broker.id(),
+        broker.host(),
+        broker.port(),
+        broker.rack(),
+        broker.state(),
+        Optional.of(List.copyOf(directories)));
+  }
+}

@@ -1,0 +1,70 @@
+package dev.kafkarecovery.kafka;
+
+import dev.kafkarecovery.cluster.PartitionState;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
+
+/** Which topics use tiered storage. Each topic is asked about once. */
+final class TieredTopics {
+  private static final Duration LIMIT = Duration.ofSeconds(2);
+
+  private final BrokerClient brokers;
+  private final Set<String> answered = ConcurrentHashMap.newKeySet();
+  private final Map<String, Boolean> known = new ConcurrentHashMap<>();
+
+  TieredTopics(BrokerClient brokers) {
+    this.brokers = brokers;
+  }
+
+  /** A topic is missing if its configuration cannot be read, as without DESCRIBE_CONFIGS. */
+  Map<String, Boolean> of(List<PartitionState> partitions) throws InterruptedException {
+    List<DescribeConfigsResource> topics =
+        partitions.stream()
+            .map(partition -> partition.id().topic())
+            .distinct()
+            .filter(topic -> !answered.contains(topic))
+            .map(
+                topic ->
+                    new DescribeConfigsResource()
+                        .setResourceType(ConfigResource.Type.TOPIC.id())
+                        .setResourceName(topic)
+                        .setConfigurationKeys(
+                            List.of(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)))
+            .toList();
+    if (!topics.isEmpty()) {
+      Deadline deadline = Deadline.after(LIMIT);
+      DescribeConfigsRequest.Builder request =
+          new DescribeConfigsRequest.Builder(new DescribeConfigsRequestData().setResources(topics));
+      BrokerClient.await(
+              brokers.ask(
+                  brokers.candidates().get(0),
+                  broker -> broker.send(request, DescribeConfigsResponse.class, deadline).data()),
+              deadline)
+          .asOptional()
+          .ifPresent(this::remember);
+    }
+    return Map.copyOf(known);
+  }
+
+  private void remember(DescribeConfigsResponseData response) {
+    for (var topic : response.results()) {
+      if (topic.errorCode() == Errors.NONE.code()) {
+        known.put(
+            topic.resourceName(),
+            topic.configs().stream().anyMatch(config -> Boolean.parseBoolean(config.value())));
+      }
+      answered.add(topic.resourceName());
+    }
+  }
+}

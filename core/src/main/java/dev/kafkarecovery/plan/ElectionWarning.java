@@ -1,0 +1,141 @@
+package dev.kafkarecovery.plan;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogDirectory;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Reassignment;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.Replica.Restriction;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * Something to know before an election besides its loss. Warnings never change the ranking.
+ *
+ * @param broker the broker that it is about; -1 for none
+ * @param directory the log directory that it is about, if any
+ */
+public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> directory) {
+  /** The kinds of warnings, the most serious first. */
+  public enum Kind {
+    /** The reorder has to name a live broker that is cordoned. */
+    REORDER_CORDONED,
+    /** The same for a broker that is down. */
+    REORDER_CORDONED_DOWN,
+    /** The reorder removes an unregistered broker from the assignment. */
+    REMOVES_UNREGISTERED,
+    MAY_REMOVE_UNREGISTERED,
+    DISK_NEARLY_FULL,
+    OTHER_DISK_OFFLINE,
+    /** A reassignment in flight removes the new leader. */
+    LEADER_LEAVES,
+    LEADER_CORDONED,
+    /** Records that this broker's replica loses are only in tiered storage. */
+    OFFLOADED_NOT_SALVAGEABLE,
+    NO_LEADER_EPOCHS,
+    DISK_UNKNOWN
+  }
+
+  private ElectionWarning(Kind kind, int broker) {
+    this(kind, broker, Optional.empty());
+  }
+
+  /** The warnings about these elections with the partitions of each, the most serious first. */
+  public static Map<ElectionWarning, List<TopicPartition>> of(
+      List<PlannedElection> elections, ClusterSnapshot snapshot) {
+    Map<TopicPartition, Integer> leaders = new HashMap<>();
+    elections.forEach(election -> leaders.put(election.id(), election.leader()));
+    Map<Integer, List<LogDirectory>> logDirs = new HashMap<>();
+    snapshot
+        .brokers()
+        .forEach(broker -> broker.logDirs().ifPresent(dirs -> logDirs.put(broker.id(), dirs)));
+    Map<ElectionWarning, List<TopicPartition>> all =
+        new TreeMap<>(
+            Comparator.comparing(ElectionWarning::kind)
+                .thenComparing(ElectionWarning::broker)
+                .thenComparing(one -> one.directory.map(LogDirectory::path).orElse("")));
+    for (PartitionState partition : snapshot.partitions()) {
+      Optional<Replica> leader =
+          partition.replica(leaders.getOrDefault(partition.id(), -1)).filter(Replica::online);
+      if (partition.offline() && leader.isPresent()) {
+        Consumer<ElectionWarning> warn =
+            warning -> all.computeIfAbsent(warning, any -> new ArrayList<>()).add(partition.id());
+        int broker = leader.get().broker();
+        assignment(partition, broker, warn);
+        logs(partition, broker, warn);
+        disks(leader.get(), logDirs.getOrDefault(broker, List.of()), warn);
+      }
+    }
+    return all;
+  }
+
+  private static void assignment(
+      PartitionState partition, int leader, Consumer<ElectionWarning> warn) {
+    if (partition
+        .reassignment()
+        .asOptional()
+        .orElse(Reassignment.NONE)
+        .removing()
+        .contains(leader)) {
+      warn.accept(new ElectionWarning(Kind.LEADER_LEAVES, leader));
+    }
+    for (Replica replica : partition.replicas()) {
+      for (Restriction restriction : Restriction.values()) {
+        if (replica.is(restriction) && ControllerRule.needsReorder(partition, leader)) {
+          Kind kind =
+              switch (restriction) {
+                case UNREGISTERED -> Kind.REMOVES_UNREGISTERED;
+                case POSSIBLY_UNREGISTERED -> Kind.MAY_REMOVE_UNREGISTERED;
+                case CORDONED ->
+                    replica.online() ? Kind.REORDER_CORDONED : Kind.REORDER_CORDONED_DOWN;
+              };
+          warn.accept(new ElectionWarning(kind, replica.broker()));
+        }
+      }
+    }
+  }
+
+  private static void logs(PartitionState partition, int leader, Consumer<ElectionWarning> warn) {
+    boolean legacy = false;
+    for (Replica replica : partition.replicas()) {
+      legacy |= replica.log().asOptional().filter(ReplicaLog::legacyFormat).isPresent();
+      if (Truncation.offloaded(partition, leader, replica.broker()) > 0) {
+        warn.accept(new ElectionWarning(Kind.OFFLOADED_NOT_SALVAGEABLE, replica.broker()));
+      }
+    }
+    if (legacy) {
+      warn.accept(new ElectionWarning(Kind.NO_LEADER_EPOCHS, -1));
+    }
+  }
+
+  private static void disks(
+      Replica leader, List<LogDirectory> dirs, Consumer<ElectionWarning> warn) {
+    boolean spaceKnown = false;
+    for (LogDirectory dir : dirs) {
+      boolean own =
+          leader.storage().filter(storage -> storage.logDir().equals(dir.path())).isPresent();
+      spaceKnown |= own && dir.usableBytes().isPresent();
+      if (dir.offline()) {
+        warn.accept(
+            new ElectionWarning(Kind.OTHER_DISK_OFFLINE, leader.broker(), Optional.of(dir)));
+      }
+      if (own && dir.nearlyFull()) {
+        warn.accept(new ElectionWarning(Kind.DISK_NEARLY_FULL, leader.broker(), Optional.of(dir)));
+      }
+      if (own && dir.cordoned()) {
+        warn.accept(new ElectionWarning(Kind.LEADER_CORDONED, leader.broker(), Optional.of(dir)));
+      }
+    }
+    if (!spaceKnown) {
+      warn.accept(new ElectionWarning(Kind.DISK_UNKNOWN, -1));
+    }
+  }
+}

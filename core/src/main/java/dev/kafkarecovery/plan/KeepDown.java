@@ -1,0 +1,72 @@
+package dev.kafkarecovery.plan;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Brokers that must not be started yet. Kafka elects the last in-sync replica when it returns, even
+ * with an empty log, and the other replicas then truncate to it. One such partition is enough.
+ */
+public final class KeepDown {
+  private KeepDown() {}
+
+  /** The offline partitions that starting each broker would truncate. */
+  public static Map<Integer, List<TopicPartition>> of(
+      Collection<PartitionState> partitions, Set<Integer> declaredLost) {
+    Map<Integer, List<TopicPartition>> endangered = new TreeMap<>();
+    for (PartitionState partition : partitions) {
+      for (Replica replica : partition.replicas()) {
+        if (partition.offline()
+            && DataLoss.lostRecords(partition, replica)
+            && partition.replicas().stream()
+                .anyMatch(other -> survives(partition, other, declaredLost))) {
+          endangered
+              .computeIfAbsent(replica.broker(), any -> new ArrayList<>())
+              .add(partition.id());
+        }
+      }
+    }
+    return endangered;
+  }
+
+  private static boolean survives(
+      PartitionState partition, Replica replica, Set<Integer> declaredLost) {
+    return (replica.online() || !declaredLost.contains(replica.broker()))
+        && !replica.log().isUnknown(Reason.NO_REPLICA)
+        && !DataLoss.lostRecords(partition, replica);
+  }
+
+  /** The same finding for partitions that a snapshot will not contain. */
+  public static List<Gap> gaps(Collection<PartitionState> unlisted) {
+    return of(unlisted, Set.of()).entrySet().stream()
+        .map(
+            one ->
+                new Gap(
+                    Gap.Kind.KEEP_DOWN,
+                    one.getKey().toString(),
+                    "such as " + one.getValue().get(0)))
+        .toList();
+  }
+
+  /** The brokers to keep down, by a snapshot's partitions and gaps. */
+  public static Set<Integer> brokers(ClusterSnapshot snapshot, Set<Integer> declaredLost) {
+    Set<Integer> brokers = new TreeSet<>(of(snapshot.partitions(), declaredLost).keySet());
+    for (Gap gap : snapshot.gaps()) {
+      if (gap.kind() == Gap.Kind.KEEP_DOWN && gap.subject().matches("\\d{1,9}")) {
+        brokers.add(Integer.valueOf(gap.subject()));
+      }
+    }
+    return brokers;
+  }
+}
