@@ -1,10 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** Whether a command may change the cluster, and whether it asks first: a picocli mixin. */
 class ChangeOptions {
@@ -20,9 +17,6 @@ class ChangeOptions {
       fallbackValue = "true",
       description = "Refuse whatever changes the cluster.")
   private boolean readOnly;
-
-  @Spec(Spec.Target.MIXEE)
-  private @Nullable CommandSpec command;
 
   boolean yes() {
     return yes;
@@ -52,8 +46,8 @@ class ChangeOptions {
   }
 
   /** Refuses to change a cluster that the configuration makes read-only by its ID. */
-  void checkMayChangeCluster(String clusterId) {
-    Optional<String> key = ConfigFile.of(command).readOnly(clusterId);
+  void checkMayChangeCluster(Environment environment, String clusterId) {
+    Optional<String> key = new ConfigFile(environment.variables()).readOnly(clusterId);
     if (key.isPresent() && !dryRun) {
       throw new UsageException(
           "this cluster is read-only (%s); --dry-run shows what would be done"

@@ -130,7 +130,7 @@ public final class ElectLeadersCommand implements Callable<Integer> {
             "%s is a plan for the cluster %s, and this is %s"
                 .formatted(what.file, plan.clusterId().get(), snapshot.clusterId()));
       }
-      options.checkMayChangeCluster(snapshot.clusterId());
+      options.checkMayChangeCluster(environment, snapshot.clusterId());
       List<Decision> decisions =
           new RecoveryPlanner(plan.declaredLost(), Map.of()).decide(snapshot);
       report.seen(snapshot, decisions, Map.of());

@@ -72,7 +72,7 @@ final class ProduceRun {
             salvage,
             Optional.ofNullable(topic),
             olderValues || legacy.plain);
-    change.checkMayChangeCluster(target.clusterId());
+    change.checkMayChangeCluster(environment, target.clusterId());
     resumeAfter.ifPresent(target::resumeAfter);
     long count = count(salvage, target, output);
     boolean open = allOpen(target, output);

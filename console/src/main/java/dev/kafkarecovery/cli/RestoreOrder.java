@@ -64,7 +64,7 @@ final class RestoreOrder {
     }
     ClusterSnapshot snapshot = cluster.snapshot(Targets.of(changes.keySet()), LOOK);
     checkCluster(snapshot.clusterId(), runs);
-    options.checkMayChangeCluster(snapshot.clusterId());
+    options.checkMayChangeCluster(environment, snapshot.clusterId());
     OrdersV1 versionOne =
         new OrdersV1(journalFile, Optional.of(snapshot), changes, options.dryRun());
     AssignmentOrder look = new AssignmentOrder(cluster, Journal.NONE, options.settings());

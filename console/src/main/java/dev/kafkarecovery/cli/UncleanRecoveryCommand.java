@@ -206,7 +206,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
             : logRecovery.once(snapshot);
       }
       if (automated || createEmpty) {
-        options.checkMayChangeCluster(snapshot.clusterId());
+        options.checkMayChangeCluster(environment, snapshot.clusterId());
       }
       Map<Integer, BrokerRecovery> recovery = logRecovery.estimate(snapshot);
       List<Decision> decisions = report(snapshot, targets, recovery, output, report, runner);
