@@ -1,11 +1,13 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.Replica;
-import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.KeepDown;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** What starting a broker that is down would do to the offline partitions. */
 public final class BrokerOutlook {
@@ -14,6 +16,7 @@ public final class BrokerOutlook {
   private int notSupplied;
   private boolean unverified;
   private boolean keepDown;
+  private final Set<Integer> stopFirst = new TreeSet<>();
 
   private BrokerOutlook() {}
 
@@ -34,8 +37,9 @@ public final class BrokerOutlook {
   private void add(Decision decision, Replica replica) {
     RestartAdvice.Disk disk = RestartAdvice.disk(replica);
     bringsBack += decision.bringsBack().orElse(-1) == replica.broker() ? 1 : 0;
-    lostLogs += DataLoss.lostRecords(decision.partition(), replica) ? 1 : 0;
+    lostLogs += KeepDown.returnsWithLess(decision.partition(), replica) ? 1 : 0;
     notSupplied += disk == RestartAdvice.Disk.NOT_SUPPLIED ? 1 : 0;
+    KeepDown.wipedLastLeader(decision.partition()).ifPresent(stopFirst::add);
     unverified |= disk != RestartAdvice.Disk.INTACT;
     keepDown |= decision.keepDown().contains(replica.broker());
   }
@@ -47,7 +51,7 @@ public final class BrokerOutlook {
 
   /** True if {@link #text} advises against starting it. */
   public boolean warns() {
-    return keepDown || notSupplied > 0;
+    return keepDown || !stopFirst.isEmpty() || notSupplied > 0;
   }
 
   /**
@@ -61,6 +65,9 @@ public final class BrokerOutlook {
           .formatted(
               starting ? "STOP IT" : "KEEP IT DOWN",
               lostLogs == 0 ? "other partitions" : Words.count(lostLogs, "partition"));
+    }
+    if (!stopFirst.isEmpty()) {
+      return "stop %s before you start it".formatted(Words.brokers(stopFirst));
     }
     if (notSupplied > 0) {
       return "%s not found: supply its other log dirs".formatted(Words.count(notSupplied, "log"));

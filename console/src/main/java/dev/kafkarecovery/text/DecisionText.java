@@ -128,8 +128,8 @@ public final class DecisionText {
           decision
               .timeLeft()
               .asOptional()
-              .map(time -> "wait %s: nothing is lost".formatted(Words.about(time)))
-              .orElse("wait: nothing is lost");
+              .map(time -> "wait %s: no loss if intact".formatted(Words.about(time)))
+              .orElse("wait: no loss if intact");
       case ELECT_NEWEST -> electNewest(decision);
       case UNDECIDED -> "enter shows why";
       case NO_REPLICA ->

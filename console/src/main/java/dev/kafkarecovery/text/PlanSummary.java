@@ -3,6 +3,7 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Decision.Kind;
+import dev.kafkarecovery.plan.KeepDown;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.PlannedElection.Basis;
 import dev.kafkarecovery.text.TextTable.Align;
@@ -160,6 +161,10 @@ public final class PlanSummary {
     for (Decision decision : decisions) {
       if (planned.contains(decision.id())) {
         keepDown.addAll(decision.keepDown());
+        KeepDown.wipedLastLeader(decision.partition())
+            .map(RestartAdvice::stopFirst)
+            .filter(sentence -> !sentences.contains(sentence))
+            .ifPresent(sentences::add);
         if (!decision.heldBack().isEmpty()) {
           canWait += decision.loss().none() ? 0 : 1;
           continue;
@@ -185,7 +190,7 @@ public final class PlanSummary {
     startable.removeAll(coming);
     if (!coming.isEmpty()) {
       sentences.add(
-          "%s %s starting. Wait, and nothing is lost there."
+          "%s %s starting. Wait: nothing is lost there if the data is intact."
               .formatted(
                   DecisionText.capital(Words.brokers(coming)), coming.size() == 1 ? "is" : "are"));
     }

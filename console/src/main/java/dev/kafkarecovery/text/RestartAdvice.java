@@ -39,8 +39,24 @@ final class RestartAdvice {
         .brokers(replica -> disk(replica) == disk && decision.brokers().contains(replica.broker()));
   }
 
+  private static List<Integer> notLoadable(Decision decision) {
+    return decision
+        .partition()
+        .brokers(
+            replica ->
+                replica.storage().flatMap(Replica.Storage::notLoadable).isPresent()
+                    && decision.brokers().contains(replica.broker()));
+  }
+
   /** What sets a partition apart from others that wait for the same brokers; empty if nothing. */
   static String qualifier(Decision decision) {
+    Optional<Integer> wiped = KeepDown.wipedLastLeader(decision.partition());
+    if (wiped.isPresent()) {
+      return ", records lost on " + wiped.get();
+    }
+    if (!notLoadable(decision).isEmpty()) {
+      return ", log not loadable";
+    }
     if (!awaited(decision, Disk.NOT_SUPPLIED).isEmpty()) {
       return ", log not found";
     }
@@ -52,6 +68,13 @@ final class RestartAdvice {
 
   /** The next step in place of any that would start or await these brokers; empty if none. */
   static Optional<String> instead(Decision decision) {
+    Optional<Integer> wiped = KeepDown.wipedLastLeader(decision.partition());
+    if (wiped.isPresent()) {
+      return Optional.of("stop %d first".formatted(wiped.get()));
+    }
+    if (!notLoadable(decision).isEmpty()) {
+      return Optional.of("keep %s down, fix the log".formatted(Words.ids(notLoadable(decision))));
+    }
     if (!decision.heldBack().isEmpty()) {
       return Optional.of("keep %s down for now".formatted(Words.ids(decision.heldBack())));
     }
@@ -72,6 +95,7 @@ final class RestartAdvice {
   static List<String> warnings(Decision decision) {
     List<String> sentences = new ArrayList<>();
     PartitionState partition = decision.partition();
+    KeepDown.wipedLastLeader(partition).map(RestartAdvice::stopFirst).ifPresent(sentences::add);
     Set<Integer> here = KeepDown.of(List.of(partition), Set.of()).keySet();
     for (Replica replica : partition.replicas()) {
       int broker = replica.broker();
@@ -84,7 +108,12 @@ final class RestartAdvice {
               .map(" (%s)"::formatted)
               .orElse("");
       boolean needed = decision.brokers().contains(broker);
-      if (here.contains(broker) && !needed) {
+      if (notLoadable(decision).contains(broker)) {
+        sentences.add(
+            "Keep broker %d down: Kafka may not load this log (%s) and would lead with an empty one. Repair that, or salvage the log and elect first."
+                .formatted(
+                    broker, replica.storage().flatMap(Replica.Storage::notLoadable).orElseThrow()));
+      } else if (here.contains(broker) && !needed) {
         sentences.add(
             "Broker %d was in sync and lost records. Keep it down and elect first: Kafka may elect it when it starts, and the other replicas would truncate to its log%s."
                 .formatted(broker, detail));
@@ -99,7 +128,12 @@ final class RestartAdvice {
     return sentences;
   }
 
-  static String keepDown(int broker) {
+  static String stopFirst(int broker) {
+    return "Broker %d led last and is back without its records. Stop it before you start another replica: Kafka may elect it then, and the others would truncate to its log."
+        .formatted(broker);
+  }
+
+  private static String keepDown(int broker) {
     return "Broker %d lost records of other offline partitions. Keep it down until those have leaders: starting it would truncate their surviving replicas."
         .formatted(broker);
   }

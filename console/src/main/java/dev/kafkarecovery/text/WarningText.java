@@ -35,6 +35,9 @@ public final class WarningText {
                   broker,
                   partitions,
                   uncordon(broker, warning.kind() == ElectionWarning.Kind.REORDER_CORDONED));
+      case ADDED_BROKER_DOWN ->
+          "A reassignment adds broker %d to %s, and it is down. Cancel or replace that reassignment with kafka-reassign-partitions.sh; with ZooKeeper it blocks the election."
+              .formatted(broker, partitions);
       case REMOVES_UNREGISTERED ->
           "Broker %d is unregistered: %s will be reassigned to the registered replicas first, which lowers the replication factor."
               .formatted(broker, partitions);

@@ -161,4 +161,34 @@ final class AdviceTest {
         .contains("only 2.0 GiB free in /data/kafka", "offline log directory (/data/b)");
     assertThat(with.apply(Optional.empty()).toString()).contains("disk space is unknown");
   }
+
+  @Test
+  void other_ways_in_which_a_start_would_truncate_the_survivors_are_caught() {
+    Replica.Storage noId =
+        new Replica.Storage("/d", 1, Optional.of("partition.metadata is missing"));
+    assertThat(
+            everything(
+                snapshot(
+                    partition("t", 0)
+                        .alive(1, "0:100")
+                        .onDisk(3, "0:200")
+                        .with(one -> one.withStorage(Optional.of(noId)))
+                        .isr(3))))
+        .contains("KEEP IT DOWN", "partition.metadata is missing", "100 records")
+        .doesNotContain("start 3");
+    assertThat(everything(snapshot(partition("t", 0).onDisk(1, "0:100").onDisk(3, "").isr(3))))
+        .contains("KEEP IT DOWN")
+        .doesNotContain("start 3");
+    assertThat(
+            everything(
+                snapshot(
+                    partition("t", 0)
+                        .alive(1, "0:100")
+                        .alive(3, "")
+                        .dead(4)
+                        .elr(4)
+                        .lastKnownElr(3))))
+        .contains("stop 3 first", "stop broker 3 before you start it")
+        .doesNotContain("start 4");
+  }
 }

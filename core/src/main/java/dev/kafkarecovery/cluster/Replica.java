@@ -20,8 +20,16 @@ public record Replica(
     this(broker, state, log, Optional.empty(), Optional.empty());
   }
 
-  /** The log directory of a replica and the size of its local segments. */
-  public record Storage(String logDir, long sizeBytes) {}
+  /**
+   * The log directory of a replica and the size of its local segments.
+   *
+   * @param notLoadable why its stopped broker would not load this log, although it can be read
+   */
+  public record Storage(String logDir, long sizeBytes, Optional<String> notLoadable) {
+    public Storage(String logDir, long sizeBytes) {
+      this(logDir, sizeBytes, Optional.empty());
+    }
+  }
 
   /** Why the controller refuses, or may refuse, an assignment that names a broker. */
   public enum Restriction {

@@ -50,6 +50,7 @@ final class DiskLog {
   private volatile @Nullable Observed<ReplicaLog> log;
   private volatile String topicId = NO_TOPIC_ID;
   private volatile long sizeBytes;
+  private volatile Optional<String> notLoadable = Optional.empty();
 
   DiskLog(TopicPartition id, Path folder, Role role, DirectoryCheckpoints checkpoints) {
     this.id = id;
@@ -110,6 +111,7 @@ final class DiskLog {
     }
     // Kafka writes the file before the first record, and only for topics with an ID.
     if (sizeBytes > 0 && !wanted.equals(NO_TOPIC_ID)) {
+      notLoadable = Optional.of("%s is %s".formatted(file, fault));
       ignored.add("%s is %s, so the log is matched by its name alone".formatted(file, fault));
     }
   }
@@ -132,7 +134,10 @@ final class DiskLog {
   }
 
   Replica.Storage storage() {
-    return new Replica.Storage(String.valueOf(folder.getParent()), sizeBytes);
+    return new Replica.Storage(
+        String.valueOf(folder.getParent()),
+        sizeBytes,
+        role == Role.STRAY ? Optional.of(folder + " is a stray folder") : notLoadable);
   }
 
   /** The signs so far that it held more than can be read. Each names a file. */

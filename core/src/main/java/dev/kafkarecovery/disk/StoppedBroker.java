@@ -69,7 +69,8 @@ record StoppedBroker(List<BrokerDisk> disks) {
       return replica;
     }
     Optional<DiskLog> newest = newest(partition.id(), partition.topicId());
-    if (newest.isEmpty()) {
+    boolean mayBeElsewhere = partition.offline() && disks.size() < hints.logDirsPerBroker();
+    if (newest.isEmpty() || (newest.get().role() != DiskLog.Role.CURRENT && mayBeElsewhere)) {
       return replica.withLog(absent(partition.id(), hints));
     }
     DiskLog folder = newest.get();
@@ -84,7 +85,10 @@ record StoppedBroker(List<BrokerDisk> disks) {
   /** A log without a folder is gone, or it is in a directory that was not supplied. */
   private Observed<ReplicaLog> absent(TopicPartition id, DiskHints hints) {
     for (BrokerDisk disk : disks) {
-      if (disk.checkpoints().list(id)) {
+      // Kafka stops rewriting the high watermarks of a directory that was drained.
+      if (disk.logs().isEmpty()
+          ? disk.checkpoints().recoveryPoints().offset(id).isPresent()
+          : disk.checkpoints().list(id)) {
         return Observed.unknown(
             Reason.NO_REPLICA, "its folder was deleted from " + disk.directory());
       }

@@ -74,12 +74,12 @@ public record OrderChange(
     return keeps(now) ? Code.RESTORED : Code.REASSIGNMENT;
   }
 
-  /** Whether this reassignment was known when the change was worked out, and so survives it. */
-  boolean keeps(Reassignment now) {
-    // Journals of release 0f21550 do not record the reassignment. Naming all replicas keeps it.
-    boolean namesAll = restored().size() == before.size();
+  /** Whether this reassignment began before the change, so that undoing the change keeps it. */
+  private boolean keeps(Reassignment now) {
+    // Older journals do not record it. One that adds replicas which were listed then is as old.
+    boolean unrecorded = reassignment.isEmpty() && !now.adding().isEmpty();
     return before.containsAll(now.adding())
-        && (namesAll || Collections.disjoint(restored(), now.removing()));
+        && (unrecorded || Collections.disjoint(restored(), now.removing()));
   }
 
   /** ZooKeeper replaces a reassignment with ours; KRaft does if ours removes replicas too. */
@@ -90,8 +90,12 @@ public record OrderChange(
             .equals(Optional.of(Reassignment.Completion.ZOOKEEPER));
   }
 
+  /** Replicas whose replacement is an unregistered broker stay. */
   private List<Integer> removing() {
-    return reassignment.map(Reassignment::removing).orElse(List.of());
+    return reassignment
+        .filter(one -> Collections.disjoint(one.adding(), unregistered()))
+        .map(Reassignment::removing)
+        .orElse(List.of());
   }
 
   /** Kafka lists the target replicas first, then those that it has yet to remove. */

@@ -141,7 +141,7 @@ final class Reordering {
       } else if (change == null) {
         current.add(one);
       } else if (now.map(Reassignment::removing).equals(seen.map(Reassignment::removing))
-          && change.keeps(now.asOptional().orElseThrow())) {
+          && change.before().containsAll(now.asOptional().orElseThrow().adding())) {
         current.add(one);
         wanted.put(one.id(), change);
       } else {

@@ -2,6 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Reassignment.Completion;
@@ -63,7 +64,7 @@ record AssignmentRules(Optional<Completion> completion, Map<Integer, Restriction
                 .send(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class, deadline)
                 .data());
     if (completion == Completion.ZOOKEEPER) {
-      // It accepts any broker that is a replica already.
+      // It knows neither unregistered nor cordoned brokers.
       return new AssignmentRules(Optional.of(completion), Map.of());
     }
     Map<Integer, Restriction> restricted = new HashMap<>(of(brokers).restricted);
@@ -149,6 +150,14 @@ record AssignmentRules(Optional<Completion> completion, Map<Integer, Restriction
   /** The partition with its reassignment and these rules. */
   PartitionState describe(
       PartitionState partition, Observed<Map<TopicPartition, Reassignment>> inFlight) {
+    if (completion.isEmpty()
+        && partition.offline()
+        && inFlight.asOptional().filter(all -> all.containsKey(partition.id())).isPresent()) {
+      // What a reorder does to it depends on the controller.
+      return describe(
+          partition,
+          Observed.unknown(Reason.NOT_RESPONDING, "the controller's release is unknown"));
+    }
     PartitionState moving =
         partition.withReassignment(
             inFlight.map(

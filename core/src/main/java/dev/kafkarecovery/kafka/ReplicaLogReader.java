@@ -93,21 +93,42 @@ final class ReplicaLogReader {
       }
     }
     readLastBatches(open, logs);
+    addRemoteRanges(
+        logs.keySet().stream().filter(id -> tiered.test(id.topic())).toList(), ends, logs);
     findLastEpochs(partitions, logs);
-    offsets(
-            logs.keySet().stream().filter(id -> tiered.test(id.topic())).toList(),
-            Requests.DEBUGGING_REPLICA,
-            ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP)
-        .forEach(
-            (id, local) ->
-                local
-                    .asOptional()
-                    .ifPresent(
-                        offset ->
-                            logs.computeIfPresent(
-                                id,
-                                (same, log) -> log.map(known -> known.offloadedBefore(offset)))));
     return logs;
+  }
+
+  /**
+   * Adds where the local part of tiered logs starts. Kafka 3.6 and 3.7 fetch the last batch of an
+   * offloaded log from remote storage; if that failed, its offsets alone describe the log.
+   */
+  private void addRemoteRanges(
+      List<TopicPartition> tiered,
+      Map<TopicPartition, Observed<Long>> ends,
+      Map<TopicPartition, Observed<ReplicaLog>> logs)
+      throws BrokerException, InterruptedException {
+    for (var local :
+        offsets(tiered, Requests.DEBUGGING_REPLICA, ListOffsetsRequest.EARLIEST_LOCAL_TIMESTAMP)
+            .entrySet()) {
+      TopicPartition id = local.getKey();
+      Observed<ReplicaLog> log = logs.get(id);
+      if (log != null && local.getValue() instanceof Observed.Known<Long> localStart) {
+        if (!log.isKnown() && localStart.equals(ends.get(id))) {
+          log =
+              offset(id, ListOffsetsRequest.EARLIEST_TIMESTAMP)
+                  .map(
+                      start ->
+                          new ReplicaLog(
+                              start,
+                              localStart.value(),
+                              List.of(),
+                              localStart.value(),
+                              NO_TIMESTAMP));
+        }
+        logs.put(id, log.map(known -> known.offloadedBefore(localStart.value())));
+      }
+    }
   }
 
   /** Looks up the last epoch of the logs that have no local batch to show it. */
@@ -117,7 +138,8 @@ final class ReplicaLogReader {
     Map<PartitionState, LastEpochSearch> searches = new HashMap<>();
     for (PartitionState partition : partitions) {
       if (logs.get(partition.id()) instanceof Observed.Known<ReplicaLog> log
-          && log.value().localStartOffset().isPresent()) {
+          && log.value().localStartOffset().isPresent()
+          && log.value().epochs().isEmpty()) {
         searches.put(
             partition, new LastEpochSearch(log.value().endOffset(), partition.leaderEpoch()));
       }

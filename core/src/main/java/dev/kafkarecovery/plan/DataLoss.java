@@ -215,7 +215,11 @@ public record DataLoss(
                     log ->
                         partition
                             .log(broker)
-                            .filter(one -> log.endsBefore(one.lastEpoch(), one.endOffset())))
+                            .filter(
+                                one ->
+                                    log.empty()
+                                        ? log.endOffset() < one.endOffset()
+                                        : log.endsBefore(one.lastEpoch(), one.endOffset())))
                 .isPresent());
   }
 
@@ -230,11 +234,16 @@ public record DataLoss(
       return false;
     }
     return partition.lastInSync().contains(replica.broker())
-        && (gone
-            || partition.replicas().stream()
-                .filter(Replica::online)
-                .flatMap(other -> other.log().asOptional().stream())
-                .anyMatch(other -> lacksCommitted(log.orElseThrow(), other)));
+        && (gone || lacksCommitted(partition, log.orElseThrow()));
+  }
+
+  /** Whether another replica proves that this log lacks committed records. */
+  static boolean lacksCommitted(PartitionState partition, ReplicaLog log) {
+    // A disk without a checkpoint only guesses its high watermark.
+    return partition.replicas().stream()
+        .filter(other -> other.online() || (other.onDisk() && log.empty()))
+        .flatMap(other -> other.log().asOptional().stream())
+        .anyMatch(other -> lacksCommitted(log, other));
   }
 
   private static boolean lacksCommitted(ReplicaLog log, ReplicaLog other) {

@@ -63,8 +63,9 @@ public record Decision(
             && heldBack().isEmpty()
             && partition
                 .replica(brokers.get(0))
-                .filter(replica -> DataLoss.lostRecords(partition, replica))
+                .filter(replica -> KeepDown.returnsWithLess(partition, replica))
                 .isEmpty()
+            && KeepDown.wipedLastLeader(partition).isEmpty()
             && partition.lastInSync().contains(brokers.get(0))
         ? OptionalInt.of(brokers.get(0))
         : OptionalInt.empty();

@@ -30,6 +30,8 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     REORDER_CORDONED,
     /** The same for a broker that is down. */
     REORDER_CORDONED_DOWN,
+    /** A reassignment adds a broker that is down, which blocks the reorder or its own end. */
+    ADDED_BROKER_DOWN,
     /** The reorder removes an unregistered broker from the assignment. */
     REMOVES_UNREGISTERED,
     MAY_REMOVE_UNREGISTERED,
@@ -79,15 +81,18 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
 
   private static void assignment(
       PartitionState partition, int leader, Consumer<ElectionWarning> warn) {
-    if (partition
-        .reassignment()
-        .asOptional()
-        .orElse(Reassignment.NONE)
-        .removing()
-        .contains(leader)) {
+    Reassignment inFlight = partition.reassignment().asOptional().orElse(Reassignment.NONE);
+    boolean zooKeeper =
+        inFlight.completion().equals(Optional.of(Reassignment.Completion.ZOOKEEPER));
+    if (inFlight.removing().contains(leader)) {
       warn.accept(new ElectionWarning(Kind.LEADER_LEAVES, leader));
     }
     for (Replica replica : partition.replicas()) {
+      if (inFlight.adding().contains(replica.broker())
+          && (zooKeeper ? !replica.online() : replica.is(Restriction.UNREGISTERED))
+          && ControllerRule.needsReorder(partition, leader)) {
+        warn.accept(new ElectionWarning(Kind.ADDED_BROKER_DOWN, replica.broker()));
+      }
       for (Restriction restriction : Restriction.values()) {
         if (replica.is(restriction) && ControllerRule.needsReorder(partition, leader)) {
           Kind kind =

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -28,7 +29,7 @@ public final class KeepDown {
     for (PartitionState partition : partitions) {
       for (Replica replica : partition.replicas()) {
         if (partition.offline()
-            && DataLoss.lostRecords(partition, replica)
+            && returnsWithLess(partition, replica)
             && partition.replicas().stream()
                 .anyMatch(other -> survives(partition, other, declaredLost))) {
           endangered
@@ -44,7 +45,34 @@ public final class KeepDown {
       PartitionState partition, Replica replica, Set<Integer> declaredLost) {
     return (replica.online() || !declaredLost.contains(replica.broker()))
         && !replica.log().isUnknown(Reason.NO_REPLICA)
-        && !DataLoss.lostRecords(partition, replica);
+        && !returnsWithLess(partition, replica);
+  }
+
+  /** Whether a replica that was in sync lost records, or has a log that Kafka would set aside. */
+  public static boolean returnsWithLess(PartitionState partition, Replica replica) {
+    return DataLoss.lostRecords(partition, replica)
+        || (replica.storage().flatMap(Replica.Storage::notLoadable).isPresent()
+            && partition.lastInSync().contains(replica.broker()));
+  }
+
+  /**
+   * The last known leader, if it is live again without its records while ELR members are down. A
+   * member that crashed leaves the ELR when it returns, and Kafka then elects the last known
+   * leader.
+   */
+  public static Optional<Integer> wipedLastLeader(PartitionState partition) {
+    return partition.lastKnownElr().size() != 1 || !partition.isr().isEmpty()
+        ? Optional.empty()
+        : partition
+            .replica(partition.lastKnownElr().get(0))
+            .filter(last -> last.online() && !partition.lastInSync().contains(last.broker()))
+            .filter(
+                last ->
+                    last.log()
+                        .asOptional()
+                        .filter(log -> DataLoss.lacksCommitted(partition, log))
+                        .isPresent())
+            .map(Replica::broker);
   }
 
   /** The same finding for partitions that a snapshot will not contain. */

@@ -175,6 +175,8 @@ final class CrashedDiskTest {
       }
     }
     Files.delete(disk.directory.resolve(name));
+    assertThat(replica().storage().orElseThrow().notLoadable().isPresent())
+        .isEqualTo(name.endsWith("partition.metadata"));
     assertThat(batches()).containsExactly(0L, 10L, 20L, 30L);
   }
 
@@ -268,6 +270,9 @@ final class CrashedDiskTest {
     assertThat(replica().log().isUnknown(Reason.NOT_SUPPLIED)).as("one of two").isTrue();
 
     write(COMMITTED, "0\n1\nt 0 5\n", 0);
+    assertThat(replica().log().isUnknown(Reason.NOT_SUPPLIED)).as("drained").isTrue();
+
+    disk.log(new TopicPartition("other", 0));
     assertThat(replica().log().isUnknown(Reason.NO_REPLICA)).as("folder deleted").isTrue();
 
     Files.delete(disk.log(P).segment());

@@ -168,4 +168,26 @@ final class ChangingAssignmentTest {
     assertThat(result.code()).isEqualTo(ResultCode.OTHER_LEADER);
     assertThat(DataLoss.of(result.seen().orElseThrow(), 2, Set.of()).lost()).hasValue(151);
   }
+
+  @Test
+  void removal_that_somebody_began_after_the_reorder_is_not_overwritten() {
+    cluster.put(offline());
+    once(Call.SERVED, () -> cluster.reassign(T, new Reassignment(List.of(), List.of(1))));
+
+    assertThat(elect(3).orders())
+        .extracting(OrderResult::code)
+        .containsExactly(OrderResult.Code.REASSIGNMENT);
+    assertThat(cluster.orders()).hasSize(1);
+  }
+
+  @Test
+  void replica_stays_if_its_replacement_is_unregistered() {
+    OrderChange change =
+        new OrderChange(
+            List.of(4, 2, 3, 1),
+            List.of(3, 2, 1),
+            Optional.of(new Reassignment(List.of(4), List.of(1))));
+
+    assertThat(change.restored()).containsExactly(2, 3, 1);
+  }
 }
