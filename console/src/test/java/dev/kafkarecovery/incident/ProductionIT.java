@@ -1,0 +1,131 @@
+package dev.kafkarecovery.incident;
+
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.lab.Lab;
+import dev.kafkarecovery.lab.LabSpec;
+import dev.kafkarecovery.lab.Progress;
+import dev.kafkarecovery.lab.incident.Scenario;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Recovers the scenario {@code production} with the dead brokers' disks. By default only the tools
+ * on 4.4.0 run; {@code -Drecovery.long=true} adds the console and 3.9.2.
+ */
+final class ProductionIT {
+  private static final Pattern REVIEW_ROW =
+      Pattern.compile("(\\S+)-(\\d+) {2,}\\d+ {2,}(?:none|([\\d,]+) record)");
+
+  @TempDir private Path folder;
+
+  static List<String> releases() {
+    return Boolean.getBoolean("recovery.long") ? List.of("4.4.0", "3.9.2") : List.of("4.4.0");
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  void automated_recovery_elects_the_expected_leaders_and_counts_the_loss(String release)
+      throws Exception {
+    try (Lab lab = start(release)) {
+      ProductionTruth truth = new ProductionTruth(lab);
+      truth.assertProductionSettings();
+
+      Tool.Run run =
+          Tool.run(
+              folder,
+              ClusterContract.RECOVERY,
+              "--bootstrap-server=" + lab.bootstrapServers(),
+              "--log-dirs=" + deadDisks(lab),
+              "--salvage-dir=" + folder.resolve("salvage"),
+              "--all-offline-partitions",
+              "--automated-recovery",
+              "--yes",
+              "--output=json");
+
+      assertThat(run.status()).as(run.err() + run.out()).isZero();
+      Map<TopicPartition, Long> reported = new HashMap<>();
+      for (JsonNode partition : run.json().get("partitions")) {
+        JsonNode loss = partition.get("loss");
+        assertThat(loss.get("lost").isNumber()).as("%s", partition).isTrue();
+        assertThat(loss.get("abandoned").asLong()).as("%s", partition).isZero();
+        reported.put(id(partition), loss.get("lost").asLong());
+      }
+      assertThat(reported).containsExactlyInAnyOrderEntriesOf(truth.lost());
+      assertThat(run.json().get("results")).hasSize(reported.size());
+      for (JsonNode result : run.json().get("results")) {
+        long lost = truth.lost().get(id(result));
+        if (lost > 0) {
+          assertThat(result.get("sentence").asText()).contains(records(lost));
+        }
+      }
+      truth.assertRecovered();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
+  void console_elects_the_expected_leaders_and_counts_the_loss(String release) throws Exception {
+    try (Shell shell = new Shell(folder);
+        Lab lab = start(release)) {
+      ProductionTruth truth = new ProductionTruth(lab);
+      long losing = truth.lost().values().stream().filter(lost -> lost > 0).count();
+      long total = truth.lost().values().stream().mapToLong(Long::longValue).sum();
+
+      shell
+          .resize(140, 80)
+          .start(
+              "%s --bootstrap-server %s --log-dirs %s --lost-brokers 3,4"
+                  .formatted(Shell.CONSOLE, lab.bootstrapServers(), deadDisks(lab)));
+      shell.await("PARTITIONS").await(" records  ");
+      int groups = (int) shell.screen().lines().filter(line -> line.contains("▸")).count();
+      shell.type(" j".repeat(groups)).await(truth.lost().size() + " selected");
+      String review = shell.type("c").await("To elect, type").screen();
+      shell.type("elect " + losing).press("Enter").await("These elections are over");
+      shell.press("Escape").await("led again").type("q").await("status=0");
+
+      Map<TopicPartition, Long> reported = new HashMap<>();
+      for (Matcher row = REVIEW_ROW.matcher(review); row.find(); ) {
+        reported.put(
+            new TopicPartition(row.group(1), Integer.parseInt(row.group(2))),
+            row.group(3) == null ? 0 : Long.parseLong(row.group(3).replace(",", "")));
+      }
+      assertThat(reported).as(review).containsExactlyInAnyOrderEntriesOf(truth.lost());
+      assertThat(review).contains(records(total));
+      truth.assertRecovered();
+    }
+  }
+
+  private static Lab start(String release) {
+    LabSpec spec = LabSpec.defaults().withKafkaVersion(release).withOneJvm(true);
+    return Lab.start(spec, Scenario.PRODUCTION, Progress.silent());
+  }
+
+  private static String deadDisks(Lab lab) {
+    return ProductionTruth.DEAD.stream()
+        .flatMap(broker -> lab.logDirs(broker).stream())
+        .map(Path::toString)
+        .collect(joining(","));
+  }
+
+  private static TopicPartition id(JsonNode node) {
+    return new TopicPartition(node.get("topic").asText(), node.get("partition").asInt());
+  }
+
+  private static String records(long count) {
+    return String.format(Locale.ROOT, " %,d record", count);
+  }
+}
