@@ -8,8 +8,10 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.kafka.KafkaCluster;
+import dev.kafkarecovery.lab.Await;
 import dev.kafkarecovery.lab.Lab;
-import dev.kafkarecovery.lab.LogBatch;
+import dev.kafkarecovery.lab.TieredStorage;
+import dev.kafkarecovery.lab.Topics;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -18,7 +20,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -34,6 +35,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.CreateTopicsOptions;
+import org.apache.kafka.clients.admin.DeleteRecordsOptions;
 import org.apache.kafka.clients.admin.FeatureUpdate;
 import org.apache.kafka.clients.admin.FeatureUpdate.UpgradeType;
 import org.apache.kafka.clients.admin.NewPartitionReassignment;
@@ -45,6 +48,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.errors.TopicExistsException;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
@@ -54,6 +58,9 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 final class RandomHistory implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
+  /** The brokers that hold the partitions, and fail. */
+  static final List<Integer> BROKERS = List.of(1, 2, 3, 4);
+
   /** How a broker goes; frozen ones go on where they were. */
   enum Exit {
     STOPPED,
@@ -62,46 +69,21 @@ final class RandomHistory implements AutoCloseable {
     UNREGISTERED
   }
 
-  /** A record. No two of a partition have the same offset and leader epoch. */
-  record Entry(long offset, int epoch) {}
-
-  /** A replica's log as its files tell it, whether its broker runs or not. */
-  record DiskLog(long start, long end, List<Entry> entries) {
-    /** The newest log first; one without records is the oldest. */
-    static final Comparator<DiskLog> NEWEST_FIRST =
-        Comparator.comparingInt(DiskLog::lastEpoch)
-            .thenComparingLong(log -> log.entries.isEmpty() ? 0 : log.end)
-            .reversed();
-
-    private int lastEpoch() {
-      return entries.isEmpty() ? -1 : entries.get(entries.size() - 1).epoch();
-    }
-
-    boolean is(ReplicaLog seen) {
-      return seen.startOffset() == start
-          && seen.endOffset() == end
-          && (seen.empty() || seen.lastEpoch() == lastEpoch());
-    }
-
-    /** Such as {@code 0-120, epochs from {0=0, 4=100}}. */
-    @Override
-    public String toString() {
-      Map<Integer, Long> epochs = new TreeMap<>();
-      entries.forEach(entry -> epochs.putIfAbsent(entry.epoch(), entry.offset()));
-      return "%d-%d, epochs from %s".formatted(start, end, epochs);
-    }
-  }
-
   private final Lab lab;
   private final KafkaCluster cluster;
   private final List<Map.Entry<String, String>> steps = new ArrayList<>();
-  private final Set<Integer> unregistered = new TreeSet<>();
+  private final boolean tiered;
+  private final Map<String, Map<String, String>> topicSettings = new HashMap<>();
+  private Map<String, String> producerSettings = Map.of();
+  private long begun = System.nanoTime();
   private KafkaProducer<byte[], byte[]> producer;
   private Random random = new Random();
 
   /** The brokers that run and answer. */
   final Set<Integer> up;
 
+  final RandomLogs logs;
+  final Set<Integer> unregistered = new TreeSet<>();
   final Set<Integer> frozen = new TreeSet<>();
   final Set<TopicPartition> partitions = new TreeSet<>();
 
@@ -110,10 +92,23 @@ final class RandomHistory implements AutoCloseable {
 
   Admin admin;
 
-  RandomHistory(Lab lab, KafkaCluster cluster) {
+  RandomHistory(Lab lab, KafkaCluster cluster, boolean tiered) {
     this.lab = lab;
     this.cluster = cluster;
-    up = new TreeSet<>(lab.brokerIds());
+    this.tiered = tiered;
+    logs = new RandomLogs(lab);
+    if (tiered) {
+      List<Integer> safe = List.of(RandomSettings.METADATA_BROKER);
+      new Topics(lab.admin())
+          .reassign(
+              Map.of(
+                  kafka(new TopicPartition(TieredStorage.METADATA_TOPIC, 0)),
+                  safe,
+                  kafka(new TopicPartition(TieredStorage.METADATA_TOPIC, 1)),
+                  safe));
+      lab.closeClient();
+    }
+    up = new TreeSet<>(BROKERS);
     connect();
   }
 
@@ -126,12 +121,13 @@ final class RandomHistory implements AutoCloseable {
     admin = Admin.create(properties);
     properties.putAll(Map.of("acks", "1", "enable.idempotence", false));
     properties.putAll(Map.of("delivery.timeout.ms", 3_000, "max.block.ms", 2_000));
+    properties.putAll(producerSettings);
     ByteArraySerializer bytes = new ByteArraySerializer();
     producer = new KafkaProducer<>(properties, bytes, bytes);
   }
 
   /** What happened to a partition, a step a line. */
-  String of(TopicPartition id) {
+  String of(Object id) {
     return steps.stream()
         .filter(step -> step.getKey().isEmpty() || step.getKey().equals(id.toString()))
         .map(step -> "  " + step.getValue())
@@ -140,16 +136,21 @@ final class RandomHistory implements AutoCloseable {
 
   /** Notes what happened to one partition, or to all. */
   void say(Object id, String text) {
-    steps.add(Map.entry(id.toString(), text));
+    steps.add(
+        Map.entry(id.toString(), "%.1f s: %s".formatted((System.nanoTime() - begun) / 1e9, text)));
   }
 
   /** Brings an incident about; returns how the partitions are then. */
-  Map<TopicPartition, PartitionState> next(int number, Random with) throws Exception {
+  Map<TopicPartition, PartitionState> next(long number, Random with) throws Exception {
     random = with;
+    begun = System.nanoTime();
+    producerSettings = RandomSettings.producer(random);
     steps.clear();
+    say("", "producer: " + producerSettings);
     reassigned.clear();
+    done(admin.deleteTopics(Set.copyOf(topicSettings.keySet())).all());
+    topicSettings.clear();
     bringBack(down());
-    done(admin.deleteTopics(partitions.stream().map(TopicPartition::topic).toList()).all());
     partitions.clear();
     awaitSettled();
     switchElr();
@@ -158,6 +159,7 @@ final class RandomHistory implements AutoCloseable {
     }
     awaitSettled();
     write(0.9);
+    awaitOffloading();
     int rounds = random.nextInt(3) == 0 ? 3 : 2;
     for (int round = 1; round <= rounds; round++) {
       List<Integer> running = new ArrayList<>(up);
@@ -175,8 +177,8 @@ final class RandomHistory implements AutoCloseable {
         takeDown(broker, Exit.values()[random.nextInt(Exit.values().length)]);
       }
       bringBack(round == 1 ? List.of() : down);
-      awaitSettled();
       if (round < rounds) {
+        awaitSettled();
         create("random-%d-0-%d".formatted(number, round), random.nextInt(6));
         electUncleanly();
         write(0.7);
@@ -186,7 +188,7 @@ final class RandomHistory implements AutoCloseable {
   }
 
   private List<Integer> down() {
-    return lab.brokerIds().stream().filter(id -> !up.contains(id)).toList();
+    return BROKERS.stream().filter(id -> !up.contains(id)).toList();
   }
 
   private void switchElr() {
@@ -198,8 +200,8 @@ final class RandomHistory implements AutoCloseable {
   }
 
   /** Creates a topic; some of its replicas can be on brokers that are down. */
-  private void create(String name, int kind) {
-    List<Integer> brokers = new ArrayList<>(lab.brokerIds());
+  private void create(String name, int kind) throws InterruptedException, ExecutionException {
+    List<Integer> brokers = new ArrayList<>(BROKERS);
     brokers.removeAll(unregistered);
     int replicas = Math.min(brokers.size(), 2 + kind % 3);
     Map<Integer, List<Integer>> assignment = new TreeMap<>();
@@ -210,24 +212,59 @@ final class RandomHistory implements AutoCloseable {
       assignment.put(partition, List.copyOf(brokers.subList(0, replicas)));
     }
     NewTopic topic = new NewTopic(name, assignment);
-    topic.configs(Map.of("min.insync.replicas", String.valueOf(1 + kind / 3)));
-    if (done(admin.createTopics(List.of(topic)).all())) {
-      assignment.keySet().forEach(id -> partitions.add(new TopicPartition(name, id)));
-      assignment.forEach((id, on) -> say(name + "-" + id, "created on " + on));
+    topic.configs(RandomSettings.topic(random, tiered));
+    topicSettings.put(name, topic.configs());
+    try {
+      admin.createTopics(List.of(topic), new CreateTopicsOptions().timeoutMs(30_000)).all().get();
+    } catch (ExecutionException e) {
+      // A request that timed out is sent again.
+      if (!(e.getCause() instanceof TopicExistsException)) {
+        throw e;
+      }
     }
+    assignment.keySet().forEach(id -> partitions.add(new TopicPartition(name, id)));
+    assignment.forEach(
+        (id, on) -> say(name + "-" + id, "created on " + on + " with " + topic.configs()));
+  }
+
+  boolean hasSetting(TopicPartition id, String name) {
+    return topicSettings.get(id.topic()).containsKey(name);
+  }
+
+  /** Waits for a third of the tiered partitions, so that brokers fail amid the offloading. */
+  private void awaitOffloading() {
+    var offloading =
+        partitions.stream().filter(id -> hasSetting(id, "local.retention.ms")).toList();
+    Await.until(
+        "offloading to begin",
+        LIMIT,
+        () ->
+            offloading.isEmpty()
+                || offloading.stream().filter(this::offloaded).count() * 3 >= offloading.size());
+    say("", "first records written");
+  }
+
+  private boolean offloaded(TopicPartition id) {
+    return up.stream()
+        .allMatch(broker -> lab.replicaBatches(broker, id.topic(), id.partition()).isEmpty());
   }
 
   /** Writes to some of the partitions that a running broker leads; followers may lag behind. */
   private void write(double part) throws InterruptedException {
     Map<TopicPartition, List<Future<RecordMetadata>>> sent = new TreeMap<>();
     for (TopicPartition id : led(part).keySet()) {
-      var record =
-          new ProducerRecord<byte[], byte[]>(id.topic(), id.partition(), null, new byte[9]);
       int count = 1 + random.nextInt(30);
-      sent.put(id, Stream.generate(() -> producer.send(record)).limit(count).toList());
+      sent.put(id, Stream.generate(() -> producer.send(record(id))).limit(count).toList());
     }
     producer.flush();
     sent.forEach((id, all) -> say(id, all.stream().filter(one -> done(one)).count() + " written"));
+    sent.keySet().forEach(logs::noteEpochs);
+  }
+
+  /** With one of a few keys, so that compaction has work to do. */
+  private ProducerRecord<byte[], byte[]> record(TopicPartition id) {
+    byte[] key = {(byte) random.nextInt(12)};
+    return new ProducerRecord<>(id.topic(), id.partition(), key, new byte[9]);
   }
 
   /** Some of the partitions that a running broker leads, with their replicas. */
@@ -248,7 +285,8 @@ final class RandomHistory implements AutoCloseable {
       wanted.put(kafka(id), RecordsToDelete.beforeOffset(before));
       say(id, "records deleted before " + before);
     }
-    done(admin.deleteRecords(wanted).all());
+    // The leader deletes at once, and then waits for followers that may be dead.
+    done(admin.deleteRecords(wanted, new DeleteRecordsOptions().timeoutMs(1_500)).all());
   }
 
   private void electUncleanly() throws InterruptedException {
@@ -290,7 +328,9 @@ final class RandomHistory implements AutoCloseable {
       }
       case KILLED, UNREGISTERED -> lab.killBroker(broker);
     }
-    if (exit == Exit.UNREGISTERED && done(admin.unregisterBroker(broker).all())) {
+    if (exit == Exit.UNREGISTERED && (tiered || !up.isEmpty())) {
+      // The controller may act on a request that times out.
+      say("", "unregistering answered: " + done(admin.unregisterBroker(broker).all()));
       unregistered.add(broker);
     }
   }
@@ -312,10 +352,13 @@ final class RandomHistory implements AutoCloseable {
   }
 
   private void emptyDisk(int broker) {
-    Path disk = lab.logDirs(broker).get(0);
+    Path disk = lab.logDirs(broker).get(random.nextInt(lab.logDirs(broker).size()));
     Path identity = disk.resolve("meta.properties");
     boolean replaced = random.nextBoolean();
-    say("", "broker %d: disk %s".formatted(broker, replaced ? "replaced" : "emptied"));
+    say(
+        "",
+        "broker %d: disk %s %s"
+            .formatted(broker, disk.getFileName(), replaced ? "replaced" : "emptied"));
     try (Stream<Path> files = Files.walk(disk)) {
       for (Path file : files.sorted(Collections.reverseOrder()).toList()) {
         if (!file.equals(disk) && !file.equals(identity)) {
@@ -333,21 +376,27 @@ final class RandomHistory implements AutoCloseable {
   /** Waits until nothing changes any more; returns how the partitions are then. */
   Map<TopicPartition, PartitionState> awaitSettled() throws InterruptedException {
     long limit = System.nanoTime() + LIMIT.toNanos();
+    Set<Integer> live = new TreeSet<>();
+    Set<Integer> wanted = new TreeSet<>(lab.brokerIds());
+    wanted.removeAll(down());
     String wrong = "";
     List<PartitionState> before = List.of();
     while (System.nanoTime() < limit) {
       try {
-        ClusterSnapshot now = cluster.snapshot(Targets.of(partitions), Duration.ofSeconds(2));
-        Set<Integer> live = new TreeSet<>();
+        // Reading every log is costly, and pointless while brokers still come and go.
+        Targets targets = Targets.of(live.equals(wanted) ? partitions : Set.of());
+        ClusterSnapshot now = cluster.snapshot(targets, Duration.ofSeconds(2));
+        live.clear();
         now.brokers().stream().filter(Broker::live).forEach(broker -> live.add(broker.id()));
         var open = now.partitions().stream().filter(one -> !settled(one)).toList();
         boolean same = now.partitions().equals(before) && before.size() == partitions.size();
-        if (same && live.equals(up) && open.isEmpty()) {
+        if (same && live.equals(wanted) && open.isEmpty()) {
           connect();
+          say("", "settled");
           return before.stream().collect(Collectors.toMap(PartitionState::id, one -> one));
         }
         before = now.partitions();
-        wrong = "%s are live, not %s; not settled: %s".formatted(live, up, open);
+        wrong = "%s are live, not %s; not settled: %s".formatted(live, wanted, open);
       } catch (ClusterException e) {
         wrong = e.getMessage();
       }
@@ -368,37 +417,6 @@ final class RandomHistory implements AutoCloseable {
             && partition.replicas().stream()
                 .flatMap(one -> one.log().asOptional().stream())
                 .allMatch(log -> log.startOffset() >= start));
-  }
-
-  /** What the files of all replicas hold, by broker. */
-  Map<TopicPartition, Map<Integer, DiskLog>> logs() throws IOException {
-    Map<TopicPartition, Map<Integer, DiskLog>> all = new TreeMap<>();
-    partitions.forEach(id -> all.put(id, new TreeMap<>()));
-    for (int broker : lab.brokerIds()) {
-      // Deleted records stay in the middle of a file; the broker notes where its logs begin.
-      Path notes = lab.logDirs(broker).get(0).resolve("log-start-offset-checkpoint");
-      Map<String, Long> starts = new HashMap<>();
-      for (String line : Files.exists(notes) ? Files.readAllLines(notes) : List.<String>of()) {
-        int last = line.lastIndexOf(' ');
-        starts.put(line.substring(0, Math.max(0, last)), Long.parseLong(line.substring(last + 1)));
-      }
-      for (TopicPartition id : partitions) {
-        long start = starts.getOrDefault(id.topic() + " " + id.partition(), 0L);
-        lab.replicaLog(broker, id.topic(), id.partition())
-            .ifPresent(log -> all.get(id).put(broker, log(id, broker, start, log.logEndOffset())));
-      }
-    }
-    return all;
-  }
-
-  private DiskLog log(TopicPartition id, int broker, long start, long end) {
-    List<Entry> entries = new ArrayList<>();
-    for (LogBatch batch : lab.replicaBatches(broker, id.topic(), id.partition())) {
-      for (long at = Math.max(start, batch.baseOffset()); at <= batch.lastOffset(); at++) {
-        entries.add(new Entry(at, batch.leaderEpoch()));
-      }
-    }
-    return new DiskLog(entries.isEmpty() ? end : entries.get(0).offset(), end, entries);
   }
 
   static org.apache.kafka.common.TopicPartition kafka(TopicPartition id) {

@@ -1,0 +1,188 @@
+package dev.kafkarecovery.incident;
+
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.lab.EpochCheckpoint;
+import dev.kafkarecovery.lab.Lab;
+import dev.kafkarecovery.lab.LogBatch;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import javax.management.InstanceNotFoundException;
+import javax.management.JMException;
+import javax.management.MBeanServerConnection;
+import javax.management.ObjectName;
+import javax.management.remote.JMXConnector;
+import javax.management.remote.JMXConnectorFactory;
+import javax.management.remote.JMXServiceURL;
+
+/** What the replicas of a random incident hold, read without the product. */
+final class RandomLogs {
+
+  /** An offset, whether its record is local, offloaded or compacted away, and who wrote it. */
+  record Entry(long offset, int epoch) {}
+
+  /**
+   * A replica's log, whether its broker runs or not.
+   *
+   * @param localRecords how many records its segment files hold
+   */
+  record DiskLog(long start, long end, List<Entry> entries, long localRecords) {
+    /** The newest log first; one without records is the oldest. */
+    static final Comparator<DiskLog> NEWEST_FIRST =
+        Comparator.comparingInt(DiskLog::lastEpoch)
+            .thenComparingLong(log -> log.entries.isEmpty() ? 0 : log.end)
+            .reversed();
+
+    private int lastEpoch() {
+      return entries.isEmpty() ? -1 : entries.get(entries.size() - 1).epoch();
+    }
+
+    boolean is(ReplicaLog seen) {
+      return seen.startOffset() == start
+          && seen.endOffset() == end
+          && (seen.empty() || seen.lastEpoch() == lastEpoch());
+    }
+
+    /** Such as {@code 0-120, 20 local, epochs from {0=0, 4=100}}. */
+    @Override
+    public String toString() {
+      Map<Integer, Long> epochs = new TreeMap<>();
+      entries.forEach(entry -> epochs.putIfAbsent(entry.epoch(), entry.offset()));
+      return "%d-%d, %d local, epochs from %s".formatted(start, end, localRecords, epochs);
+    }
+  }
+
+  private final Lab lab;
+
+  /** By leader epoch: the last entry of its leader's log when that was elected. */
+  private final Map<TopicPartition, Map<Integer, Entry>> parents = new HashMap<>();
+
+  RandomLogs(Lab lab) {
+    this.lab = lab;
+  }
+
+  /**
+   * Notes where epochs began; to be called after each write. A follower that copies a compacted log
+   * later sees them begin too late.
+   */
+  void noteEpochs(TopicPartition id) {
+    Map<Integer, Entry> known = parents.computeIfAbsent(id, any -> new HashMap<>());
+    for (int broker : lab.brokerIds()) {
+      int previous = -1;
+      for (var start : epochs(broker, id).entrySet()) {
+        if (previous >= 0) {
+          known.merge(
+              start.getValue(),
+              new Entry(start.getKey() - 1, previous),
+              (first, other) -> other.offset() < first.offset() ? other : first);
+        }
+        previous = start.getValue();
+      }
+    }
+  }
+
+  /** The logs by partition and broker. */
+  Map<TopicPartition, Map<Integer, DiskLog>> read(Set<TopicPartition> partitions, Set<Integer> up)
+      throws IOException, JMException {
+    Map<TopicPartition, Map<Integer, DiskLog>> all = new TreeMap<>();
+    partitions.forEach(id -> all.put(id, new TreeMap<>()));
+    for (int broker : RandomHistory.BROKERS) {
+      var held = partitions.stream().filter(id -> folder(broker, id).isPresent()).toList();
+      var starts = up.contains(broker) ? liveStarts(broker, held) : diskStarts(broker, held);
+      starts.forEach(
+          (id, start) ->
+              lab.replicaLog(broker, id.topic(), id.partition())
+                  .ifPresent(log -> all.get(id).put(broker, log(broker, id, start, log))));
+    }
+    return all;
+  }
+
+  /** From the broker's metrics, because its checkpoint can be a minute old. */
+  private Map<TopicPartition, Long> liveStarts(int broker, List<TopicPartition> partitions)
+      throws IOException, JMException {
+    String url = "service:jmx:rmi:///jndi/rmi://127.0.0.1:%d/jmxrmi".formatted(lab.jmxPort(broker));
+    Map<TopicPartition, Long> starts = new HashMap<>();
+    try (JMXConnector connector = JMXConnectorFactory.connect(new JMXServiceURL(url))) {
+      MBeanServerConnection server = connector.getMBeanServerConnection();
+      for (TopicPartition id : partitions) {
+        String name =
+            "kafka.log:type=Log,name=LogStartOffset,topic=%s,partition=%d"
+                .formatted(id.topic(), id.partition());
+        try {
+          starts.put(id, (Long) server.getAttribute(new ObjectName(name), "Value"));
+        } catch (InstanceNotFoundException e) {
+          // Deleting an earlier log of the partition removes the metric of the present one.
+          starts.putAll(diskStarts(broker, List.of(id)));
+        }
+      }
+    }
+    return starts;
+  }
+
+  /** DeleteRecords moves the epoch checkpoint at once, and the log start checkpoint later. */
+  private Map<TopicPartition, Long> diskStarts(int broker, List<TopicPartition> partitions)
+      throws IOException {
+    Map<Path, Long> noted = new HashMap<>();
+    for (Path dir : lab.logDirs(broker)) {
+      Path file = dir.resolve("log-start-offset-checkpoint");
+      for (String line : Files.exists(file) ? Files.readAllLines(file) : List.<String>of()) {
+        String[] fields = line.split(" ", -1);
+        if (fields.length == 3) {
+          noted.put(dir.resolve(fields[0] + "-" + fields[1]), Long.valueOf(fields[2]));
+        }
+      }
+    }
+    Map<TopicPartition, Long> starts = new HashMap<>();
+    for (TopicPartition id : partitions) {
+      var epochs = epochs(broker, id);
+      long first = epochs.isEmpty() ? Long.MAX_VALUE : epochs.firstKey();
+      starts.put(id, Math.max(first, folder(broker, id).map(noted::get).orElse(0L)));
+    }
+    return starts;
+  }
+
+  private DiskLog log(
+      int broker, TopicPartition id, long start, dev.kafkarecovery.lab.ReplicaLog files) {
+    Map<Long, Integer> written = new HashMap<>();
+    long records = 0;
+    for (LogBatch batch : lab.replicaBatches(broker, id.topic(), id.partition())) {
+      written.put(batch.lastOffset(), batch.leaderEpoch());
+      records += batch.records();
+    }
+    List<Entry> entries = new ArrayList<>();
+    long end = files.logEndOffset();
+    int epoch = files.lastWrittenEpoch();
+    for (long offset = end - 1; offset >= start; offset--) {
+      Entry parent = parents.getOrDefault(id, Map.of()).get(epoch);
+      if (parent != null && offset <= parent.offset()) {
+        epoch = parent.epoch();
+      }
+      epoch = written.getOrDefault(offset, epoch);
+      entries.add(new Entry(offset, epoch));
+    }
+    Collections.reverse(entries);
+    return new DiskLog(Math.min(start, end), end, entries, records);
+  }
+
+  private NavigableMap<Long, Integer> epochs(int broker, TopicPartition id) {
+    return folder(broker, id).map(EpochCheckpoint::read).orElseGet(TreeMap::new);
+  }
+
+  private Optional<Path> folder(int broker, TopicPartition id) {
+    return lab.logDirs(broker).stream()
+        .map(dir -> dir.resolve(id.toString()))
+        .filter(Files::isDirectory)
+        .findFirst();
+  }
+}
