@@ -40,7 +40,7 @@ public record OrderChange(
    * The assignment that undoes the change. It omits the replicas that are leaving: naming one would
    * add it again if its reassignment completed a moment ago.
    */
-  List<Integer> restored() {
+  public List<Integer> restored() {
     return without(without(before, unregistered()), removing());
   }
 

@@ -40,7 +40,6 @@ public final class PlanExecutor {
   private static final int ORDER_ROUNDS = 5;
   private static final long FIRST_PAUSE_MS = 50;
 
-  private final Cluster cluster;
   private final Journal journal;
   private final ExecutionSettings settings;
   private final Optional<RecordSaver> saver;
@@ -70,7 +69,6 @@ public final class PlanExecutor {
       RecoveryPlan plan,
       ExecutionListener listener,
       BooleanSupplier stop) {
-    this.cluster = cluster;
     this.journal = journal;
     this.settings = settings;
     this.saver = saver;

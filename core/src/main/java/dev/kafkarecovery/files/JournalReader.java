@@ -165,7 +165,8 @@ public final class JournalReader {
     boolean undone = false;
     for (Run run : sameCluster(by)) {
       OrderChange change = run.orders.get(id);
-      undone |= change != null && change.before().equals(order);
+      undone |=
+          change != null && (change.before().equals(order) || change.restored().equals(order));
       if (undone) {
         run.orders.remove(id);
       }
