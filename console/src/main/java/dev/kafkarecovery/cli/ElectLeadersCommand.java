@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.PlanFile;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.text.GapText;
@@ -184,11 +185,22 @@ public final class ElectLeadersCommand implements Callable<Integer> {
     List<PlannedElection> elections = new ArrayList<>();
     for (PlannedElection election : plan.elections()) {
       PartitionState state = states.get(election.id());
-      elections.add(
-          election.basis().isPresent() || state == null
-              ? election
-              : PlannedElection.of(state, election.leader(), plan.declaredLost(), election.note()));
+      elections.add(state == null ? election : completed(election, state, plan.declaredLost()));
     }
     return plan.with(elections);
+  }
+
+  /** A plan's loss is a limit. If the same logs now show less, that is what is reported. */
+  private static PlannedElection completed(
+      PlannedElection election, PartitionState state, Set<Integer> lost) {
+    PlannedElection now = PlannedElection.of(state, election.leader(), lost, election.note());
+    if (election.basis().isEmpty()) {
+      return now;
+    }
+    List<Integer> gone = election.basis().get().loss().gone();
+    boolean holds =
+        Preconditions.violated(election, state, lost).isEmpty()
+            && now.basis().filter(basis -> basis.loss().gone().equals(gone)).isPresent();
+    return holds ? now : election;
   }
 }

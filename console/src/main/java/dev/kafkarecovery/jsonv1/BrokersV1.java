@@ -4,10 +4,12 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.text.LogRecoveryTable;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /** Brokers and their log recovery. */
 public final class BrokersV1 {
@@ -22,21 +24,36 @@ public final class BrokersV1 {
         .put("clusterId", snapshot.clusterId())
         .put("takenAt", snapshot.takenAt())
         .put("offlinePartitions", offline)
-        .put("brokers", of(brokers))
+        .put("brokers", of(brokers, /* withRecovery= */ true))
         .put("problems", problems);
   }
 
-  static List<Fields> of(LogRecoveryTable brokers) {
-    return brokers.rows().stream().map(BrokersV1::broker).toList();
+  static List<Fields> of(LogRecoveryTable brokers, boolean withRecovery) {
+    return brokers.rows().stream().map(row -> broker(row, withRecovery)).toList();
   }
 
-  private static Fields broker(LogRecoveryTable.Row row) {
+  private static Fields broker(LogRecoveryTable.Row row, boolean withRecovery) {
     Broker broker = row.broker();
     return new Fields()
         .put("broker", broker.id())
         .put("registration", broker.live() ? "SERVING" : broker.state().name())
         .put("heals", broker.live() ? null : row.bringsBack())
-        .put("recovery", row.recovery().map(BrokersV1::recovery));
+        .put(
+            "recovery",
+            withRecovery ? recovery(row.recovery().orElseGet(() -> fromMetadata(broker))) : null);
+  }
+
+  /** Scripts wait for the state SERVING, so a broker that was not asked needs one too. */
+  private static BrokerRecovery fromMetadata(Broker broker) {
+    String detail = broker.live() ? "serving" : "no reading from --addon, --jmx or --metrics-url";
+    return new BrokerRecovery(
+        broker.id(),
+        broker.live() ? BrokerRecovery.State.SERVING : BrokerRecovery.State.UNKNOWN,
+        OptionalInt.empty(),
+        OptionalInt.empty(),
+        Observed.unknown(Reason.NOT_REQUESTED, detail),
+        0,
+        detail);
   }
 
   private static Fields recovery(BrokerRecovery recovery) {

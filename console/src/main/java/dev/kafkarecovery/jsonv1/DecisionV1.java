@@ -144,6 +144,8 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery) {
   private Fields replica(Replica replica) {
     Observed<ReplicaLog> log = replica.log();
     Standing standing = standing(replica);
+    Observed<Replica.Storage> storage =
+        Fields.known(replica.storage(), "the broker did not report it");
     boolean chosen = decision.leader().equals(OptionalInt.of(replica.broker()));
     String reason =
         switch (standing) {
@@ -166,7 +168,8 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery) {
                 log.flatMap(one -> Fields.known(one.lastTimestampMs(), "no record was read")))
             .observed("highWatermark", measured(replica).map(ReplicaLog::highWatermark))
             .observed("logStartOffset", measured(replica).map(ReplicaLog::startOffset))
-            .notCollected("sizeBytes", "logDir")
+            .observed("sizeBytes", storage.map(Replica.Storage::sizeBytes))
+            .observed("logDir", storage.map(Replica.Storage::logDir))
             .put(
                 "source",
                 !log.isKnown() || replica.onDisk()

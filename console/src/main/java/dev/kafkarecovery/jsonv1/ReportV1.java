@@ -72,7 +72,7 @@ public final class ReportV1 {
     return switch (gap.kind()) {
       case HIDDEN_TOPICS -> "hidden topics";
       case TOPIC -> "topic " + gap.subject();
-      case BROKER_LOGS, PROGRESS, LOG_DIRS -> "broker " + gap.subject();
+      case BROKER_LOGS, PROGRESS, LOG_DIRS, LOG_FILE, KEEP_DOWN -> "broker " + gap.subject();
       default -> gap.subject().isEmpty() ? "cluster" : gap.subject();
     };
   }
@@ -163,7 +163,8 @@ public final class ReportV1 {
             "brokers",
             BrokersV1.of(
                 new LogRecoveryTable(
-                    snapshot.map(ClusterSnapshot::brokers).orElse(List.of()), decisions, recovery)))
+                    snapshot.map(ClusterSnapshot::brokers).orElse(List.of()), decisions, recovery),
+                !recovery.isEmpty()))
         .notCollected("unseenGroups")
         .put(
             "heldBack",

@@ -50,7 +50,8 @@ public final class FileContent {
       throw new FileException("%s is a directory, not a file".formatted(file));
     }
     try {
-      if (file.equals(TextFile.STANDARD_INPUT) || !Files.isRegularFile(file)) {
+      if (file.equals(TextFile.STANDARD_INPUT)
+          || (Files.exists(file) && !Files.isRegularFile(file))) {
         return ofPipe(file, kind);
       }
       long size = Files.size(file);

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 /** The kinds of input file, each with its size limit (docs/tools.md). */
 public enum FileKind {
   PLAN("a plan or partition list", 128, "split it into several files"),
-  SNAPSHOT("a snapshot", 256, "save fewer partitions with --path-to-json-file"),
+  SNAPSHOT("a snapshot", 320, "save fewer partitions with --path-to-json-file"),
   JOURNAL("a journal", 256, "split it before a run-started line"),
   MANIFEST("a salvage manifest", 256, "restore it from a copy"),
   SETTINGS("a settings file", 1, "remove what is not a setting");

@@ -47,6 +47,7 @@ public final class JournalReader {
   private final List<Run> runs = new ArrayList<>(List.of(new Run("")));
   private final Map<String, Run> runsById = new HashMap<>();
   private boolean hasEvents;
+  private int tornLine;
   private Optional<String> warning = Optional.empty();
 
   private JournalReader(Path file) {
@@ -91,26 +92,37 @@ public final class JournalReader {
 
   private void takeLine(String text, int number) {
     try {
-      Json.parse(text)
-          .ifPresent(
-              line -> {
-                hasEvents |= line.has("event");
-                if (line.has("version") && !line.path("partitions").isArray()) {
-                  FileKind.JOURNAL.checkVersion(file, line.path("version").asText(), VERSION);
-                }
-                JournalV1.convert(line).ifPresent(this::take);
-              });
+      Optional<JsonNode> parsed = Json.parse(text);
+      if (parsed.isEmpty()) {
+        tornLine = number;
+        return;
+      }
+      JsonNode line = parsed.get();
+      hasEvents |= line.has("event");
+      // Only the first line of another process can follow a line whose writer died.
+      if (tornLine > 0 && !line.has("user") && !line.path("event").asText().equals("run-started")) {
+        warn(tornLine, "it ends too early");
+      }
+      tornLine = 0;
+      if (line.has("version") && !line.path("partitions").isArray()) {
+        FileKind.JOURNAL.checkVersion(file, line.path("version").asText(), VERSION);
+      }
+      JournalV1.convert(line).ifPresent(this::take);
     } catch (IllegalArgumentException e) {
       if (!hasEvents && number > 1_000) {
         throw notAJournal();
       }
-      if (warning.isEmpty()) {
-        warning =
-            Optional.of(
-                ("Line %d of %s is not understood (%s). Replica orders may still be changed:"
-                        + " use the release that wrote it, or compare it with kafka-topics.sh --describe.")
-                    .formatted(number, file, e.getMessage()));
-      }
+      warn(number, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private void warn(int number, String why) {
+    if (warning.isEmpty()) {
+      warning =
+          Optional.of(
+              ("Line %d of %s is not understood (%s). Replica orders may still be changed:"
+                      + " use the release that wrote it, or compare it with kafka-topics.sh --describe.")
+                  .formatted(number, file, why));
     }
   }
 
@@ -162,11 +174,15 @@ public final class JournalReader {
   /** Settles the change that began at the restored order, and all changes made on top of it. */
   private void restored(TopicPartition id, Run by) {
     List<Integer> order = by.restoring.remove(id);
+    if (order == null) {
+      return;
+    }
     boolean undone = false;
     for (Run run : sameCluster(by)) {
       OrderChange change = run.orders.get(id);
+      // The restored order omits unregistered brokers and replicas that are being removed.
       undone |=
-          change != null && (change.before().equals(order) || change.restored().equals(order));
+          change != null && change.before().stream().filter(order::contains).toList().equals(order);
       if (undone) {
         run.orders.remove(id);
       }

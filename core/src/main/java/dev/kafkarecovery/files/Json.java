@@ -28,7 +28,9 @@ import com.fasterxml.jackson.databind.annotation.JsonDeserialize;
 import com.fasterxml.jackson.databind.annotation.JsonSerialize;
 import com.fasterxml.jackson.databind.cfg.CoercionAction;
 import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
+import com.fasterxml.jackson.databind.deser.std.StringDeserializer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
+import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
@@ -89,11 +91,22 @@ public final class Json {
     }
   }
 
+  /** A large snapshot repeats each topic, topic ID and log directory thousands of times. */
+  private static final class SharedStrings extends JsonDeserializer<String> {
+    @Override
+    public String deserialize(JsonParser json, DeserializationContext context) throws IOException {
+      return StringDeserializer.instance.deserialize(json, context).intern();
+    }
+  }
+
   private static final String UNKNOWN = "unknown";
 
   private static final JsonMapper MAPPER =
       JsonMapper.builder()
-          .addModules(new Jdk8Module(), new JavaTimeModule())
+          .addModules(
+              new Jdk8Module(),
+              new JavaTimeModule(),
+              new SimpleModule().addDeserializer(String.class, new SharedStrings()))
           .addMixIn(Observed.class, ObservedForm.class)
           .addMixIn(DataLoss.class, DataLossForm.class)
           .defaultPropertyInclusion(

@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 
@@ -37,7 +38,9 @@ final class PartitionV1 {
       JsonNode logEndOffset,
       JsonNode lastWrittenLeaderEpoch,
       JsonNode highWatermark,
-      JsonNode lastRecordTimestampMs) {}
+      JsonNode lastRecordTimestampMs,
+      JsonNode logDir,
+      JsonNode sizeBytes) {}
 
   private final PartitionState state;
 
@@ -51,7 +54,10 @@ final class PartitionV1 {
             old.leaderHidden(),
             old.leaderEpoch(),
             old.replicas().stream()
-                .map(one -> new Replica(one.broker(), one.state(), log(one, old)))
+                .map(
+                    one ->
+                        new Replica(one.broker(), one.state(), log(one, old))
+                            .withStorage(storage(one)))
                 .toList(),
             old.isr(),
             observed(old.elr()).map(PartitionV1::brokers),
@@ -65,6 +71,15 @@ final class PartitionV1 {
 
   PartitionState state() {
     return state;
+  }
+
+  private static Optional<Replica.Storage> storage(StoredReplica replica) {
+    return observed(replica.logDir())
+        .flatMap(
+            dir ->
+                number(replica.sizeBytes())
+                    .map(size -> new Replica.Storage(dir.asText().intern(), size)))
+        .asOptional();
   }
 
   private static Observed<ReplicaLog> log(StoredReplica replica, Stored partition) {
@@ -142,6 +157,6 @@ final class PartitionV1 {
           case "UNSUPPORTED" -> Reason.UNSUPPORTED;
           default -> Reason.FAILED;
         };
-    return Observed.unknown(reason, node.path("detail").asText());
+    return Observed.unknown(reason, reason == Reason.NOT_LIVE ? "" : node.path("detail").asText());
   }
 }

@@ -63,12 +63,12 @@ public record SnapshotV1(
 
   /** The offset to which a follower truncates under a leader. */
   record Cut(String topic, int partition, Extent leader, Extent follower, JsonNode cutTo) {
-    /** A follower that drops its whole log does not show where the two logs diverged. */
+    /** A follower that begins before the leader may drop its whole log without diverging. */
     boolean showsDivergence(PartitionState state) {
       return cutTo.isIntegralNumber()
           && leader.describes(state)
           && follower.describes(state)
-          && (cutTo.asLong() > follower.start() || (leader.start() == 0 && follower.start() == 0));
+          && (cutTo.asLong() > follower.start() || follower.start() >= leader.start());
     }
   }
 
@@ -117,7 +117,7 @@ public record SnapshotV1(
     for (Cut cut : cuts) {
       placeholder--;
       if (cut.leader().broker() == broker || cut.follower().broker() == broker) {
-        epochs.add(new EpochEnd(placeholder, cut.cutTo().asLong()));
+        epochs.add(new EpochEnd(placeholder, Math.min(log.endOffset(), cut.cutTo().asLong())));
       }
     }
     return log.withEpochs(epochs);
