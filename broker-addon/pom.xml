@@ -19,17 +19,6 @@
     <dependency>
       <groupId>dev.kafkarecovery</groupId>
       <artifactId>core</artifactId>
-      <exclusions>
-        <!-- For files of tools and console. -->
-        <exclusion>
-          <groupId>com.fasterxml.jackson.core</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-        <exclusion>
-          <groupId>com.fasterxml.jackson.datatype</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>

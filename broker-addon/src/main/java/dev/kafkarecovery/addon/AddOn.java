@@ -2,7 +2,9 @@ package dev.kafkarecovery.addon;
 
 import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import javax.management.MBeanServer;
 
 /** The add-on in one broker: waits until the broker is there, then serves until it is closed. */
@@ -80,10 +82,15 @@ public final class AddOn {
           new Requests(
               settings, new ReplicaLogs(beans), recovery, new Elections(settings, recovery));
       open.push(requests::close);
-      Server listener = Server.open(settings, requests);
-      open.push(listener::close);
+      List<String> ports = new ArrayList<>();
+      for (Listener listener : settings.listeners()) {
+        Server port = Server.open(settings, listener, requests);
+        open.push(port::close);
+        ports.add(port.toString());
+      }
       open.push(RecoveryGauges.register(server, recovery, beans.logDirs().keySet()));
-      String state = AddOn.class.getPackage().getImplementationVersion() + " on " + listener;
+      String state =
+          AddOn.class.getPackage().getImplementationVersion() + " on " + String.join(",", ports);
       System.setProperty(STATE, state);
       BrokerLog.say(state);
     } catch (RuntimeException e) {

@@ -7,6 +7,8 @@ import dev.kafkarecovery.execute.ExecutionListener;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.execute.Journal;
 import dev.kafkarecovery.execute.PlanExecutor;
+import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.kafka.rpc.ElectLeadersV3.Request;
 import dev.kafkarecovery.kafka.rpc.ElectLeadersV3.Topic;
@@ -28,6 +30,7 @@ import org.apache.kafka.common.message.ElectLeadersResponseData;
 import org.apache.kafka.common.message.ElectLeadersResponseData.PartitionResult;
 import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionResult;
 import org.apache.kafka.common.protocol.Errors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * {@code ElectLeaders} version 3: elections of designated leaders, by the console's own engine and
@@ -39,7 +42,9 @@ final class Elections {
   private final Settings settings;
   private final LogRecovery broker;
 
-  /** Everything that changes the cluster goes into the broker's log, before and after. */
+  /**
+   * Without a journal, every change of the cluster goes into the broker's log, before and after.
+   */
   private static final Journal LOG = (event, fields) -> BrokerLog.say(event + " " + fields);
 
   Elections(Settings settings, LogRecovery broker) {
@@ -60,8 +65,10 @@ final class Elections {
       return failed(request, Errors.INVALID_REQUEST, e);
     }
     Map<TopicPartition, ElectionResult> results = new HashMap<>();
-    try (KafkaCluster cluster =
-        KafkaCluster.open(settings.clientProperties(), Optional.empty(), Clock.systemUTC())) {
+    try (@Nullable FileJournal journal =
+            settings.journal().map(file -> FileJournal.open(file, Clock.systemUTC())).orElse(null);
+        KafkaCluster cluster =
+            KafkaCluster.open(settings.clientProperties(), Optional.empty(), Clock.systemUTC())) {
       String clusterId =
           broker
               .clusterId()
@@ -69,7 +76,7 @@ final class Elections {
       new PlanExecutor(
               cluster,
               Clock.systemUTC(),
-              LOG,
+              journal == null ? LOG : journal,
               ExecutionSettings.DEFAULT,
               Optional.empty(),
               new RecoveryPlan(Optional.of(clusterId), Optional.empty(), Set.of(), elections),
@@ -78,7 +85,7 @@ final class Elections {
           .run(Optional.empty())
           .results()
           .forEach(result -> results.put(result.id(), result));
-    } catch (ClusterException | AddOnException e) {
+    } catch (ClusterException | AddOnException | FileException e) {
       return failed(request, Errors.INVALID_CONFIG, e);
     }
     return answer(

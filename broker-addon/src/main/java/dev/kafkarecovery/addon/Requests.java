@@ -38,8 +38,8 @@ final class Requests {
   private final ReplicaLogs logs;
   private final LogRecovery recovery;
   private final Elections elections;
-  private final ExecutorService files = thread("files");
-  private final ExecutorService elector = thread("elect");
+  private final ExecutorService files;
+  private final ExecutorService elector;
   private volatile boolean closing;
 
   Requests(Settings settings, ReplicaLogs logs, LogRecovery recovery, Elections elections) {
@@ -47,15 +47,18 @@ final class Requests {
     this.logs = logs;
     this.recovery = recovery;
     this.elections = elections;
+    int connections = settings.maxConnections() * settings.listeners().size();
+    files = thread("files", connections);
+    elector = thread("elect", connections);
   }
 
-  private static ExecutorService thread(String name) {
+  private static ExecutorService thread(String name, int connections) {
     return new ThreadPoolExecutor(
         1,
         1,
         0,
         TimeUnit.SECONDS,
-        new ArrayBlockingQueue<>(Server.MAX_CONNECTIONS),
+        new ArrayBlockingQueue<>(connections),
         task -> {
           Thread thread = new Thread(task, "kafka-recovery-addon-" + name);
           thread.setDaemon(true);

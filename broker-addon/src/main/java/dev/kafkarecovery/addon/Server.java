@@ -6,10 +6,12 @@ import java.nio.ByteBuffer;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.security.NoSuchAlgorithmException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
@@ -24,6 +26,7 @@ import org.apache.kafka.common.network.NetworkReceive;
 import org.apache.kafka.common.network.NetworkSend;
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.network.ServerConnectionId;
+import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.security.authenticator.CredentialCache;
 import org.apache.kafka.common.security.scram.ScramCredential;
@@ -42,16 +45,11 @@ final class Server {
   /** Also how long a new connection may wait: no thread more, and never many that wait. */
   private static final long POLL_MS = 50;
 
-  static final int MAX_CONNECTIONS = 20;
-
-  /** An election of 1,000 topics with the longest names takes half of it. */
-  private static final int MAX_REQUEST_BYTES = 512 * 1024;
-
-  private static final long MAX_IDLE_MS = 600_000;
   private static final int SCRAM_ITERATIONS = 8_192;
   private static final long JOIN_MS = 5_000;
 
   private final Settings settings;
+  private final Listener listener;
   private final Requests requests;
   private final ServerSocketChannel socket;
   private final ChannelBuilder channels;
@@ -62,16 +60,21 @@ final class Server {
   private volatile boolean closing;
   private int index;
 
-  private Server(Settings settings, Requests requests, ServerSocketChannel socket) {
+  /** When each connection began a login, request or response that it has not completed. */
+  private final Map<String, Long> incompleteSince = new HashMap<>();
+
+  private Server(
+      Settings settings, Listener listener, Requests requests, ServerSocketChannel socket) {
     this.settings = settings;
+    this.listener = listener;
     this.requests = requests;
     this.socket = socket;
     LogContext log = new LogContext("[recovery add-on] ");
     channels =
         ChannelBuilders.serverChannelBuilder(
-            settings.listenerName(),
+            listener.name(),
             /* isInterBrokerListener= */ false,
-            settings.protocol(),
+            listener.protocol(),
             settings.kafka(),
             credentials(settings.scramPasswords()),
             new DelegationTokenCache(List.of()),
@@ -80,8 +83,8 @@ final class Server {
             throttleTimeMs -> new ApiVersionsResponse(requests.apiVersions()));
     selector =
         new Selector(
-            MAX_REQUEST_BYTES,
-            MAX_IDLE_MS,
+            settings.maxRequestBytes(),
+            settings.maxIdleMs(),
             metrics,
             Time.SYSTEM,
             "recovery-addon",
@@ -111,12 +114,12 @@ final class Server {
   }
 
   /** Opens the port and serves it. */
-  static Server open(Settings settings, Requests requests) {
+  static Server open(Settings settings, Listener listener, Requests requests) {
     try {
       ServerSocketChannel socket = ServerSocketChannel.open();
       try {
-        socket.bind(settings.address()).configureBlocking(false);
-        Server server = new Server(settings, requests, socket);
+        socket.bind(listener.address()).configureBlocking(false);
+        Server server = new Server(settings, listener, requests, socket);
         server.thread.setDaemon(true);
         server.thread.start();
         return server;
@@ -125,7 +128,7 @@ final class Server {
         throw e;
       }
     } catch (IOException e) {
-      throw new AddOnException("it cannot listen on %s: %s".formatted(settings.address(), e));
+      throw new AddOnException("it cannot listen on %s: %s".formatted(listener.address(), e));
     } catch (KafkaException e) {
       Throwable cause = e;
       while (cause.getCause() != null) {
@@ -147,6 +150,7 @@ final class Server {
         selector.poll(POLL_MS);
         List.copyOf(selector.completedReceives()).forEach(this::receive);
         selector.completedSends().forEach(sent -> unmute(sent.destinationId()));
+        closeSlowClients();
         accept();
       } catch (IOException | RuntimeException | OutOfMemoryError e) {
         // Out of file descriptors, most likely: the broker needs them more.
@@ -159,9 +163,37 @@ final class Server {
     metrics.close();
   }
 
+  private void closeSlowClients() {
+    long now = System.nanoTime();
+    List<String> incomplete =
+        selector.channels().stream()
+            .filter(
+                one ->
+                    !one.ready()
+                        || one.hasSend()
+                        || (one.currentReceive() != null
+                            && !one.isMuted()
+                            && one.currentReceive().bytesRead() > 0))
+            .map(KafkaChannel::id)
+            .toList();
+    incompleteSince.keySet().retainAll(Set.copyOf(incomplete));
+    for (String id : incomplete) {
+      long since = incompleteSince.computeIfAbsent(id, any -> now);
+      if (TimeUnit.NANOSECONDS.toMillis(now - since) > settings.slowClientMs()) {
+        selector.close(id);
+      }
+    }
+  }
+
+  /** Kafka's clients renew a SASL login on the same connection (KIP-368). */
+  private boolean beginsLogin(KafkaChannel channel, NetworkReceive received) throws IOException {
+    return received.payload().getShort(0) == ApiKeys.SASL_HANDSHAKE.id
+        && channel.maybeBeginServerReauthentication(received, System::nanoTime);
+  }
+
   private void accept() throws IOException {
     for (SocketChannel client = socket.accept(); client != null; client = socket.accept()) {
-      if (selector.channels().size() >= MAX_CONNECTIONS) {
+      if (selector.channels().size() >= settings.maxConnections()) {
         // The one that is idle longest makes room.
         Optional.ofNullable(selector.lowestPriorityChannel())
             .ifPresent(channel -> selector.close(channel.id()));
@@ -179,13 +211,15 @@ final class Server {
     if (channel == null) {
       return;
     }
-    selector.mute(id);
-    // Clients connect for each look, so that none has to log in again on the same connection.
-    if (channel.serverAuthenticationSessionExpired(System.nanoTime())) {
-      selector.close(id);
-      return;
-    }
     try {
+      if (beginsLogin(channel, received)) {
+        return;
+      }
+      selector.mute(id);
+      if (channel.serverAuthenticationSessionExpired(System.nanoTime())) {
+        selector.close(id);
+        return;
+      }
       requests.answer(
           received.payload(),
           String.valueOf(channel.principal()),
@@ -193,7 +227,7 @@ final class Server {
             tasks.add(() -> send(id, answer));
             selector.wakeup();
           });
-    } catch (RuntimeException e) {
+    } catch (IOException | RuntimeException e) {
       BrokerLog.say("a request that is none of its own was closed unanswered");
       selector.close(id);
     }
@@ -216,7 +250,7 @@ final class Server {
   /** Where it listens: {@code PROTOCOL://host:port}. */
   @Override
   public String toString() {
-    return settings.protocol() + ":/" + socket.socket().getLocalSocketAddress();
+    return listener.name().value() + ":/" + socket.socket().getLocalSocketAddress();
   }
 
   void close() throws IOException, InterruptedException {

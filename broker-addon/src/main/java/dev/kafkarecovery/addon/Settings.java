@@ -1,30 +1,35 @@
 package dev.kafkarecovery.addon;
 
+import dev.kafkarecovery.files.FileContent;
+import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.files.FileKind;
 import dev.kafkarecovery.kafka.rpc.RpcCodes;
 import java.io.IOException;
-import java.io.Reader;
-import java.net.InetSocketAddress;
-import java.nio.file.Files;
+import java.io.StringReader;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
+import org.apache.kafka.common.config.ConfigDef.Range;
 import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
-import org.apache.kafka.common.network.ListenerName;
-import org.apache.kafka.common.security.auth.SecurityProtocol;
 
 /** The settings file. Names are Kafka's own; those that Kafka lacks begin with {@code addon.}. */
 final class Settings {
   private static final String OWN = "addon.";
-  private static final String LISTENERS = "listeners";
+  private static final String JOURNAL = "addon.journal";
+  private static final String SLOW_CLIENT = "addon.slow.client.ms";
+  private static final String MAX_CONNECTIONS = "max.connections";
+  private static final String MAX_IDLE = "connections.max.idle.ms";
+  private static final String MAX_REQUEST = "socket.request.max.bytes";
   private static final String ALLOW_ANYBODY = "addon.allow.unauthenticated.non.loopback";
   private static final String READERS = "addon.read.principals";
   private static final String ELECTORS = "addon.elect.principals";
@@ -34,19 +39,32 @@ final class Settings {
   /** The users of SCRAM, one a setting. */
   private static final String SCRAM_PASSWORD = "addon.scram.password.";
 
-  private static final Pattern LISTENER = Pattern.compile("(\\w+)://\\[?([^,]*?)]?:(\\d{1,5})");
+  /** A comma separates only before the next principal: a certificate's name has commas too. */
+  private static final Pattern PRINCIPAL_SEPARATOR =
+      Pattern.compile("\\s*(?:;|(?<!\\\\),(?=\\s*(?:\\w+:|\\*\\s*(?:,|$)|$)))\\s*");
+
   private static final String ANYBODY = "*";
 
   private final AbstractConfig config;
   private final Map<String, String> scramPasswords = new HashMap<>();
-  private final SecurityProtocol protocol;
-  private final InetSocketAddress address;
+  private final List<Listener> listeners;
 
   Settings(Properties properties) {
     ConfigDef definition = new ConfigDef(BrokerSecurityConfigs.CONFIG_DEF);
-    define(definition, LISTENERS, ConfigDef.Type.STRING, "PLAINTEXT://127.0.0.1:9095");
+    define(definition, JOURNAL, ConfigDef.Type.STRING, "");
+    defineLimit(definition, SLOW_CLIENT, ConfigDef.Type.LONG, 10_000L, Range.atLeast(100));
+    defineLimit(definition, MAX_CONNECTIONS, ConfigDef.Type.INT, 20, Range.between(1, 10_000));
+    defineLimit(definition, MAX_IDLE, ConfigDef.Type.LONG, 600_000L, Range.atLeast(1));
+    // An election of 1,000 topics with the longest names takes half of the default.
+    defineLimit(
+        definition,
+        MAX_REQUEST,
+        ConfigDef.Type.INT,
+        512 * 1024,
+        Range.between(1_024, 16 * 1024 * 1024));
+    define(definition, Listener.PROTOCOL_MAP, ConfigDef.Type.LIST, "");
+    define(definition, Listener.SETTING, ConfigDef.Type.LIST, "PLAINTEXT://127.0.0.1:9095");
     define(definition, ALLOW_ANYBODY, ConfigDef.Type.BOOLEAN, false);
-    // As in Kafka's super.users: a certificate's name has commas.
     define(definition, READERS, ConfigDef.Type.STRING, ANYBODY);
     define(definition, ELECTORS, ConfigDef.Type.STRING, "");
     define(definition, CLIENT_CONFIG, ConfigDef.Type.STRING, "");
@@ -68,28 +86,29 @@ final class Settings {
     }
     try {
       config = new AbstractConfig(definition, properties, /* doLog= */ false);
-      String listener = config.getString(LISTENERS);
-      Matcher matcher = LISTENER.matcher(listener);
-      if (!matcher.matches()) {
-        throw new ConfigException(LISTENERS, listener, "not one PROTOCOL://host:port");
-      }
-      protocol = SecurityProtocol.forName(matcher.group(1).toUpperCase(Locale.ROOT));
-      String host = matcher.group(2);
-      int port = Integer.parseInt(matcher.group(3));
-      address = host.isEmpty() ? new InetSocketAddress(port) : new InetSocketAddress(host, port);
-      if (address.isUnresolved()) {
-        throw new ConfigException(LISTENERS, listener, "its host is not known");
-      }
+      Map<String, String> protocols = Listener.protocols(config.getList(Listener.PROTOCOL_MAP));
+      listeners =
+          config.getList(Listener.SETTING).stream()
+              .map(text -> Listener.parse(text, protocols))
+              .toList();
     } catch (ConfigException | IllegalArgumentException e) {
       throw new AddOnException("settings: " + e.getMessage());
     }
-    if (!address.getAddress().isLoopbackAddress()
-        && !authenticates()
+    if (listeners.isEmpty()
+        || listeners.stream().map(Listener::name).distinct().count() < listeners.size()) {
+      throw new AddOnException("listeners must name at least one listener, and each only once");
+    }
+    listeners.forEach(this::checkAccess);
+  }
+
+  private void checkAccess(Listener listener) {
+    if (!listener.address().getAddress().isLoopbackAddress()
+        && !authenticates(listener)
         && !config.getBoolean(ALLOW_ANYBODY)) {
       throw new AddOnException(
           ("%s would answer anybody who reaches it: use SASL_SSL, or SSL with"
                   + " ssl.client.auth=required, or listen on 127.0.0.1, or set %s=true")
-              .formatted(config.getString(LISTENERS), ALLOW_ANYBODY));
+              .formatted("the listener " + listener.name().value(), ALLOW_ANYBODY));
     }
   }
 
@@ -97,15 +116,20 @@ final class Settings {
     definition.define(name, type, value, Importance.MEDIUM, "");
   }
 
-  private boolean authenticates() {
-    return switch (protocol) {
+  private static void defineLimit(
+      ConfigDef definition, String name, ConfigDef.Type type, Object value, Range range) {
+    definition.define(name, type, value, range, Importance.MEDIUM, "");
+  }
+
+  private boolean authenticates(Listener listener) {
+    return switch (listener.protocol()) {
       case PLAINTEXT -> false;
       case SASL_PLAINTEXT, SASL_SSL -> true;
       case SSL ->
           "required"
               .equals(
                   config
-                      .valuesWithPrefixOverride(listenerName().configPrefix())
+                      .valuesWithPrefixOverride(listener.name().configPrefix())
                       .get(BrokerSecurityConfigs.SSL_CLIENT_AUTH_CONFIG));
     };
   }
@@ -121,9 +145,19 @@ final class Settings {
 
   private static Properties properties(String file) {
     Properties properties = new Properties();
-    try (Reader reader = Files.newBufferedReader(Path.of(file))) {
-      properties.load(reader);
+    try {
+      byte[] bytes = FileContent.of(Path.of(file), FileKind.SETTINGS).bytes();
+      // A byte order mark would hide the first setting.
+      properties.load(
+          new StringReader(
+              StandardCharsets.UTF_8
+                  .newDecoder()
+                  .decode(ByteBuffer.wrap(bytes))
+                  .toString()
+                  .replaceFirst("^\ufeff", "")));
       return properties;
+    } catch (FileException e) {
+      throw new AddOnException(String.valueOf(e.getMessage()));
     } catch (IOException | IllegalArgumentException e) {
       throw new AddOnException(file + " cannot be read: " + e.getClass().getSimpleName());
     }
@@ -134,16 +168,29 @@ final class Settings {
     return config;
   }
 
-  SecurityProtocol protocol() {
-    return protocol;
+  List<Listener> listeners() {
+    return listeners;
   }
 
-  ListenerName listenerName() {
-    return ListenerName.forSecurityProtocol(protocol);
+  int maxConnections() {
+    return config.getInt(MAX_CONNECTIONS);
   }
 
-  InetSocketAddress address() {
-    return address;
+  int maxRequestBytes() {
+    return config.getInt(MAX_REQUEST);
+  }
+
+  long maxIdleMs() {
+    return config.getLong(MAX_IDLE);
+  }
+
+  long slowClientMs() {
+    return config.getLong(SLOW_CLIENT);
+  }
+
+  /** The journal of elections; empty for the broker's log. */
+  Optional<Path> journal() {
+    return Optional.of(config.getString(JOURNAL)).filter(file -> !file.isEmpty()).map(Path::of);
   }
 
   Map<String, String> scramPasswords() {
@@ -159,7 +206,7 @@ final class Settings {
   }
 
   private boolean allows(String setting, String principal) {
-    List<String> allowed = List.of(config.getString(setting).split(";", -1));
+    List<String> allowed = List.of(PRINCIPAL_SEPARATOR.split(config.getString(setting), -1));
     return allowed.contains(principal) || allowed.contains(ANYBODY);
   }
 

@@ -83,8 +83,10 @@ final class LiveBrokerIT {
         addon.scram.password.oncall=%s
         addon.elect.principals=User:oncall
         addon.client.config=%s
+        addon.journal=%s
         """
-                .formatted(access.password("oncall"), client)
+                .formatted(
+                    access.password("oncall"), client, lab.dir().resolve("addon-journal.jsonl"))
             + login.replaceAll("(?m)^sasl.*", "").replace("client.p12", "broker.p12"));
   }
 
@@ -184,6 +186,9 @@ final class LiveBrokerIT {
           client.elect(wanted(electable.subList(1, electable.size()), LiveBrokerIT::leader));
       assertThat(elected).hasSizeGreaterThan(40);
       assertThat(elected.values()).containsOnly(Errors.NONE);
+      assertThat(lab.dir().resolve("addon-journal.jsonl"))
+          .content()
+          .contains("election-sent", "run-ended");
     }
     try (TestClient client = client(1)) {
       client.send(TestClient.election(wanted(electable.subList(0, 1), LiveBrokerIT::leader)));

@@ -25,7 +25,7 @@ final class Rig implements AutoCloseable {
     LogRecovery recovery = new LogRecovery(beans);
     requests =
         new Requests(checked, new ReplicaLogs(beans), recovery, new Elections(checked, recovery));
-    server = Server.open(checked, requests);
+    server = Server.open(checked, checked.listeners().get(0), requests);
   }
 
   /** Properties by their lines, of which later ones count. */

@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Uuid;
@@ -128,13 +129,13 @@ final class SecurityTest {
   }
 
   @Test
-  void nothing_is_answered_after_the_end_of_a_login() throws Exception {
+  void a_client_renews_its_login_on_the_same_connection() throws Exception {
     Properties alice = Rig.properties(login("PLAIN", "alice", "right"));
     try (Rig rig = new Rig(new FakeBroker(), SASL, "connections.max.reauth.ms=400");
         TestClient client = new TestClient(rig.port(), alice)) {
       client.log(Uuid.randomUuid(), 0);
       TimeUnit.MILLISECONDS.sleep(600);
-      assertThatThrownBy(() -> client.log(Uuid.randomUuid(), 0)).isInstanceOf(IOException.class);
+      assertThat(client.logs(Map.of()).topics()).isEmpty();
     }
   }
 
@@ -143,7 +144,7 @@ final class SecurityTest {
     String jaas = "listener.name.sasl_plaintext.plain.sasl.jaas.config=no user=\"hidden\"";
     refuses(SASL + jaas, "sasl.jaas.config is missing or malformed");
     refuses("addon.elect.principal=x", "there is no setting addon.elect.principal");
-    refuses("listeners=x", "not one PROTOCOL://host:port");
+    refuses("listeners=x", "not PROTOCOL://host:port");
     refuses("listeners=SSL://127.0.0.1:0\nssl.keystore.location=/none", "ssl.*");
   }
 

@@ -21,6 +21,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A port that is treated badly serves the next client all the same. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -157,5 +159,17 @@ final class ServerTest {
     return Thread.getAllStackTraces().keySet().stream()
         .filter(thread -> thread.getName().startsWith("kafka-recovery-addon"))
         .count();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "addon.slow.client.ms=100, 100",
+    "socket.request.max.bytes=1024, 1025",
+    "connections.max.idle.ms=100, 100"
+  })
+  void configured_limits_close_a_connection(String setting, int announcedBytes) throws IOException {
+    rig.close();
+    rig = new Rig(new FakeBroker(), "addon.slow.client.ms=600000", setting);
+    assertThat(closes(announcedBytes, new byte[1], 30_000)).isTrue();
   }
 }
