@@ -27,6 +27,7 @@ final class ConsoleArchitectureTest {
         "dev.kafkarecovery.cli..");
     forbid("dev.kafkarecovery.terminal..", "dev.kafkarecovery.screen..", "dev.kafkarecovery.cli..");
     forbid("dev.kafkarecovery.screen..", "dev.kafkarecovery.cli..");
+    forbid("dev.kafkarecovery.jsonv1..", "dev.kafkarecovery.screen..", "dev.kafkarecovery.cli..");
   }
 
   @Test

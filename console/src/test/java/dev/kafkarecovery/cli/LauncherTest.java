@@ -108,4 +108,12 @@ final class LauncherTest {
     variables.put("JAVA_HOME", "/nowhere");
     assertThat(run(bin.resolve("kafka-elect-leaders.sh")).output()).contains("no bin/java in it");
   }
+
+  @Test
+  void heap_options_replace_the_default_heap() throws Exception {
+    variables.put("KAFKA_RECOVERY_HEAP_OPTS", "-Xms1g -XX:MaxRAMPercentage=50");
+    assertThat(run(bin.resolve("kafka-salvage")).output())
+        .contains("<-Xms1g>\n<-XX:MaxRAMPercentage=50>")
+        .doesNotContain("-Xmx512m");
+  }
 }

@@ -103,7 +103,7 @@ final class Rig {
   }
 
   private String inFolder(String argument) {
-    return argument.replace("@", folder + "/");
+    return argument.replaceAll("(?<!\\d)@", folder + "/");
   }
 
   private String text(ByteArrayOutputStream stream) {

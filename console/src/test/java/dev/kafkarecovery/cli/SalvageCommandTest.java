@@ -115,4 +115,13 @@ final class SalvageCommandTest {
     assertThat(run.err()).contains(sentence);
     assertThat(run.out()).isEmpty();
   }
+
+  @Test
+  void version_1_prints_binary_values_and_headers_in_its_own_form() {
+    assertThat(salvage("print @saved --json-version=1").out())
+        .contains(
+            "\"valueBase64\":\"AP8=\"",
+            "\"belowCut\":true",
+            "[{\"key\":\"a\",\"value\":\"1\"},{\"key\":\"a\",\"value\":null}]");
+  }
 }

@@ -78,7 +78,11 @@ final class SalvageIT {
           .endsWith("All files are sound.\n");
       assertThat(run(SalvageCommand::new, "print @saved").out().lines())
           .hasSizeGreaterThanOrEqualTo(removed.size());
-      lab.admin().createTopics(List.of(new NewTopic(BACK, 2, (short) 3))).all().get();
+      lab.admin()
+          .createTopics(
+              List.of(new NewTopic(BACK, 2, (short) 3), new NewTopic("released", 1, (short) 3)))
+          .all()
+          .get();
       String produce = "produce @saved --with-aborted --to-topic " + BACK + cluster;
       Rig stopped = rig();
       stopped.stop.sending();
@@ -94,6 +98,9 @@ final class SalvageIT {
       assertThat(all.out()).contains("Produced %1$d of %1$d records".formatted(produced.size()));
       produced.removeIf(record -> !kept(record.replaceAll("-\\d+@.*", "")));
       assertThat(produced).isEqualTo(removed);
+
+      produceWithoutClusterId(cluster);
+      produceReleasedDirectories(lab);
     }
   }
 
@@ -225,6 +232,24 @@ final class SalvageIT {
   /** From others compaction and DeleteRecords removed records as well. */
   private static boolean kept(String topic) {
     return !Set.of("accounts.balances", "audit.trail").contains(topic) && !topic.startsWith("__");
+  }
+
+  private void produceWithoutClusterId(String cluster) throws IOException {
+    Path manifest = folder.resolve("saved/manifest.jsonl");
+    String anonymous = Files.readString(manifest).replaceFirst("(clusterId\":\")[^\"]*", "$1");
+    String produce =
+        "produce @saved --into-source-topic --topic ledger.entries --partition 0" + cluster;
+    Files.writeString(manifest, anonymous.replace("topicId\":\"", "topicId\":\"other"));
+    assertThat(rig().run(SalvageCommand::new, produce.split(" ", -1)).err())
+        .contains("does not have the saved topic ID");
+    Files.writeString(manifest, anonymous);
+    assertThat(run(SalvageCommand::new, produce).out()).contains("Produced 50 of 50");
+  }
+
+  private void produceReleasedDirectories(Lab lab) throws Exception {
+    for (ReleaseCase one : ReleaseCase.read("produce.txt")) {
+      one.runOnRealCluster(Files.createTempDirectory(folder, "release"), lab.bootstrapServers());
+    }
   }
 
   private static void awaitInSync(Lab lab, List<Integer> live) throws Exception {

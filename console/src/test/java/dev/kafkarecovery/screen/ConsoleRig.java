@@ -65,6 +65,9 @@ class ConsoleRig implements Display {
   /** Elections and questions to the cluster wait while this is true. */
   boolean held;
 
+  /** Why the configuration makes the cluster with this ID read-only. */
+  Optional<String> readOnlyById = Optional.empty();
+
   private final Watcher watcher;
   private final Queue<Runnable> background = new ArrayDeque<>();
   private Size size = new Size(100, 30);
@@ -95,7 +98,12 @@ class ConsoleRig implements Display {
             listener -> Optional.empty(),
             new Traits(Depth.TRUE_COLOUR, ascii),
             new Theme(Map.of(), Map.of()),
-            ConsoleSettings.DEFAULT,
+            new ConsoleSettings(
+                Duration.ZERO,
+                Duration.ZERO,
+                /* electWithoutSalvage= */ false,
+                Path.of(""),
+                id -> new ConsoleSettings.Profile(id, Optional.empty(), readOnlyById)),
             clock,
             /* job= */ null);
     app = new App(clock, ascii, this::interrupt, this::electing);

@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -369,5 +370,18 @@ class KeysTest {
     ConsoleRig console = show(Scene.REVIEW_WITHOUT_LOSS).window(59, 15);
     assertThat(console.text()).contains("60x15").doesNotContain("billing");
     assertThat(console.press("y").cluster.elections()).isEmpty();
+  }
+
+  @Test
+  void a_cluster_that_is_read_only_by_its_id_gets_no_election(@TempDir Path journals) {
+    ConsoleRig rig = new ConsoleRig(journals, /* live= */ true, "", /* ascii= */ false);
+    rig.cluster.put(Partitions.partition("a", 0).alive(1, "0:5").isr(1));
+    rig.look();
+    rig.readOnlyById = Optional.of("This cluster is read-only.");
+    rig.press("c", "y");
+    assertThat(rig.cluster.elections()).isEmpty();
+    rig.readOnlyById = Optional.empty();
+    rig.press("c", "y");
+    assertThat(rig.cluster.elections()).hasSize(1);
   }
 }

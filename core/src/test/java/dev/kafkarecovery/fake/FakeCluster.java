@@ -76,6 +76,7 @@ public final class FakeCluster implements Cluster {
   private LogReader logs = (id, broker, offset, size) -> Observed.unknown(Reason.NO_REPLICA, "");
   private long controllerBack = System.nanoTime();
   private Duration lag = Duration.ZERO;
+  private String clusterId = ID;
   private int largestRequest = Integer.MAX_VALUE;
 
   public FakeCluster(Clock clock) {
@@ -90,6 +91,12 @@ public final class FakeCluster implements Cluster {
       partitions.put(state.id(), state);
     }
     return this;
+  }
+
+  /** Takes over the ID and the partitions of a snapshot. */
+  public synchronized void load(ClusterSnapshot snapshot) {
+    clusterId = snapshot.clusterId();
+    snapshot.partitions().forEach(state -> partitions.put(state.id(), state));
   }
 
   public synchronized void remove(TopicPartition id) {
@@ -210,7 +217,7 @@ public final class FakeCluster implements Cluster {
               .map(this::seen)
               .toList();
       return new ClusterSnapshot(
-          ID,
+          clusterId,
           clock.instant(),
           brokers(),
           partitions.size(),

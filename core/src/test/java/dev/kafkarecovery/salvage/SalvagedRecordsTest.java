@@ -219,6 +219,46 @@ final class SalvagedRecordsTest {
         .contains(file + " is damaged");
   }
 
+  @Test
+  void records_with_the_headers_of_the_first_release_are_not_produced_again() throws Exception {
+    FakeLogs.Log log = logs.log(P, 2);
+    log.batch(batch(log, 4, "a", "b"));
+    ProducerRecord<byte[], byte[]> old = new ProducerRecord<>("back", 1, null, Utils.utf8("a"));
+    Map.of("topic", "payments", "partition", "3", "epoch", "4", "offset", "0")
+        .forEach((key, value) -> old.headers().add("salvage." + key, Utils.utf8(value)));
+    ProduceTarget target = target();
+    target.add(consumed(old));
+    MockProducer<byte[], byte[]> sent = producer("");
+    produce(sent, save(0, 2), target);
+    assertThat(sent.history())
+        .extracting(record -> Utils.utf8(record.value()))
+        .containsExactly("b");
+  }
+
+  @Test
+  void a_plain_run_adds_no_headers_and_resumes_before_its_first_failure() throws Exception {
+    FakeLogs.Log log = logs.log(P, 2);
+    log.batch(batch(log, 4, "a", "b", "c", "d"));
+    Salvage salvage = save(0, 2);
+    MockProducer<byte[], byte[]> sent = producer("c");
+    ProduceTarget second = target();
+    try (SalvagedRecords records =
+            new SalvagedRecords(salvage, salvage.ranges(), ALL, Optional.empty());
+        SalvageProducer sender = new SalvageProducer(sent, target())) {
+      sender.withoutHeaders();
+      sender.produce(records, () -> false);
+      second.resumeAfter(sender.resumePosition().orElseThrow());
+    }
+    assertThat(sent.history())
+        .hasSize(2)
+        .allSatisfy(record -> assertThat(record.headers()).isEmpty());
+    MockProducer<byte[], byte[]> rest = producer("");
+    produce(rest, salvage, second);
+    assertThat(rest.history())
+        .extracting(record -> Utils.utf8(record.value()))
+        .containsExactly("c", "d");
+  }
+
   private static ProduceTarget target() {
     return new ProduceTarget(Optional.of("back"), Map.of("back", 2), Set.of());
   }

@@ -1,0 +1,68 @@
+package dev.kafkarecovery.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.SpecVersion;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Set;
+
+/** Compares today's JSON with what a release printed or promised. */
+final class ReleasedJson {
+  private static final ObjectMapper JSON = new ObjectMapper();
+
+  /** Prose and times: only their type is promised. */
+  private static final Set<String> FREE =
+      Set.of("sentence", "reason", "explanation", "warnings", "unknown", "takenAt");
+
+  private ReleasedJson() {}
+
+  static void assertValid(Path schema, String output) throws IOException {
+    assertThat(
+            JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012)
+                .getSchema(Files.readString(schema))
+                .validate(JSON.readTree(output)))
+        .isEmpty();
+  }
+
+  static void assertSame(Path released, String output) throws IOException {
+    Path list = released.resolveSibling("not-collected.txt");
+    compare(
+        "",
+        documents(Files.readString(released)),
+        documents(output),
+        Files.exists(list) ? Files.readAllLines(list) : List.of());
+  }
+
+  private static JsonNode documents(String text) throws IOException {
+    return JSON.valueToTree(JSON.readerFor(JsonNode.class).readValues(text).readAll());
+  }
+
+  private static void compare(String path, JsonNode old, JsonNode now, List<String> notCollected) {
+    assertThat(now.getNodeType()).as(path).isEqualTo(old.getNodeType());
+    if (path.endsWith("Unknown") || FREE.contains(path.substring(path.lastIndexOf('.') + 1))) {
+      return;
+    }
+    if (old.isArray()) {
+      assertThat(now.size()).as("%s: %s", path, now).isEqualTo(old.size());
+      for (int i = 0; i < old.size(); i++) {
+        compare(path + "." + i, old.get(i), now.get(i), notCollected);
+      }
+    } else if (old.isObject()) {
+      old.forEachEntry(
+          (key, value) -> {
+            boolean unknown = now.path(key).isNull() && now.path(key + "Unknown").isTextual();
+            if (!unknown || !notCollected.contains(key)) {
+              compare(path + "." + key, value, now.path(key), notCollected);
+            }
+          });
+    } else {
+      assertThat(now).as(path).isEqualTo(old);
+    }
+  }
+}

@@ -1,0 +1,113 @@
+package dev.kafkarecovery.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Objects;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Opens every file and uses every option of each release (releases/README.md). */
+final class ReleasesTest {
+  /** An option where a help text lists it, not in a description or example. */
+  private static final Pattern LISTED =
+      Pattern.compile("(?m)^ {6}(--[a-z.-]+)(?:, (--[a-z-]+))?(?:=|  |$| [A-Z])");
+
+  private static ServerSocket metrics;
+
+  @TempDir private Path folder;
+
+  /** Answers anything with the metrics page of a broker that has 7 logs left to recover. */
+  @BeforeAll
+  static void serve_metrics() throws IOException {
+    metrics = new ServerSocket(0, 0, InetAddress.getLoopbackAddress());
+    Thread thread =
+        new Thread(
+            () -> {
+              while (!metrics.isClosed()) {
+                try (Socket client = metrics.accept()) {
+                  client
+                      .getOutputStream()
+                      .write(
+                          "HTTP/1.0 200 OK\r\n\r\nleft{dir=\"logs\"} 7\n"
+                              .getBytes(StandardCharsets.UTF_8));
+                  client.shutdownOutput();
+                  client.getInputStream().transferTo(OutputStream.nullOutputStream());
+                } catch (IOException e) {
+                  // Clients of other protocols hang up.
+                }
+              }
+            });
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  @AfterAll
+  static void stop_serving() throws IOException {
+    metrics.close();
+  }
+
+  static List<ReleaseCase> cases() throws IOException {
+    return ReleaseCase.read("cases.txt");
+  }
+
+  @ParameterizedTest
+  @MethodSource("cases")
+  void released_command_keeps_its_effect(ReleaseCase one) throws Exception {
+    one.runOnFakeCluster(folder, metrics.getLocalPort());
+  }
+
+  @ParameterizedTest
+  @MethodSource("dev.kafkarecovery.cli.ReleaseCase#releases")
+  void every_file_and_option_has_a_case(Path release) throws IOException {
+    List<ReleaseCase> cases =
+        Stream.concat(cases().stream(), ReleaseCase.read("produce.txt").stream())
+            .filter(one -> one.release().equals(release))
+            .toList();
+    for (String file :
+        release.toFile().list((parent, name) -> !name.endsWith(".txt") && !name.equals("help"))) {
+      assertThat(cases).as(file).anyMatch(one -> one.line().contains(file));
+    }
+    for (String help : release.resolve("help").toFile().list()) {
+      String tool = help.replace(".txt", "").replace("salvage-", "salvage ");
+      List<String> used =
+          cases.stream()
+              .map(one -> one.columns().get(0))
+              .filter(command -> command.contains(tool))
+              .flatMap(
+                  command -> Stream.of(command.replace("$B", "--bootstrap-server").split(" ", -1)))
+              .toList();
+      List<String> listed =
+          LISTED
+              .matcher(Files.readString(release.resolve("help").resolve(help)))
+              .results()
+              .flatMap(match -> Stream.of(match.group(1), match.group(2)))
+              .filter(Objects::nonNull)
+              .toList();
+      assertThat(listed).as("options of " + tool).isSubsetOf(used);
+      for (String option : List.of("-h", "--help", "-V", "--version")) {
+        Rig rig = new Rig(folder);
+        rig.variables.put("BARE", "");
+        String[] words = (tool + " " + option).split(" ", -1);
+        assertThat(
+                rig.run(ReleaseCase.command(words[0]), Arrays.copyOfRange(words, 1, words.length))
+                    .out())
+            .containsAnyOf("Usage:", "Kafka Recovery Console");
+      }
+    }
+  }
+}
