@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.files.FileJournal;
@@ -30,6 +31,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -75,11 +77,10 @@ record ReleaseCase(Path release, String line) {
             : "";
     ConsoleSettings.Profile profile = setup.settings().profiles().apply(id);
     out.printf(
-        "%s %s %s %s name=%s own theme=%s lost=%s selected=%x%n",
+        "%s %s read-only=%s name=%s own theme=%s lost=%s selected=%x%n",
         setup.settings(),
         setup.traits(),
-        setup.readOnly(),
-        profile.readOnly(),
+        setup.readOnly().or(profile::readOnly).isPresent(),
         profile.name(),
         profile.theme().isPresent(),
         setup.lostBrokers(),
@@ -115,10 +116,14 @@ record ReleaseCase(Path release, String line) {
           return rig.fake;
         };
     Rig.Run run = run(rig, folder, "127.0.0.1:9092", metricsPort);
+    Map<TopicPartition, Integer> elected = new TreeMap<>();
+    rig.fake
+        .elections()
+        .forEach(ids -> ids.forEach(id -> elected.put(id, rig.fake.state(id).leader().orElse(-1))));
     check(
         run,
-        "%s %d election requests %s"
-            .formatted(effects, rig.fake.elections().size(), rig.fake.orders()));
+        "%s %d election requests elected=%s orders=%s"
+            .formatted(effects, rig.fake.elections().size(), elected, rig.fake.orders()));
   }
 
   private void prepare(Rig rig) {
