@@ -182,7 +182,7 @@ public final class JournalReader {
       OrderChange change = run.orders.get(id);
       // The restored order omits unregistered brokers and replicas that are being removed.
       undone |=
-          change != null && change.before().stream().filter(order::contains).toList().equals(order);
+          change != null && (change.before().equals(order) || change.restored().equals(order));
       if (undone) {
         run.orders.remove(id);
       }
