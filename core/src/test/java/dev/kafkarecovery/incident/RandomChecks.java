@@ -117,7 +117,10 @@ final class RandomChecks {
     checkLoss(run, run.withDisks.get(id), known, leader, wrong);
     for (int broker : steady ? logs.keySet() : Set.<Integer>of()) {
       Set<Entry> old = entries(Set.of(broker), logs);
-      if (readable.contains(broker) && broker != leader && after.containsKey(broker)) {
+      if (readable.contains(broker)
+          && broker != leader
+          && run.after.get(id).isr().contains(broker)
+          && !logs.get(broker).phantom()) {
         var forecast =
             Truncation.offset(before.log(leader).orElseThrow(), before.log(broker).orElseThrow());
         old.removeIf(entry -> entry.offset() < after.get(broker).start());
@@ -145,7 +148,7 @@ final class RandomChecks {
               .log()
               .asOptional()
               .map(log -> readable && file != null && file.is(log))
-              .orElse(!readable);
+              .orElse(!readable || (file != null && file.phantom()));
       if (!right || replica.state() == State.ON_DISK_DAMAGED) {
         wrong.add(replica + " is " + file);
       }
@@ -160,7 +163,9 @@ final class RandomChecks {
     boolean steady = run.disturbed.isEmpty();
     DataLoss said = DataLoss.of(seen, leader, Set.of());
     Set<Entry> gone = entries(known, logs);
-    gone.removeAll(entries(run.up, run.logsAfter.get(seen.id())));
+    // A follower that Kafka keeps out of the ISR has yet to truncate.
+    gone.removeAll(
+        entries(steady ? run.after.get(seen.id()).isr() : run.up, run.logsAfter.get(seen.id())));
     Set<Entry> newest = entries(newest(known, Set.of(), logs), logs);
     long start = newest.stream().mapToLong(Entry::offset).min().orElse(0);
     long current = gone.stream().filter(newest::contains).count();

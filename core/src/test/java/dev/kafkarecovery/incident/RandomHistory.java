@@ -58,6 +58,12 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 final class RandomHistory implements AutoCloseable {
   private static final Duration LIMIT = Duration.ofSeconds(90);
 
+  /**
+   * After so long without any change, a follower of a tiered log is not waited for. Kafka cannot
+   * catch it up if an earlier leader deleted the remote segments that it needs.
+   */
+  private static final Duration STUCK = Duration.ofSeconds(8);
+
   /** The brokers that hold the partitions, and fail. */
   static final List<Integer> BROKERS = List.of(1, 2, 3, 4);
 
@@ -73,6 +79,7 @@ final class RandomHistory implements AutoCloseable {
   private final KafkaCluster cluster;
   private final List<Map.Entry<String, String>> steps = new ArrayList<>();
   private final boolean tiered;
+  private final Set<TopicPartition> stuck = new TreeSet<>();
   private final Map<String, Map<String, String>> topicSettings = new HashMap<>();
   private Map<String, String> producerSettings = Map.of();
   private long begun = System.nanoTime();
@@ -89,6 +96,9 @@ final class RandomHistory implements AutoCloseable {
 
   /** The partitions that got other replicas, or may get them yet. */
   final Set<TopicPartition> reassigned = new TreeSet<>();
+
+  /** The highest offset that DeleteRecords was asked to move the log start to. */
+  final Map<TopicPartition, Long> deletedBefore = new HashMap<>();
 
   Admin admin;
 
@@ -283,6 +293,12 @@ final class RandomHistory implements AutoCloseable {
       // All that is committed, or some.
       long before = random.nextInt(3) == 0 ? -1 : 1 + random.nextInt(30);
       wanted.put(kafka(id), RecordsToDelete.beforeOffset(before));
+      for (int broker : up) {
+        lab.replicaLog(broker, id.topic(), id.partition())
+            .ifPresent(
+                log ->
+                    deletedBefore.merge(id, before < 0 ? log.logEndOffset() : before, Math::max));
+      }
       say(id, "records deleted before " + before);
     }
     // The leader deletes at once, and then waits for followers that may be dead.
@@ -379,9 +395,11 @@ final class RandomHistory implements AutoCloseable {
     Set<Integer> live = new TreeSet<>();
     Set<Integer> wanted = new TreeSet<>(lab.brokerIds());
     wanted.removeAll(down());
+    long changed = System.nanoTime();
     String wrong = "";
     List<PartitionState> before = List.of();
     while (System.nanoTime() < limit) {
+      long pause = 400;
       try {
         // Reading every log is costly, and pointless while brokers still come and go.
         Targets targets = Targets.of(live.equals(wanted) ? partitions : Set.of());
@@ -390,17 +408,29 @@ final class RandomHistory implements AutoCloseable {
         now.brokers().stream().filter(Broker::live).forEach(broker -> live.add(broker.id()));
         var open = now.partitions().stream().filter(one -> !settled(one)).toList();
         boolean same = now.partitions().equals(before) && before.size() == partitions.size();
+        if (!same) {
+          changed = System.nanoTime();
+        } else if (System.nanoTime() - changed > STUCK.toNanos()) {
+          open.stream()
+              .map(PartitionState::id)
+              .filter(id -> hasSetting(id, "remote.storage.enable") && stuck.add(id))
+              .forEach(id -> say("", id + ": a follower is stuck"));
+        }
         if (same && live.equals(wanted) && open.isEmpty()) {
           connect();
+          before.stream().filter(PartitionState::offline).forEach(one -> stuck.remove(one.id()));
           say("", "settled");
           return before.stream().collect(Collectors.toMap(PartitionState::id, one -> one));
+        }
+        if (live.equals(wanted) && open.isEmpty()) {
+          pause = 100;
         }
         before = now.partitions();
         wrong = "%s are live, not %s; not settled: %s".formatted(live, wanted, open);
       } catch (ClusterException e) {
         wrong = e.getMessage();
       }
-      TimeUnit.MILLISECONDS.sleep(150);
+      TimeUnit.MILLISECONDS.sleep(pause);
     }
     throw new IllegalStateException("the cluster does not settle: " + wrong);
   }
@@ -412,6 +442,7 @@ final class RandomHistory implements AutoCloseable {
     // A follower learns with the answer to its next fetch where the leader's log begins.
     long start = partition.log(leader).map(ReplicaLog::startOffset).orElse(0L);
     return partition.offline()
+        || (inSync.contains(leader) && stuck.contains(partition.id()))
         || (inSync.contains(leader)
             && partition.isr().containsAll(inSync)
             && partition.replicas().stream()

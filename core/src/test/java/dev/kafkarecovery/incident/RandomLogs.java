@@ -18,6 +18,7 @@ import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 import javax.management.InstanceNotFoundException;
 import javax.management.JMException;
 import javax.management.MBeanServerConnection;
@@ -48,10 +49,30 @@ final class RandomLogs {
       return entries.isEmpty() ? -1 : entries.get(entries.size() - 1).epoch();
     }
 
+    /**
+     * Whether its broker reports offsets of which it has neither a record nor an epoch: all were
+     * deleted from a tiered log, and it crashed before it wrote the log start checkpoint.
+     */
+    boolean phantom() {
+      return start < end && entries.isEmpty();
+    }
+
     boolean is(ReplicaLog seen) {
-      return seen.startOffset() == start
+      return (seen.startOffset() == start || (phantom() && seen.empty()))
           && seen.endOffset() == end
           && (seen.empty() || seen.lastEpoch() == lastEpoch());
+    }
+
+    /**
+     * With those entries of an earlier log that a user had deleted. DeleteRecords removes remote
+     * segments for all replicas, but a stale one moves its log start only once it leads. The
+     * election did not lose those records.
+     */
+    DiskLog withDeleted(DiskLog earlier, long deletedBefore) {
+      List<Entry> all = new ArrayList<>(earlier.entries);
+      all.removeIf(entry -> entry.offset() >= Math.min(start, deletedBefore));
+      all.addAll(entries);
+      return new DiskLog(start, end, all, localRecords);
     }
 
     /** Such as {@code 0-120, 20 local, epochs from {0=0, 4=100}}. */
@@ -109,6 +130,7 @@ final class RandomLogs {
   }
 
   /** From the broker's metrics, because its checkpoint can be a minute old. */
+  @SuppressWarnings("BanJNDI") // The address is that of the lab's own broker on loopback.
   private Map<TopicPartition, Long> liveStarts(int broker, List<TopicPartition> partitions)
       throws IOException, JMException {
     String url = "service:jmx:rmi:///jndi/rmi://127.0.0.1:%d/jmxrmi".formatted(lab.jmxPort(broker));
@@ -147,9 +169,25 @@ final class RandomLogs {
     for (TopicPartition id : partitions) {
       var epochs = epochs(broker, id);
       long first = epochs.isEmpty() ? Long.MAX_VALUE : epochs.firstKey();
+      List<LogBatch> batches = lab.replicaBatches(broker, id.topic(), id.partition());
+      if (!batches.isEmpty() && batches.get(0).baseOffset() >= first) {
+        // A follower that copied a compacted log has its first epoch entry behind the first gap.
+        first = Math.min(first, firstSegment(folder(broker, id).orElseThrow()));
+      }
       starts.put(id, Math.max(first, folder(broker, id).map(noted::get).orElse(0L)));
     }
     return starts;
+  }
+
+  private static long firstSegment(Path folder) throws IOException {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .map(file -> file.getFileName().toString())
+          .filter(name -> name.endsWith(".log"))
+          .mapToLong(name -> Long.parseLong(name.replace(".log", "")))
+          .min()
+          .orElse(0);
+    }
   }
 
   private DiskLog log(
@@ -163,7 +201,7 @@ final class RandomLogs {
     List<Entry> entries = new ArrayList<>();
     long end = files.logEndOffset();
     int epoch = files.lastWrittenEpoch();
-    for (long offset = end - 1; offset >= start; offset--) {
+    for (long offset = end - 1; offset >= start && epoch >= 0; offset--) {
       Entry parent = parents.getOrDefault(id, Map.of()).get(epoch);
       if (parent != null && offset <= parent.offset()) {
         epoch = parent.epoch();

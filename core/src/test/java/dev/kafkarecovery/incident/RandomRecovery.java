@@ -213,6 +213,21 @@ final class RandomRecovery implements AutoCloseable {
       history.bringBack(disturbed);
     }
     var after = history.awaitSettled();
+    var logsAfter = files(after.values());
+    for (PartitionState partition : after.values()) {
+      TopicPartition id = partition.id();
+      if (!partition.offline() && history.hasSetting(id, "remote.storage.enable")) {
+        DiskLog elected = logs.get(id).get(partition.leader().getAsInt());
+        long deleted = history.deletedBefore.getOrDefault(id, 0L);
+        logsAfter
+            .get(id)
+            .replaceAll(
+                (broker, log) ->
+                    elected != null && history.up.contains(broker)
+                        ? log.withDeleted(elected, deleted)
+                        : log);
+      }
+    }
     return new Recovery(
         live.partitions().stream().collect(toMap(PartitionState::id, one -> one)),
         logs,
@@ -225,7 +240,7 @@ final class RandomRecovery implements AutoCloseable {
         elections.stream().collect(toMap(PlannedElection::id, one -> one)),
         results,
         after,
-        files(after.values()));
+        logsAfter);
   }
 
   private ClusterSnapshot offline(KafkaCluster from) throws InterruptedException {
@@ -257,7 +272,9 @@ final class RandomRecovery implements AutoCloseable {
     for (Decision decision : RecoveryPlanner.SNAPSHOT_ONLY.decide(snapshot)) {
       PartitionState partition = decision.partition();
       List<Integer> known = new ArrayList<>(partition.assignment());
-      known.removeIf(broker -> partition.log(broker).isEmpty());
+      known.removeIf(
+          broker ->
+              partition.log(broker).isEmpty() || !partition.replica(broker).orElseThrow().online());
       if ((decision.leader().isPresent() && decision.kind() != Decision.Kind.AWAIT_BROKER)) {
         int leader =
             byHand ? known.get(random.nextInt(known.size())) : decision.leader().getAsInt();
