@@ -247,11 +247,11 @@ final class UserInputTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"UTF-8", "ISO-8859-1", "UTF-16"})
-  void config_has_home_umlauts_and_trailing_spaces(Charset charset) throws IOException {
+  void config_has_home_umlauts_quotes_and_trailing_spaces(Charset charset) throws IOException {
     rig.file(CONFIG, "");
     rig.variables.put("HOME", "/home/ops");
     Files.writeString(
-        folder.resolve(CONFIG), "cluster.x.salvage-dir=~/Rückholung \u00a0\r\n", charset);
+        folder.resolve(CONFIG), "cluster.x.salvage-dir=\"~/Rückholung\" \u00a0\r\n", charset);
     assertThat(new ConfigFile(rig.variables).byCluster("salvage-dir"))
         .containsEntry("x", "/home/ops/Rückholung");
   }

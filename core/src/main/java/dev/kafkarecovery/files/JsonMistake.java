@@ -85,6 +85,6 @@ final class JsonMistake {
     if (message.startsWith("Illegal unquoted character")) {
       return "a string holds a line break or control character: close the quote, or join the lines";
     }
-    return "not JSON: " + message.replaceAll("(?s)(\\n| \\(for \\w+ starting at).*", "");
+    return "not JSON: " + message.replaceAll("(?s)(\\n| \\(for \\w+ starting at|: enable `).*", "");
   }
 }

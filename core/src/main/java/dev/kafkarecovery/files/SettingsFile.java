@@ -14,7 +14,8 @@ public final class SettingsFile {
   private SettingsFile() {}
 
   /**
-   * Returns the settings without surrounding spaces. Text that is not UTF-8 is read as ISO-8859-1.
+   * Returns the settings without surrounding spaces or quotes. Text that is not UTF-8 is read as
+   * ISO-8859-1.
    *
    * @throws FileException if the file is unreadable, too large or malformed
    */
@@ -32,7 +33,9 @@ public final class SettingsFile {
     Map<String, String> settings = new TreeMap<>();
     properties.forEach(
         (key, value) ->
-            settings.put(PastedText.trim(key.toString()), PastedText.trim(value.toString())));
+            settings.put(
+                PastedText.trim(key.toString()),
+                PastedText.trim(value.toString()).replaceFirst("^([\"'])(.*)\\1$", "$2")));
     return settings;
   }
 
