@@ -6,10 +6,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.files.JournalStore;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -36,6 +40,22 @@ final class ConsoleArchitectureTest {
     onlyIn("dev.kafkarecovery.cli..", "picocli..");
     onlyIn("dev.kafkarecovery.cli..", "dev.kafkarecovery.kafka..");
     forbid("..", "org.apache.kafka..");
+  }
+
+  @Test
+  void front_ends_change_the_cluster_only_through_workflows() {
+    noClasses()
+        .should()
+        .dependOnClassesThat()
+        .haveNameMatching(
+            ".*\\.(PlanExecutor|EmptyReplicas|AssignmentOrder|Journal|FileJournal|Salvager|BestEffortSaver)")
+        .orShould()
+        .callMethod(Cluster.class, "assign", Map.class)
+        .orShould()
+        .callMethod(Cluster.class, "electUnclean", Set.class)
+        .orShould()
+        .callMethod(JournalStore.class, "get")
+        .check(CONSOLE);
   }
 
   @Test

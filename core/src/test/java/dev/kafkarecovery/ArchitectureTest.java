@@ -27,6 +27,8 @@ final class ArchitectureTest {
     "legacy, cluster plan",
     "files, cluster plan execute legacy",
     "salvage, cluster plan execute files legacy",
+    "history, cluster plan execute files salvage",
+    "workflow, cluster plan execute files salvage history",
     "progress, cluster",
     "disk, cluster",
     "kafka, cluster plan execute progress disk"
@@ -48,7 +50,7 @@ final class ArchitectureTest {
 
   @Test
   void a_library_is_known_where_it_is_needed() {
-    onlyIn("com.fasterxml.jackson..", "..files..", "..legacy..", "..salvage..");
+    onlyIn("com.fasterxml.jackson..", "..files..", "..legacy..", "..salvage..", "..history..");
     onlyIn("org.apache.kafka..", "..kafka..", "..salvage..", "..disk..");
   }
 

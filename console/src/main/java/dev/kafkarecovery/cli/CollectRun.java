@@ -8,30 +8,33 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.disk.BrokerDisks;
-import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.execute.RecordSaver.Saved;
-import dev.kafkarecovery.plan.PlannedElection;
-import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.salvage.Salvage;
-import dev.kafkarecovery.salvage.Salvager;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.SalvageText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.CollectWorkflow;
+import dev.kafkarecovery.workflow.IncidentLog;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
 
 /** Saves records from the disks of stopped brokers: a picocli mixin with the options of it. */
 final class CollectRun {
   private static final Duration LOOK = Duration.ofSeconds(30);
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
+
+  @Option(
+      names = "--journal",
+      paramLabel = "<file>",
+      description = "Record it in this journal, for the incident report.")
+  private @Nullable Path journal;
 
   /** Does it; gives the exit status. */
   int call(Environment environment, Path directory) throws InterruptedException {
@@ -52,13 +55,9 @@ final class CollectRun {
       }
       snapshot.gaps().stream().map(GapText::sentence).distinct().forEach(output::error);
       boolean whole = !snapshot.has(Gap.Kind.TOPIC) && !snapshot.has(Gap.Kind.LOG_DIRS);
-      List<Removal> removals = new ArrayList<>();
-      int alone = 0;
+
       for (PartitionState partition : snapshot.partitions()) {
-        OptionalInt leader =
-            partition.offline()
-                ? RecoveryPlanner.SNAPSHOT_ONLY.decide(partition).leader()
-                : partition.leader();
+
         for (Replica replica : partition.replicas()) {
           if (brokers.contains(replica.broker())
               && !replica.readable()
@@ -72,21 +71,21 @@ final class CollectRun {
                         replica.log().why().map(DecisionText::unknown).orElse("")));
           }
         }
-        if (leader.isPresent()) {
-          PlannedElection election =
-              new PlannedElection(partition.id(), leader.getAsInt(), Optional.empty(), "");
-          removals.add(new Removal(only(partition, leader.getAsInt()), election));
-        } else if (partition.replicas().stream().anyMatch(Replica::online)) {
-          whole = false;
-          output.error("%s: nobody can say yet who will lead it".formatted(partition.id()));
-        } else {
-          alone++;
-        }
       }
-      Saved saved;
-      try (Salvager salvager = Salvager.open(directory, snapshot.clusterId(), cluster::readLog)) {
-        saved = salvager.save(removals, environment.stop()::requested);
-      }
+      CollectWorkflow.Collected collected =
+          CollectWorkflow.run(cluster, snapshot, directory, environment.stop()::requested);
+      collected
+          .undecided()
+          .forEach(id -> output.error("%s: nobody can say yet who will lead it".formatted(id)));
+      whole &= collected.undecided().isEmpty();
+      Saved saved = collected.saved();
+      int alone = collected.alone();
+      boolean offloaded = collected.offloaded();
+      Journals.record(
+          collected.events(),
+          new IncidentLog(Journals.store(journal, environment), snapshot.clusterId()),
+          connection,
+          output);
       saved.notes().forEach(output::error);
       saved.failed().forEach((id, why) -> output.error("%s: not saved: %s".formatted(id, why)));
       output.line("%s holds %s.".formatted(directory, SalvageText.size(Salvage.read(directory))));
@@ -107,7 +106,9 @@ final class CollectRun {
         return ExitStatus.FAILED;
       }
       output.line(
-          "All that %s would remove from these directories is saved."
+          (offloaded
+                  ? "All local records that %s would truncate are saved. Those only in tiered storage are not."
+                  : "All that %s would remove from these directories is saved.")
               .formatted(Words.brokers(brokers)));
       return ExitStatus.FINE;
     }
@@ -117,13 +118,5 @@ final class CollectRun {
     return brokers.stream()
         .filter(id -> snapshot.broker(id).filter(broker -> broker.live()).isPresent())
         .toList();
-  }
-
-  /** Without other live replicas: they follow the leader, and may be behind for a moment. */
-  private static PartitionState only(PartitionState partition, int leader) {
-    return partition.withReplicas(
-        partition.replicas().stream()
-            .filter(replica -> replica.broker() == leader || replica.onDisk())
-            .toList());
   }
 }

@@ -152,7 +152,7 @@ public final class ConsoleCommand implements Callable<Integer> {
                       : Optional.empty(),
               lostBrokers.ids(),
               disks,
-              () -> Journals.open(journal, environment, elsewhere -> {}),
+              Journals.store(journal, environment),
               this::salvage,
               clusterId -> Journals.leftUndone(journal, clusterId, connection, environment),
               listener ->

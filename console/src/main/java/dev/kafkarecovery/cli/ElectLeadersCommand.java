@@ -2,22 +2,22 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.PlanFile;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
-import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.text.GapText;
-import dev.kafkarecovery.text.PlanSummary;
+import dev.kafkarecovery.text.LostBrokerText;
+import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.BrokerWait;
+import dev.kafkarecovery.workflow.ElectionWorkflow;
+import dev.kafkarecovery.workflow.Proposal;
+import dev.kafkarecovery.workflow.RecoveryContext;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -114,7 +114,7 @@ public final class ElectLeadersCommand implements Callable<Integer> {
     RecoveryPlan plan = what.plan();
     Output output = new Output(environment, options.format());
     JsonReport report = new JsonReport("kafka-elect-leaders", options);
-    PlanRunner runner = new PlanRunner(environment, options, output, report);
+    ProposalRunner runner = new ProposalRunner(environment, options, output, report);
     if (plan.elections().isEmpty()) {
       output.line("The plan is empty: nothing to do.");
       return runner.finish();
@@ -131,76 +131,30 @@ public final class ElectLeadersCommand implements Callable<Integer> {
             "%s is a plan for the cluster %s, and this is %s"
                 .formatted(what.file, plan.clusterId().get(), snapshot.clusterId()));
       }
-      options.checkMayChangeCluster(environment, snapshot.clusterId());
+      RecoveryContext context = options.context(environment, cluster, snapshot);
       List<Decision> decisions =
           new RecoveryPlanner(plan.declaredLost(), Map.of()).decide(snapshot);
       report.seen(snapshot, decisions, Map.of());
+      report.planned(plan);
       snapshot.gaps().stream().map(GapText::sentence).distinct().forEach(output::error);
       Journals.leftUndone(options.journal(), snapshot.clusterId(), connection, environment)
           .forEach(output::error);
-      RecoveryPlan ready = runner.withinMaxLoss(completed(plan, snapshot), led(snapshot));
-      if (!ready.elections().isEmpty()) {
+      ElectionWorkflow workflow = new ElectionWorkflow(context, BrokerWait.NONE);
+      Proposal proposal =
+          workflow.propose(plan, snapshot, decisions, options.maxLoss()).withClients(context);
+      if (!proposal.plan().elections().isEmpty()) {
         output.title(
             "%s on %s%s"
                 .formatted(
-                    Words.count(ready.elections().size(), "election"),
+                    Words.count(proposal.plan().elections().size(), "election"),
                     snapshot.clusterId(),
                     plan.created().map(at -> ", planned " + Words.moment(at)).orElse("")));
-        if (options.dryRun()) {
-          output.lines(new PlanSummary(ready.elections()).sentences(decisions));
-        }
-        output.table(PlanSummary.table(ready.elections()));
-        runner.warn(ready, snapshot);
+        output.table(new ProposalText(proposal).table());
       }
-      runner.checkLostBrokers(plan.declaredLost(), snapshot);
-      if (options.dryRun()) {
-        output.line(
-            "Dry run: %s would be checked and elected."
-                .formatted(Words.count(ready.elections().size(), "leader")));
-      } else if (!ready.elections().isEmpty()
-          && runner.confirmed(needed(ready, snapshot), decisions)) {
-        runner.run(cluster, ready, snapshot);
-      }
+      runner.warn(LostBrokerText.warnings(plan.declaredLost(), snapshot));
+      runner.run(workflow, proposal, BrokerWait.NONE);
+      runner.conclude(context, connection);
     }
     return runner.finish();
-  }
-
-  /** Without partitions that have a leader: nothing is sent for them. */
-  private static RecoveryPlan needed(RecoveryPlan plan, ClusterSnapshot snapshot) {
-    Set<TopicPartition> led = led(snapshot);
-    return plan.with(plan.elections().stream().filter(one -> !led.contains(one.id())).toList());
-  }
-
-  private static Set<TopicPartition> led(ClusterSnapshot snapshot) {
-    return snapshot.partitions().stream()
-        .filter(state -> !state.offline())
-        .map(PartitionState::id)
-        .collect(Collectors.toSet());
-  }
-
-  /** Elections that were written by hand rest on what is seen now. */
-  private static RecoveryPlan completed(RecoveryPlan plan, ClusterSnapshot snapshot) {
-    Map<TopicPartition, PartitionState> states = new HashMap<>();
-    snapshot.partitions().forEach(state -> states.put(state.id(), state));
-    List<PlannedElection> elections = new ArrayList<>();
-    for (PlannedElection election : plan.elections()) {
-      PartitionState state = states.get(election.id());
-      elections.add(state == null ? election : completed(election, state, plan.declaredLost()));
-    }
-    return plan.with(elections);
-  }
-
-  /** A plan's loss is a limit. If the same logs now show less, that is what is reported. */
-  private static PlannedElection completed(
-      PlannedElection election, PartitionState state, Set<Integer> lost) {
-    PlannedElection now = PlannedElection.of(state, election.leader(), lost, election.note());
-    if (election.basis().isEmpty()) {
-      return now;
-    }
-    List<Integer> gone = election.basis().get().loss().gone();
-    boolean holds =
-        Preconditions.violated(election, state, lost).isEmpty()
-            && now.basis().filter(basis -> basis.loss().gone().equals(gone)).isPresent();
-    return holds ? now : election;
   }
 }

@@ -1,94 +1,85 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.files.FileException;
-import dev.kafkarecovery.files.FileJournal;
-import dev.kafkarecovery.files.JournalFolder;
-import dev.kafkarecovery.files.JournalReader;
+import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.files.UnfinishedRun;
+import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.text.Words;
-import java.io.IOException;
-import java.nio.file.Files;
+import dev.kafkarecovery.workflow.IncidentLog;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.Consumer;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** Opens the journal where it was asked for, or in the user's state folder. */
-public final class Journals {
+/** Where this user's journals are, and what the commands say about them. */
+final class Journals {
   private Journals() {}
 
   /**
-   * Opens a journal; says on standard error where it is, if not where one would look.
-   *
    * @param asked the file of {@code --journal}; null for the default
-   * @throws FileException if the asked one cannot be opened, or none at all
    */
-  public static FileJournal open(@Nullable Path asked, Environment environment) {
-    return open(asked, environment, environment.err()::println);
+  static JournalStore store(@Nullable Path asked, Environment environment) {
+    return new JournalStore(
+        Optional.ofNullable(asked),
+        stateFolder(environment),
+        Path.of(System.getProperty("java.io.tmpdir")),
+        environment.clock());
   }
 
-  /**
-   * The same.
-   *
-   * @param elsewhere told where the journal is, if neither there nor in the state folder
-   */
-  static FileJournal open(
-      @Nullable Path asked, Environment environment, Consumer<String> elsewhere) {
-    if (asked != null) {
-      return FileJournal.open(asked, environment.clock());
-    }
-    String name = JournalFolder.name(environment.clock().instant(), ProcessHandle.current().pid());
-    try {
-      return FileJournal.open(
-          Files.createDirectories(stateFolder(environment)).resolve(name), environment.clock());
-    } catch (FileException | IOException unusable) {
-      Path instead = Path.of(System.getProperty("java.io.tmpdir")).resolve(name);
-      elsewhere.accept("the journal is " + instead + ": the state folder is not writable");
-      return FileJournal.open(instead, environment.clock());
-    }
-  }
-
-  /**
-   * What earlier runs on this cluster left undone, as sentences with the command that helps; to be
-   * read before this process writes a journal.
-   *
-   * @param asked the file of {@code --journal}, which is looked at, too
-   */
+  /** What earlier runs on this cluster left undone, each with the command that helps. */
   static List<String> leftUndone(
       @Nullable Path asked,
       String clusterId,
       ConnectionOptions connection,
       Environment environment) {
     List<String> sentences = new ArrayList<>();
-    Instant now = environment.clock().instant();
-    List<UnfinishedRun> runs =
-        new ArrayList<>(JournalFolder.unfinished(stateFolder(environment), now, sentences::add));
-    try {
-      if (asked != null && Files.isRegularFile(asked) && asked.toFile().length() > 0) {
-        JournalReader.Findings findings = JournalReader.read(asked);
-        runs.addAll(findings.unfinished());
-        findings.warning().ifPresent(sentences::add);
-      }
-    } catch (FileException e) {
-      sentences.add("An earlier journal was not checked: " + e.getMessage());
-    }
-    for (UnfinishedRun run : runs) {
-      if (run.clusterId().isEmpty() || run.clusterId().equals(clusterId)) {
-        sentences.add(
-            "%s left %s with a changed order of replicas. To put it back:"
-                    .formatted(
-                        run.journal().equals(asked)
-                            ? "An earlier run, or one that still goes on,"
-                            : "An earlier run",
-                        Words.count(run.orders().size(), "partition"))
-                + " bin/kafka-unclean-recovery.sh %s --restore-order "
-                    .formatted(connection.asTyped())
-                + Words.path(run.journal()));
-      }
+    for (UnfinishedRun run : store(asked, environment).unfinished(clusterId, sentences::add)) {
+      sentences.add(
+          "%s left %s with a changed order of replicas. To put it back: bin/kafka-unclean-recovery.sh %s --restore-order %s"
+              .formatted(
+                  run.journal().equals(asked)
+                      ? "An earlier run, or one that still goes on,"
+                      : "An earlier run",
+                  Words.count(run.orders().size(), "partition"),
+                  connection.asTyped(),
+                  Words.path(run.journal())));
     }
     return sentences;
+  }
+
+  /** Writes the incident report and names its file. A failure to do so is only a warning. */
+  static ReportText writeReport(
+      IncidentLog log, IncidentReport report, ConnectionOptions connection, Output output) {
+    ReportText text =
+        new ReportText(
+            report,
+            connection.clusterName().isEmpty() ? report.clusterId() : connection.clusterName());
+    try {
+      output.line("report: " + log.write(report, text.markdown()));
+    } catch (FileException e) {
+      output.error("The incident report was not written: " + e.getMessage());
+    }
+    return text;
+  }
+
+  /** Adds what a salvage command did to the journal and the report. */
+  static void record(
+      List<? extends IncidentEvent> events,
+      IncidentLog log,
+      ConnectionOptions connection,
+      Output output) {
+    if (events.isEmpty()) {
+      return;
+    }
+    try {
+      log.record(events);
+      log.report().ifPresent(report -> writeReport(log, report, connection, output));
+    } catch (FileException e) {
+      output.error("This is missing from the incident report: " + e.getMessage());
+    }
   }
 
   static Path stateFolder(Environment environment) {

@@ -11,6 +11,7 @@ import dev.kafkarecovery.jsonv1.ReportV1;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.text.ComputedList;
 import dev.kafkarecovery.text.DecisionText;
@@ -19,13 +20,14 @@ import dev.kafkarecovery.text.ResultText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.LinkedHashMap;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** The document that the tools print with {@code --output json} (docs/tools.md). */
 final class JsonReport {
@@ -104,7 +106,9 @@ final class JsonReport {
   private final List<String> warnings = new ArrayList<>();
   private Map<Integer, BrokerRecovery> recovery = Map.of();
   private List<Decision> decisions = List.of();
-  private final Map<TopicPartition, Result> results = new LinkedHashMap<>();
+  private final Map<TopicPartition, Result> results = new TreeMap<>();
+  private final Map<TopicPartition, Integer> designated = new HashMap<>();
+  private Set<Integer> declaredLost = Set.of();
   private final List<OrderResult> orders = new ArrayList<>();
   private Optional<String> planFile = Optional.empty();
   private Optional<String> journal = Optional.empty();
@@ -129,30 +133,44 @@ final class JsonReport {
     seen.gaps().stream().map(GapText::sentence).distinct().forEach(warnings::add);
   }
 
+  /** From now on partitions show the leaders of this plan, not the recommended ones. */
+  synchronized void planned(RecoveryPlan plan) {
+    declaredLost = plan.declaredLost();
+    plan.elections().forEach(one -> designated.put(one.id(), one.leader()));
+  }
+
   private Partition partition(Decision one) {
+    Integer planned = one.partition().offline() ? designated.get(one.id()) : null;
+    OptionalInt leader = planned == null ? one.leader() : OptionalInt.of(planned);
+    DataLoss loss =
+        planned == null ? one.loss() : DataLoss.of(one.partition(), planned, declaredLost);
+    List<String> explanation = new ArrayList<>(DecisionText.sentences(one, recovery));
+    if (!leader.equals(one.leader())) {
+      explanation.add(
+          0,
+          "The plan designates broker %d; data loss: %s. The recommendation follows."
+              .formatted(planned, DecisionText.loss(loss)));
+    }
     return new Partition(
         one.id().topic(),
         one.id().partition(),
         one.kind(),
-        one.leader(),
-        one.leader().isPresent() ? Optional.of(loss(one)) : Optional.empty(),
+        leader,
+        leader.isPresent() ? Optional.of(published(loss)) : Optional.empty(),
         one.brokers(),
-        DecisionText.sentences(one, recovery),
+        explanation,
         one.partition().replicas().stream().map(ReplicaInfo::of).toList());
   }
 
   /** What only an unread log holds is part of it: a sum over partitions must not come to 0. */
-  private static DataLoss loss(Decision decision) {
-    DataLoss loss = decision.loss();
-    return loss.unseen().isEmpty() && loss.gone().isEmpty()
-        ? loss
-        : new DataLoss(
-            OptionalLong.empty(),
-            loss.older(),
-            loss.abandoned(),
-            loss.revived(),
-            loss.unseen(),
-            loss.gone());
+  private static DataLoss published(DataLoss loss) {
+    return new DataLoss(
+        loss.unreadBrokers().isEmpty() ? loss.lost() : OptionalLong.empty(),
+        loss.older(),
+        loss.abandoned(),
+        loss.revived(),
+        loss.unseen(),
+        loss.gone());
   }
 
   synchronized void warn(String sentence) {

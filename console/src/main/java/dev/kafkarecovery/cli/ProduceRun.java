@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.salvage.ProduceTarget;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
@@ -10,6 +11,8 @@ import dev.kafkarecovery.salvage.SalvagedRecords;
 import dev.kafkarecovery.salvage.SalvagedRecords.LeftOut;
 import dev.kafkarecovery.text.SalvageText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.IncidentLog;
+import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.Optional;
 import java.util.Set;
@@ -45,6 +48,12 @@ final class ProduceRun {
   @Mixin private final ChangeOptions change = new ChangeOptions();
 
   @Mixin private final LegacyOptions.Produce legacy = new LegacyOptions.Produce();
+
+  @Option(
+      names = "--journal",
+      paramLabel = "<file>",
+      description = "Record it in this journal, for the incident report.")
+  private @Nullable Path journal;
 
   private long sent;
 
@@ -107,6 +116,16 @@ final class ProduceRun {
                 }
                 return stop.requested();
               });
+      Journals.record(
+          producer.restored().stream()
+              .map(
+                  span ->
+                      new IncidentEvent.Restored(
+                          span, topic == null ? span.partition().topic() : topic))
+              .toList(),
+          new IncidentLog(Journals.store(journal, environment), target.clusterId()),
+          connection,
+          output);
       boolean whole = report(result, producer.resumePosition(), count, output);
       return stop.status().orElse(whole && open ? ExitStatus.FINE : ExitStatus.FAILED);
     }

@@ -4,24 +4,21 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.execute.AssignmentOrder;
-import dev.kafkarecovery.execute.Journal;
 import dev.kafkarecovery.execute.OrderChange;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.execute.OrderResult.Code;
-import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.files.JournalReader;
+import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.files.UnfinishedRun;
 import dev.kafkarecovery.jsonv1.OrdersV1;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.Words;
-import java.nio.file.Files;
+import dev.kafkarecovery.workflow.OrderRestoreWorkflow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** Puts back orders of replicas that a killed run left changed, by its journal. */
@@ -64,12 +61,14 @@ final class RestoreOrder {
     }
     ClusterSnapshot snapshot = cluster.snapshot(Targets.of(changes.keySet()), LOOK);
     checkCluster(snapshot.clusterId(), runs);
-    options.checkMayChangeCluster(environment, snapshot.clusterId());
+    // In the same journal, so that it does not look unfinished any more.
+    JournalStore journals = Journals.store(options.journal(), environment).preferring(journalFile);
+    OrderRestoreWorkflow workflow =
+        new OrderRestoreWorkflow(
+            options.context(environment, cluster, snapshot, journals, Optional.empty()), changes);
     OrdersV1 versionOne =
         new OrdersV1(journalFile, Optional.of(snapshot), changes, options.dryRun());
-    AssignmentOrder look = new AssignmentOrder(cluster, Journal.NONE, options.settings());
-    look.remember(changes);
-    List<OrderResult> preview = look.preview();
+    List<OrderResult> preview = workflow.preview();
     long ready = preview.stream().filter(one -> one.code() == Code.RESTORED).count();
     if (options.dryRun() || (ready > 0 && !confirmed(ready))) {
       preview.forEach(one -> print(one, one.code() == Code.RESTORED));
@@ -77,25 +76,7 @@ final class RestoreOrder {
       return finish(versionOne, preview, /* sent= */ false, understood && fine && options.dryRun());
     }
     environment.stop().sending();
-    List<OrderResult> results;
-    // In the same journal, so that it does not look unfinished any more.
-    Path asked =
-        options.journal() == null
-                && Files.isRegularFile(journalFile)
-                && Files.isWritable(journalFile)
-            ? journalFile
-            : options.journal();
-    try (FileJournal journal = Journals.open(asked, environment)) {
-      AssignmentOrder order = new AssignmentOrder(cluster, journal, options.settings());
-      order.remember(changes);
-      results = ready == 0 ? preview : order.restore(Set.of());
-      // These are back already, or somebody else's now: later runs need not speak of them.
-      Map<String, Code> left = new TreeMap<>();
-      results.stream()
-          .filter(result -> result.code() == Code.CHANGED_SINCE || result.code() == Code.UNCHANGED)
-          .forEach(result -> left.put(result.id().toString(), result.code()));
-      journal.write("order-left", Map.of("partitions", left));
-    }
+    List<OrderResult> results = workflow.apply(preview);
     report.orders(results);
     results.forEach(one -> print(one, /* planned= */ false));
     return finish(

@@ -1,7 +1,15 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.execute.ExecutionSettings;
+import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.workflow.IncidentLog;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.SalvageTarget;
 import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -46,10 +54,6 @@ final class RunOptions extends ChangeOptions {
     return jsonVersion;
   }
 
-  boolean electWithoutSalvage() {
-    return legacy.withoutSalvage;
-  }
-
   Output.Format format() {
     return output;
   }
@@ -58,17 +62,40 @@ final class RunOptions extends ChangeOptions {
     return journal;
   }
 
-  @Nullable Path salvageDir() {
-    return salvageDir == null || salvageDir.toString().equals("none") ? null : salvageDir;
+  /** Empty for any loss. */
+  OptionalLong maxLoss() {
+    return maxLoss == null ? OptionalLong.empty() : OptionalLong.of(maxLoss);
   }
 
-  /** Null for any loss. */
-  @Nullable Long maxLoss() {
-    return maxLoss;
+  /** What the elections of this command work with. */
+  RecoveryContext context(Environment environment, Cluster cluster, ClusterSnapshot seen) {
+    Optional<SalvageTarget> salvage =
+        Optional.ofNullable(salvageDir)
+            .filter(directory -> !directory.toString().equals("none"))
+            .map(
+                directory ->
+                    new SalvageTarget(directory, /* folderPerRun= */ false, legacy.withoutSalvage));
+    return context(environment, cluster, seen, Journals.store(journal, environment), salvage);
   }
 
-  ExecutionSettings settings() {
-    return ExecutionSettings.DEFAULT.withRetries(attempts);
+  /**
+   * @throws UsageException if the configuration makes this cluster read-only
+   */
+  RecoveryContext context(
+      Environment environment,
+      Cluster cluster,
+      ClusterSnapshot seen,
+      JournalStore journals,
+      Optional<SalvageTarget> salvage) {
+    checkMayChangeCluster(environment, seen.clusterId());
+    IncidentLog log = new IncidentLog(journals, seen.clusterId());
+    log.observe(seen);
+    return new RecoveryContext(
+        cluster,
+        log,
+        Optional.of("this is a dry run").filter(any -> dryRun()),
+        salvage,
+        ExecutionSettings.DEFAULT.withRetries(attempts));
   }
 
   @Override

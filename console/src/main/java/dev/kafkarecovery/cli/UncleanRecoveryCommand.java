@@ -12,14 +12,23 @@ import dev.kafkarecovery.files.PlanFile;
 import dev.kafkarecovery.files.SnapshotFile;
 import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LogRecoveryTable;
+import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.PartitionReport;
+import dev.kafkarecovery.text.ProposalText;
+import dev.kafkarecovery.text.WarningText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.BrokerWait;
+import dev.kafkarecovery.workflow.ElectionWorkflow;
+import dev.kafkarecovery.workflow.EmptyReplicasWorkflow;
+import dev.kafkarecovery.workflow.Proposal;
+import dev.kafkarecovery.workflow.RecoveryContext;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -30,7 +39,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
-import java.util.stream.Collectors;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -174,7 +183,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
             : new Output(environment, options.format());
     Optional.ofNullable(wait).flatMap(WaitLimit::notice).ifPresent(output::error);
     JsonReport report = new JsonReport(NAME, options);
-    PlanRunner runner = new PlanRunner(environment, options, output, report);
+    ProposalRunner runner = new ProposalRunner(environment, options, output, report);
     if (restoreOrder != null) {
       try (Cluster cluster = connection.open(environment)) {
         return new RestoreOrder(environment, options, output, report).run(cluster, restoreOrder);
@@ -205,19 +214,16 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
                 snapshot, () -> cluster.snapshot(targets, timeLimit), connection.progressInterval())
             : logRecovery.once(snapshot);
       }
-      if (automated || createEmpty) {
-        options.checkMayChangeCluster(environment, snapshot.clusterId());
-      }
+      RecoveryContext context =
+          automated || createEmpty ? options.context(environment, cluster, snapshot) : null;
       Map<Integer, BrokerRecovery> recovery = logRecovery.estimate(snapshot);
       List<Decision> decisions = report(snapshot, targets, recovery, output, report, runner);
-      if (automated) {
-        elect(cluster, snapshot, decisions, recovery, watch, output, runner);
-      }
-      if (createEmpty
-          && !environment.stop().requested()
-          && !new EmptyReplicasRun(environment, options, output, report)
-              .run(cluster, snapshot, decisions)) {
-        runner.failed();
+      if (context != null) {
+        BrokerWait held =
+            wait == null || watch == null
+                ? BrokerWait.NONE
+                : new BrokerWait(awaited(decisions, recovery), wait.duration(), watch::latest);
+        change(context, snapshot, decisions, held, output, runner);
       }
     }
     return runner.finish();
@@ -230,7 +236,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       Map<Integer, BrokerRecovery> recovery,
       Output output,
       JsonReport report,
-      PlanRunner runner) {
+      ProposalRunner runner) {
     List<Decision> decisions =
         new RecoveryPlanner(lostBrokers.ids(), recovery)
             .decide(snapshot).stream()
@@ -262,13 +268,14 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       runner.failed();
     }
     missing(snapshot, targets, output, report, runner);
+    Set<TopicPartition> awaited = awaited(decisions, recovery);
     boolean needsLeaders = automated || planFile != null;
     for (Decision decision : decisions) {
       if (needsLeaders
           && decision.partition().offline()
           && decision.leader().isEmpty()
           && !(createEmpty && decision.allLost())
-          && !awaited(decision, recovery)) {
+          && !awaited.contains(decision.id())) {
         runner.failed();
         output.error(
             "%s: nobody can be elected. %s"
@@ -276,17 +283,21 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
                     decision.id(), String.join(" ", DecisionText.sentences(decision, recovery))));
       }
     }
-    runner.checkLostBrokers(lostBrokers.ids(), snapshot);
-    report.heldBack(awaited(decisions, recovery));
-    if (!automated) {
-      runner.warn(plan(snapshot, decisions), snapshot);
+    runner.warn(LostBrokerText.warnings(lostBrokers.ids(), snapshot));
+    report.heldBack(awaited);
+    if (!automated && !createEmpty) {
+      runner.warn(WarningText.sentences(plan(snapshot, decisions).elections(), snapshot));
     }
     if (saveSnapshot != null && !options.dryRun()) {
       SnapshotFile.write(saveSnapshot, snapshot, overwrite);
       output.line("snapshot: " + saveSnapshot);
     }
     if (planFile != null) {
-      writePlan(runner.withinMaxLoss(plan(snapshot, decisions), Set.of()), output, report);
+      RecoveryPlan plan = plan(snapshot, decisions);
+      Predicate<PlannedElection> within =
+          one -> options.maxLoss().stream().allMatch(one.loss()::atMost);
+      runner.leaveOut(plan.elections().stream().filter(within.negate()).toList());
+      writePlan(plan.with(plan.elections().stream().filter(within).toList()), output, report);
     }
     return decisions;
   }
@@ -297,7 +308,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       Targets targets,
       Output output,
       JsonReport report,
-      PlanRunner runner) {
+      ProposalRunner runner) {
     Set<TopicPartition> missing = new TreeSet<>(targets.listed().orElse(Set.of()));
     snapshot.partitions().forEach(one -> missing.remove(one.id()));
     for (TopicPartition id : missing) {
@@ -313,14 +324,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
   }
 
   private RecoveryPlan plan(ClusterSnapshot snapshot, List<Decision> decisions) {
-    return new RecoveryPlan(
-        Optional.of(snapshot.clusterId()),
-        Optional.of(environment.clock().instant()),
-        lostBrokers.ids(),
-        decisions.stream()
-            .filter(one -> one.partition().offline())
-            .flatMap(one -> PlanRunner.election(one).stream())
-            .toList());
+    return ElectionWorkflow.plan(snapshot, decisions, lostBrokers.ids(), Map.of(), Map.of());
   }
 
   private void writePlan(RecoveryPlan plan, Output output, JsonReport report) {
@@ -341,52 +345,47 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
             .formatted(connection.asTyped(), Words.path(planFile)));
   }
 
-  private void elect(
-      Cluster cluster,
+  private void change(
+      RecoveryContext context,
       ClusterSnapshot snapshot,
       List<Decision> decisions,
-      Map<Integer, BrokerRecovery> recovery,
-      @Nullable RecoveryWatch watch,
+      BrokerWait held,
       Output output,
-      PlanRunner runner) {
-    Set<TopicPartition> awaited = awaited(decisions, recovery);
-    RecoveryPlan plan = runner.withinMaxLoss(plan(snapshot, decisions), awaited);
-    runner.warn(plan, snapshot);
-    if (plan.elections().isEmpty() && awaited.isEmpty()) {
-      return;
+      ProposalRunner runner)
+      throws InterruptedException {
+    if (automated) {
+      ElectionWorkflow elections = new ElectionWorkflow(context, held);
+      Proposal proposal =
+          elections
+              .propose(plan(snapshot, decisions), snapshot, decisions, options.maxLoss())
+              .withClients(context);
+      if (!proposal.plan().elections().isEmpty() && (options.dryRun() || !options.yes())) {
+        output.table(new ProposalText(proposal).table());
+      }
+      runner.run(elections, proposal, held);
     }
-    if (options.dryRun()) {
-      output.line(
-          "Dry run: %s would be elected."
-              .formatted(Words.count(plan.elections().size(), "leader")));
-      return;
+    if (createEmpty && !environment.stop().requested()) {
+      EmptyReplicasWorkflow empty = new EmptyReplicasWorkflow(context);
+      Proposal proposal =
+          empty.propose(snapshot, decisions, lostBrokers.ids(), Map.of()).withClients(context);
+      if (proposal.partitions().isEmpty()) {
+        output.line("No partition has lost all its replicas (--lost-brokers names lost brokers).");
+      } else {
+        output.table(new ProposalText(proposal).table());
+      }
+      runner.run(empty, proposal, BrokerWait.NONE);
     }
-    if (runner.confirmed(plan, decisions)) {
-      runner.run(
-          cluster,
-          plan,
-          snapshot,
-          awaited,
-          wait == null ? Duration.ZERO : wait.duration(),
-          () -> watch == null ? Map.of() : watch.latest());
-    }
+    runner.conclude(context, connection);
   }
 
   private boolean planToStandardOutput() {
     return planFile != null && planFile.toString().equals("-");
   }
 
+  /** The partitions that {@code --wait} holds back. */
   private Set<TopicPartition> awaited(
       List<Decision> decisions, Map<Integer, BrokerRecovery> recovery) {
-    return decisions.stream()
-        .filter(one -> awaited(one, recovery))
-        .map(Decision::id)
-        .collect(Collectors.toSet());
-  }
-
-  /** Whether it is held back by {@code --wait}. */
-  private boolean awaited(Decision decision, Map<Integer, BrokerRecovery> recovery) {
-    return wait != null && PlanRunner.coming(decision, recovery);
+    return wait == null ? Set.of() : BrokerWait.worthwhile(decisions, recovery);
   }
 
   private boolean looksAtPartitions() {
@@ -422,7 +421,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     if (durationMs < 1) {
       throw new UsageException("--recovery-duration-ms must be at least 1: " + durationMs);
     }
-    if (createEmpty && options.maxLoss() != null) {
+    if (createEmpty && options.maxLoss().isPresent()) {
       throw new UsageException(
           "--create-empty-replicas loses all records of a partition: it does not go with --max-loss");
     }

@@ -5,7 +5,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.disk.BrokerDisks;
-import dev.kafkarecovery.files.FileJournal;
+import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.terminal.Depth;
 import dev.kafkarecovery.terminal.Display;
@@ -36,7 +36,6 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 
 /** Runs the console on the terminal of this process, and gives it back whatever happens. */
 public final class ConsoleProgram {
@@ -68,7 +67,7 @@ public final class ConsoleProgram {
       Optional<String> readOnly,
       Set<Integer> lostBrokers,
       BrokerDisks disks,
-      Supplier<FileJournal> journals,
+      JournalStore journals,
       Function<String, Optional<Path>> salvage,
       Function<String, List<String>> leftUndone,
       Function<Consumer<Map<Integer, BrokerRecovery>>, Optional<RecoveryWatch>> progress,
@@ -105,7 +104,7 @@ public final class ConsoleProgram {
   }
 
   private boolean electing() {
-    return session.electing();
+    return session.changes().running();
   }
 
   private void interrupt() {
@@ -168,7 +167,7 @@ public final class ConsoleProgram {
       leave.run();
       System.setErr(err);
     }
-    return status == 0 && session.failed() ? 1 : status;
+    return status == 0 && session.changes().failed() ? 1 : status;
   }
 
   /**
@@ -221,8 +220,7 @@ public final class ConsoleProgram {
                 });
           });
     }
-    List<String> surprises = session.incident().see(look.snapshot(), look.led());
-    surprises.stream().findFirst().ifPresent(app::say);
+    session.see(look);
     List<Broker> absent =
         look.snapshot().brokers().stream().filter(broker -> !broker.live()).toList();
     progress.ifPresent(watch -> watch.watch(absent));
@@ -230,19 +228,23 @@ public final class ConsoleProgram {
 
   /** Gives the terminal back, sees to the elections in flight, and prints the report. */
   private void leave(Display display, PrintStream shell) {
-    session.stop();
+    session.changes().stop();
     onTerminal(display::close);
-    if (session.electing()) {
+    if (session.changes().running()) {
       onTerminal(() -> shell.println("Stopping; elections in flight are being verified ..."));
     }
     awaitElections(VERIFY);
     background.shutdownNow();
     // What was interrupted writes down how far it came.
     awaitElections(Duration.ofSeconds(1));
-    if (session.changed()) {
+    if (session.changes().any()) {
       boolean ascii = setup.traits().ascii();
       onTerminal(
-          () -> session.report().forEach(line -> shell.println(Sanitizer.printable(line, ascii))));
+          () ->
+              session
+                  .changes()
+                  .report()
+                  .forEach(line -> shell.println(Sanitizer.printable(line, ascii))));
     }
     progress.ifPresent(RecoveryWatch::close);
   }
@@ -258,7 +260,7 @@ public final class ConsoleProgram {
 
   private void awaitElections(Duration limit) {
     long end = System.nanoTime() + limit.toNanos();
-    while (session.electing() && System.nanoTime() < end) {
+    while (session.changes().running() && System.nanoTime() < end) {
       LockSupport.parkNanos(20_000_000);
     }
   }

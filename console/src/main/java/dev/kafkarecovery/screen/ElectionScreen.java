@@ -8,17 +8,17 @@ import java.util.List;
 /** How elections go, and their report. */
 final class ElectionScreen extends TextScreen {
   private final Session session;
-  private final ElectionRun run;
+  private final RunningChange run;
 
-  ElectionScreen(App app, Session session, ElectionRun run) {
+  ElectionScreen(App app, Session session, RunningChange run) {
     super(app, () -> title(session, run), width -> lines(session, run, width));
     this.session = session;
     this.run = run;
   }
 
-  private static String title(Session session, ElectionRun run) {
+  private static String title(Session session, RunningChange run) {
     if (run.running()) {
-      return "Electing " + Words.count(run.plan().elections().size(), "leader");
+      return "Electing " + Words.count(run.proposal().plan().elections().size(), "leader");
     }
     int left = session.incident().decisions().size();
     return left == 0
@@ -27,20 +27,23 @@ final class ElectionScreen extends TextScreen {
             .formatted(Words.count(left, "partition"));
   }
 
-  private static List<Line> lines(Session session, ElectionRun run, int width) {
+  private static List<Line> lines(Session session, RunningChange run, int width) {
     if (!run.running()) {
-      return wrap(session.lastReport(), width);
+      return wrap(session.changes().report(run), width);
     }
     String step =
         switch (run.step()) {
           case CHECKING -> "Looking at the partitions once more ...";
           case SAVING_RECORDS -> "Saving the records that will be removed ...";
+          case WAITING -> "Waiting for brokers that are starting ...";
           case ELECTING -> "Electing ...";
           case VERIFYING -> "Waiting until the new leaders answer ...";
         };
     String done =
         "Done: %s of %s."
-            .formatted(Words.number(run.settled()), Words.number(run.plan().elections().size()));
+            .formatted(
+                Words.number(run.results().size()),
+                Words.number(run.proposal().partitions().size()));
     return List.of(
         new Line(step, Role.WAITING),
         Line.of(done),

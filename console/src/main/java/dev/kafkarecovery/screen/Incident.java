@@ -9,13 +9,15 @@ import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Decision.Kind;
 import dev.kafkarecovery.plan.KeepDown;
-import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.text.BrokerOutlook;
 import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.Words;
-import java.time.Instant;
+import dev.kafkarecovery.workflow.ElectionWorkflow;
+import dev.kafkarecovery.workflow.Proposal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -49,7 +51,7 @@ final class Incident {
   private final Map<TopicPartition, PartitionState> electing = new HashMap<>();
 
   private final Map<TopicPartition, LedAgain> ledAgain = new TreeMap<>();
-  private final Set<TopicPartition> begunAnew = new TreeSet<>();
+
   private final Set<Integer> lostBrokers = new TreeSet<>();
   private final List<String> events = new ArrayList<>();
   private Map<Integer, BrokerRecovery> recovery = Map.of();
@@ -64,9 +66,9 @@ final class Incident {
     return Optional.ofNullable(snapshot);
   }
 
-  /** Takes a new snapshot of all offline partitions; gives what surprising there is to say. */
-  List<String> see(ClusterSnapshot next, Map<TopicPartition, PartitionState> nowLed) {
-    List<String> surprises = new ArrayList<>();
+  /** Takes a new snapshot of all offline partitions; gives those that came back by themselves. */
+  List<ElectionResult> see(ClusterSnapshot next, Map<TopicPartition, PartitionState> nowLed) {
+    List<ElectionResult> returned = new ArrayList<>();
     Map<TopicPartition, Decision> before = new HashMap<>();
     nowLed.keySet().forEach(id -> decision(id).ifPresent(last -> before.put(id, last)));
     snapshot = next;
@@ -87,22 +89,18 @@ final class Incident {
           if (last == null || decisions.containsKey(id)) {
             return;
           }
-          LedAgain led =
-              begunAnew.contains(id)
-                  ? LedAgain.empty(state)
-                  : electing.containsKey(id)
-                      ? LedAgain.unverified(state)
-                      : LedAgain.byItself(last.partition(), state);
-          ledAgain.put(id, led);
-          if (led.alarm()) {
-            surprises.add("%s: %s".formatted(id, led.how()));
+          if (electing.containsKey(id)) {
+            ledAgain.put(id, LedAgain.unverified(state));
+          } else {
+            ElectionResult result = ElectionResult.returned(last.partition(), state);
+            returned.add(result);
+            ledAgain.put(id, LedAgain.of(state, result, ResultText.clause(result)));
           }
         });
     ledAgain.keySet().removeAll(decisions.keySet());
     results.keySet().removeIf(id -> !decisions.containsKey(id) && !ledAgain.containsKey(id));
     chosenLeaders.keySet().retainAll(decisions.keySet());
-    surprises.forEach(sentence -> event(Words.moment(next.takenAt()) + "  " + sentence));
-    return surprises;
+    return returned;
   }
 
   /** Read before the partition got the leader that was seen since. */
@@ -175,6 +173,7 @@ final class Incident {
   private static boolean same(Decision one, Decision other) {
     return one.partition().equals(other.partition())
         && one.kind() == other.kind()
+        && Situation.of(one).equals(Situation.of(other))
         && one.keepDown().equals(other.keepDown())
         && one.brokers().equals(other.brokers())
         && one.loss().equals(other.loss());
@@ -212,29 +211,6 @@ final class Incident {
   /** How a partition got its leader while the console was open; empty if it did not. */
   Optional<LedAgain> ledAgain(TopicPartition id) {
     return Optional.ofNullable(ledAgain.get(id));
-  }
-
-  /** These get new, empty replicas. */
-  void beginAnew(Collection<TopicPartition> ids) {
-    begunAnew.addAll(ids);
-  }
-
-  /** These did not get any, after all. */
-  void notBegunAnew(Collection<TopicPartition> ids) {
-    begunAnew.removeAll(ids);
-  }
-
-  /** A partition got new, empty replicas, and the one on this broker leads. */
-  void begunAnew(TopicPartition id, int leader) {
-    Decision before = decisions.remove(id);
-    if (before != null) {
-      changes++;
-      ledAgain.put(id, LedAgain.empty(before.partition().ledBy(leader)));
-    }
-  }
-
-  Set<TopicPartition> begunAnew() {
-    return begunAnew;
   }
 
   Set<Integer> lostBrokers() {
@@ -328,7 +304,7 @@ final class Incident {
     }
   }
 
-  void result(ElectionResult result) {
+  void result(ElectionResult result, Proposal proposal) {
     changes++;
     results.put(result.id(), result);
     PartitionState before = electing.remove(result.id());
@@ -339,7 +315,12 @@ final class Incident {
       notElected(result.id(), before);
     } else if (before != null) {
       decisions.remove(result.id());
-      ledAgain.put(result.id(), LedAgain.of(before.ledBy(result.leader().getAsInt()), result));
+      ledAgain.put(
+          result.id(),
+          LedAgain.of(
+              before.ledBy(result.leader().getAsInt()),
+              result,
+              ResultText.clause(result, proposal)));
     }
   }
 
@@ -366,23 +347,20 @@ final class Incident {
   }
 
   /** Elections of these partitions, but for those without a candidate or already under way. */
-  RecoveryPlan plan(Collection<TopicPartition> ids, Instant now) {
-    List<PlannedElection> elections = new ArrayList<>();
-    for (TopicPartition id : new TreeSet<>(ids)) {
-      Decision decision = decisions.get(id);
-      if (decision != null && !isBeingElected(id)) {
-        leader(decision)
-            .ifPresent(
-                leader ->
-                    elections.add(
-                        PlannedElection.of(
-                            decision.partition(), leader, loss(decision), note(id))));
-      }
-    }
-    return new RecoveryPlan(
-        snapshot().map(ClusterSnapshot::clusterId),
-        Optional.of(now),
-        new HashSet<>(lostBrokers),
-        elections);
+  RecoveryPlan plan(Collection<TopicPartition> ids) {
+    return ElectionWorkflow.plan(
+        snapshot().orElseThrow(), idle(ids), lostBrokers, chosenLeaders, notes);
+  }
+
+  /** The decisions about those of these partitions that are offline and not being changed. */
+  List<Decision> idle(Collection<TopicPartition> ids) {
+    return ids.stream()
+        .filter(id -> !isBeingElected(id))
+        .flatMap(id -> decision(id).stream())
+        .toList();
+  }
+
+  Map<TopicPartition, String> notes() {
+    return notes;
   }
 }

@@ -1,22 +1,25 @@
 package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.plan.ControllerRule;
+import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.Words;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /** Chooses another leader, for one partition or for many at once. */
@@ -45,7 +48,7 @@ final class LeaderScreen extends Screen {
     for (Decision decision : decisions) {
       for (int broker : decision.partition().assignment()) {
         all.add(broker);
-        if (obstacle(decision.partition(), broker).isEmpty()) {
+        if (Preconditions.notElectable(broker, decision.partition()).isEmpty()) {
           possible.computeIfAbsent(broker, any -> new ArrayList<>()).add(decision);
         }
       }
@@ -77,17 +80,16 @@ final class LeaderScreen extends Screen {
 
   /** Why a broker cannot lead a partition now; empty if it can. */
   private static String obstacle(PartitionState partition, int broker) {
-    Replica replica = partition.replica(broker).orElseThrow();
-    if (!replica.online()) {
-      return "is not up";
-    }
-    if (!replica.log().isKnown()) {
-      return replica.log().why().map(DecisionText::unknown).orElse("");
-    }
-    List<Integer> preferred = ControllerRule.preferred(partition);
-    return preferred.isEmpty() || preferred.contains(broker)
-        ? ""
-        : "the controller elects broker %s, which was in sync".formatted(Words.ids(preferred));
+    return Preconditions.notElectable(broker, partition)
+        .map(
+            code ->
+                ResultText.clause(
+                    ElectionResult.unsent(
+                        new PlannedElection(partition.id(), broker, Optional.empty(), ""),
+                        code,
+                        Optional.of(partition),
+                        "")))
+        .orElse("");
   }
 
   private void choose() {
@@ -148,7 +150,7 @@ final class LeaderScreen extends Screen {
     }
     String loss =
         DecisionText.loss(
-            PartitionTable.sum(
+            DataLoss.sum(
                 possible.parallelStream().map(decision -> loss(decision, broker)).toList()));
     return one
         ? loss
@@ -168,9 +170,9 @@ final class LeaderScreen extends Screen {
     return loss.revived() > 0
         ? "You replace %s by %s that an earlier election had abandoned."
             .formatted(
-                Words.count(loss.lost().getAsLong(), "current record"),
+                DecisionText.records(loss, loss.lost().getAsLong(), "current record"),
                 Words.number(loss.revived()))
         : "Lost: %s that another replica has."
-            .formatted(Words.count(loss.lost().getAsLong(), "current record"));
+            .formatted(DecisionText.records(loss, loss.lost().getAsLong(), "current record"));
   }
 }

@@ -1,7 +1,6 @@
 package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.screen.PartitionTable.Row;
@@ -12,6 +11,7 @@ import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.SituationText;
 import dev.kafkarecovery.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -101,15 +101,21 @@ final class MainScreen extends Screen {
                 'e',
                 "",
                 "write the elections of what is selected to a plan file",
-                () -> session.exportPlan(table.targets()))
+                () -> session.files().exportPlan(table.targets()))
             .unless(this::nothingHere));
     bindings.add(
         Binding.of(
-                'i', "", "take leaders and notes from a plan file", () -> session.importPlan(table))
+                'i',
+                "",
+                "take leaders and notes from a plan file",
+                () -> session.files().importPlan(table))
             .unless(this::noSnapshot));
     bindings.add(
         Binding.of(
-                's', "", "save what is seen to a file, to look at it later", session::saveSnapshot)
+                's',
+                "",
+                "save what is seen to a file, to look at it later",
+                session.files()::saveSnapshot)
             .unless(this::noSnapshot));
     bindings.add(
         Binding.of(
@@ -184,19 +190,10 @@ final class MainScreen extends Screen {
 
   private void review() {
     if (table.electable() == 0) {
-      session.beginAnew(lost());
+      session.changes().reviewEmptyReplicas(table.targets());
     } else {
-      session.review(table.targets());
+      session.changes().reviewElections(table.targets());
     }
-  }
-
-  /** Partitions of which all replicas are lost. */
-  private List<PartitionState> lost() {
-    return table.targets().stream()
-        .flatMap(id -> incident.decision(id).stream())
-        .filter(Decision::allLost)
-        .map(Decision::partition)
-        .toList();
   }
 
   private void lostBrokers() {
@@ -233,10 +230,10 @@ final class MainScreen extends Screen {
         .distinct()
         .forEach(lines::add);
     lines.addAll(incident.events());
-    if (!lines.isEmpty() && !session.lastReport().isEmpty()) {
+    if (!lines.isEmpty() && !session.changes().report().isEmpty()) {
       lines.add("");
     }
-    lines.addAll(session.lastReport());
+    lines.addAll(session.changes().report());
     if (lines.isEmpty()) {
       lines.add(
           noSnapshot()
@@ -333,7 +330,7 @@ final class MainScreen extends Screen {
             at ->
                 at.partition()
                     .flatMap(incident::shown)
-                    .or(() -> incident.shown(table.group(at.cause()).decisions().get(0).id())));
+                    .or(() -> Optional.of(table.example(at.cause()))));
     if (decision.isEmpty()) {
       Frame.draw(canvas, Role.BORDER, "", "");
       return;
@@ -350,7 +347,11 @@ final class MainScreen extends Screen {
       return;
     }
     Canvas inside =
-        Frame.draw(canvas, Role.BORDER, row.orElseThrow().cause(), "for example " + shown.id());
+        Frame.draw(
+            canvas,
+            Role.BORDER,
+            SituationText.cause(row.orElseThrow().cause()),
+            "for example " + shown.id());
     int y = 0;
     List<String> sentences = new ArrayList<>(incident.choice(shown).stream().toList());
     sentences.addAll(DecisionText.sentences(shown, incident.recovery()));

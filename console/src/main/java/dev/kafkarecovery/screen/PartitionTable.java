@@ -4,7 +4,8 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Decision.Kind;
-import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.text.SituationText;
 import dev.kafkarecovery.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -17,7 +18,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -34,7 +34,7 @@ final class PartitionTable {
    * @param cause of the group
    * @param partition empty for the line of the group itself
    */
-  record Row(String cause, Optional<TopicPartition> partition) {}
+  record Row(Situation cause, Optional<TopicPartition> partition) {}
 
   /**
    * The partitions with one cause, and what they come to.
@@ -54,16 +54,16 @@ final class PartitionTable {
   private final Incident incident;
 
   /** All partitions by their cause. */
-  private Map<String, List<Decision>> causes = Map.of();
+  private Map<Situation, List<Decision>> causes = Map.of();
 
   /** What the filter leaves of them. */
-  private final Map<String, Group> groups = new HashMap<>();
+  private final Map<Situation, Group> groups = new HashMap<>();
 
-  private final Set<String> open = new HashSet<>();
+  private final Set<Situation> open = new HashSet<>();
   private final Set<TopicPartition> selected = new HashSet<>();
 
   /** Groups of which every partition is selected. */
-  private final Set<String> selectedGroups = new HashSet<>();
+  private final Set<Situation> selectedGroups = new HashSet<>();
 
   private int selectedElectable;
   private List<Row> rows = List.of();
@@ -80,7 +80,7 @@ final class PartitionTable {
     causes =
         Stream.concat(
                 incident.decisions().stream(), incident.ledAgain().stream().map(LedAgain::decision))
-            .collect(Collectors.groupingBy(DecisionText::cause));
+            .collect(Collectors.groupingBy(Situation::of));
     selected.removeIf(id -> incident.decision(id).isEmpty());
     show();
   }
@@ -111,29 +111,8 @@ final class PartitionTable {
       }
       alarms += led && incident.ledAgain(decision.id()).filter(LedAgain::alarm).isPresent() ? 1 : 0;
     }
-    DataLoss loss = sum(decisions.stream().map(incident::loss).toList());
+    DataLoss loss = DataLoss.sum(decisions.stream().map(incident::loss).toList());
     return new Group(decisions, new TreeSet<>(leaders), loss, electable, alarms);
-  }
-
-  /** What elections lose together. */
-  static DataLoss sum(List<DataLoss> losses) {
-    Set<Integer> unseen = new HashSet<>();
-    Set<Integer> gone = new HashSet<>();
-    boolean known = true;
-    long lost = 0;
-    for (DataLoss loss : losses) {
-      known &= loss.lost().isPresent();
-      lost += loss.lost().orElse(0);
-      unseen.addAll(loss.unseen());
-      gone.addAll(loss.gone());
-    }
-    return new DataLoss(
-        known ? OptionalLong.of(lost) : OptionalLong.empty(),
-        0,
-        0,
-        0,
-        List.copyOf(unseen),
-        List.copyOf(gone));
   }
 
   private void countSelected() {
@@ -160,13 +139,13 @@ final class PartitionTable {
     List<Row> all = new ArrayList<>();
     groups.entrySet().stream()
         .sorted(
-            Comparator.comparing((Map.Entry<String, Group> one) -> one.getValue().kind())
+            Comparator.comparing((Map.Entry<Situation, Group> one) -> one.getValue().kind())
                 .thenComparing(one -> timeLeft(one.getValue().decisions().get(0)))
                 .thenComparing(one -> -one.getValue().decisions().size())
-                .thenComparing(Map.Entry::getKey))
+                .thenComparing(one -> one.getValue().decisions().get(0).id()))
         .forEach(
             one -> {
-              String cause = one.getKey();
+              Situation cause = one.getKey();
               all.add(new Row(cause, Optional.empty()));
               if (isOpen(cause)) {
                 List<Decision> decisions = one.getValue().decisions();
@@ -183,10 +162,15 @@ final class PartitionTable {
   }
 
   /** Every word must be in what the row shows, or in the partition's state. */
-  private List<Decision> matching(String cause, List<Decision> decisions) {
+  private List<Decision> matching(Situation cause, List<Decision> decisions) {
     Decision first = decisions.get(0);
     String state = first.kind() == Kind.HAS_LEADER ? "" : " offline";
-    String common = lower(cause + " " + DecisionText.nextStep(first) + state);
+    String common =
+        lower(
+            SituationText.cause(cause)
+                + " "
+                + SituationText.nextStep(cause, first.timeLeft())
+                + state);
     List<String> words =
         Stream.of(filter.split(" ", -1)).filter(word -> !common.contains(word)).toList();
     return words.isEmpty()
@@ -231,11 +215,20 @@ final class PartitionTable {
   }
 
   /** A group that {@link #rows} names. */
-  Group group(String cause) {
+  Group group(Situation cause) {
     return Optional.ofNullable(groups.get(cause)).orElseThrow();
   }
 
-  boolean isOpen(String cause) {
+  /**
+   * The first partition of a group, with its latest time left. If it has left the group since the
+   * last update, it is taken as it was: what is said of it must hold for the others.
+   */
+  Decision example(Situation cause) {
+    Decision first = group(cause).decisions().get(0);
+    return incident.shown(first.id()).filter(now -> Situation.of(now).equals(cause)).orElse(first);
+  }
+
+  boolean isOpen(Situation cause) {
     return open.contains(cause) || (!filter.isEmpty() && groups.size() == 1);
   }
 
@@ -279,7 +272,7 @@ final class PartitionTable {
     return incident.decision(id).isPresent();
   }
 
-  private Stream<TopicPartition> ids(String cause) {
+  private Stream<TopicPartition> ids(Situation cause) {
     return group(cause).decisions().stream().map(Decision::id);
   }
 
@@ -287,7 +280,7 @@ final class PartitionTable {
     return selected.contains(id);
   }
 
-  boolean isSelected(String cause) {
+  boolean isSelected(Situation cause) {
     return selectedGroups.contains(cause);
   }
 

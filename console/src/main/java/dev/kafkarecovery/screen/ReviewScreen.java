@@ -1,11 +1,7 @@
 package dev.kafkarecovery.screen;
 
-import dev.kafkarecovery.cluster.Dependents;
-import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.GroupBeyondEnd;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.terminal.Canvas;
@@ -13,89 +9,89 @@ import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.LostBrokerText;
-import dev.kafkarecovery.text.PlanSummary;
-import dev.kafkarecovery.text.WarningText;
+import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.Proposal;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalLong;
-import java.util.TreeMap;
+import java.util.Optional;
+import java.util.function.Consumer;
 
 /**
  * What electing these leaders costs, and one question. Where nothing is lost {@code y} elects; else
  * the number of partitions that may lose records has to be typed.
  */
 final class ReviewScreen extends Screen {
-  private static final DataLoss UNKNOWN =
-      new DataLoss(OptionalLong.empty(), 0, 0, 0, List.of(), List.of());
 
   private static final int MIN_ROWS = 3;
 
   private final App app;
   private final Session session;
   private final RecoveryPlan plan;
-  private final PlanSummary summary;
+  private final Consumer<Proposal> consent;
+  private final Optional<String> wanted;
+  private final String stake;
+  private final boolean partlySafe;
 
   /** The elections, what costs most first. */
   private final List<PlannedElection> rows;
 
   private final LineInput answer = new LineInput("");
   private final List<String> sentences;
-  private final List<String> warnings;
+
   private final List<TopicPartition> offsetsFirst;
 
-  /** Consumer groups and transactions that are concerned; empty until they are known. */
-  private List<String> dependents = List.of();
-
-  /** When that was read which the review is about. */
-  private final Instant read;
+  private Proposal proposal;
+  private ProposalText text;
+  private List<String> warnings;
+  private List<String> remarks;
 
   private int first;
 
-  ReviewScreen(App app, Session session, RecoveryPlan plan) {
+  /**
+   * @param consent takes the proposal once the operator has agreed to it
+   */
+  ReviewScreen(App app, Session session, Proposal proposal, Consumer<Proposal> consent) {
     this.app = app;
     this.session = session;
-    this.plan = plan;
+    this.consent = consent;
+    plan = proposal.plan();
     rows =
         plan.elections().stream()
             .sorted(
-                Comparator.comparing((PlannedElection one) -> loss(one).none())
-                    .thenComparing(one -> -loss(one).lost().orElse(Long.MAX_VALUE))
-                    .thenComparing(one -> -loss(one).abandoned()))
+                Comparator.comparing((PlannedElection one) -> one.loss().none())
+                    .thenComparing(one -> -one.loss().lost().orElse(Long.MAX_VALUE))
+                    .thenComparing(one -> -one.loss().abandoned()))
             .toList();
-    summary = new PlanSummary(plan.elections());
-    read = session.incident().snapshot().orElseThrow().takenAt();
-    List<PartitionState> lossy =
-        plan.elections().stream()
-            .filter(one -> !loss(one).none())
-            .flatMap(one -> session.incident().decision(one.id()).stream())
-            .map(Decision::partition)
-            .toList();
-    sentences = new ArrayList<>(summary.sentences(session.incident().decisions()));
-    sentences.addAll(
-        1,
-        LostBrokerText.warnings(plan.declaredLost(), session.incident().snapshot().orElseThrow()));
-
-    warnings = WarningText.sentences(plan.elections(), session.incident().snapshot().orElseThrow());
+    show(proposal);
+    sentences = new ArrayList<>(text.cost());
+    sentences.addAll(1, LostBrokerText.warnings(plan.declaredLost(), proposal.snapshot()));
+    wanted = proposal.consent();
+    partlySafe = proposal.newReplicas().isEmpty() && proposal.lossy() < rows.size();
+    stake = text.stake();
     offsetsFirst = offsetsFirst();
-    session.dependents(lossy, found -> dependents = List.of(groups(found), transactions(found)));
   }
 
-  private static DataLoss loss(PlannedElection election) {
-    return election.basis().map(PlannedElection.Basis::loss).orElse(UNKNOWN);
+  /** Shows the proposal, and again once its consumer groups and transactions are known. */
+  void show(Proposal latest) {
+    proposal = latest;
+    text = new ProposalText(latest);
+    warnings = new ArrayList<>(text.rejected());
+    warnings.addAll(text.warnings());
+    if (latest.clients().isEmpty() && latest.lossy() > 0) {
+      warnings.add("Checking consumer groups and transactions ...");
+    }
+    remarks = text.remarks();
   }
 
   private String wanted() {
-    return "elect " + summary.lossy();
+    return wanted.orElseThrow();
   }
 
   private boolean harmless() {
-    return summary.lossy() == 0;
+    return wanted.isEmpty();
   }
 
   @Override
@@ -106,7 +102,7 @@ final class ReviewScreen extends Screen {
     } else {
       bindings.add(
           Binding.of(Key.Kind.ENTER, "elect", "elect, once the answer is typed", this::confirm));
-      if (summary.lossy() < plan.elections().size()) {
+      if (partlySafe) {
         bindings.add(
             Binding.of(Key.ctrl('d'), "only without loss", "leave the others out", this::safe));
       }
@@ -119,9 +115,14 @@ final class ReviewScreen extends Screen {
               "elect the partitions of __consumer_offsets alone",
               () -> session.reviewInstead(this, offsetsFirst)));
     }
-    bindings.add(
-        Binding.of(
-            Key.ctrl('e'), "save plan", "write this to a plan file", () -> session.export(plan)));
+    if (proposal.newReplicas().isEmpty()) {
+      bindings.add(
+          Binding.of(
+              Key.ctrl('e'),
+              "save plan",
+              "write this to a plan file",
+              () -> session.files().export(plan)));
+    }
     bindings.add(Binding.move(Key.Kind.DOWN, () -> first++));
     bindings.add(Binding.move(Key.Kind.UP, () -> first--));
     bindings.add(Binding.move(Key.Kind.PAGE_DOWN, () -> first += 10));
@@ -145,7 +146,10 @@ final class ReviewScreen extends Screen {
 
   private void safe() {
     List<TopicPartition> safe =
-        plan.elections().stream().filter(one -> loss(one).none()).map(PlannedElection::id).toList();
+        plan.elections().stream()
+            .filter(one -> one.loss().none())
+            .map(PlannedElection::id)
+            .toList();
     session.reviewInstead(this, safe);
   }
 
@@ -159,7 +163,7 @@ final class ReviewScreen extends Screen {
 
   private void elect() {
     app.close(this);
-    session.elect(plan);
+    consent.accept(proposal);
   }
 
   @Override
@@ -179,10 +183,9 @@ final class ReviewScreen extends Screen {
 
   @Override
   void draw(Canvas canvas) {
-    String title =
-        "Elect %s on %s"
-            .formatted(Words.count(plan.elections().size(), "leader"), session.clusterName());
-    String age = Words.duration(Duration.between(read, app.clock().instant()));
+    String title = text.action() + " on " + session.clusterName();
+    String age =
+        Words.duration(Duration.between(proposal.snapshot().takenAt(), app.clock().instant()));
     Canvas inside = Frame.draw(canvas, Role.BORDER_ACTIVE, title, "read %s ago".formatted(age));
     int y = 0;
     for (String sentence : sentences) {
@@ -196,7 +199,7 @@ final class ReviewScreen extends Screen {
     List<String> notes = new ArrayList<>();
     warnings.forEach(sentence -> notes.addAll(Text.wrap(sentence, inside.width())));
     int warned = notes.size();
-    below().forEach(sentence -> notes.addAll(Text.wrap(sentence, inside.width())));
+    remarks.forEach(sentence -> notes.addAll(Text.wrap(sentence, inside.width())));
     int height = Math.max(Math.min(MIN_ROWS, rows.size()), inside.height() - y - notes.size() - 5);
     int at = y + height + 3;
     int question = inside.height() - 1;
@@ -222,108 +225,35 @@ final class ReviewScreen extends Screen {
       inside.put(0, y, "Press y to elect.", Role.STRONG);
       return;
     }
-    int x = inside.put(0, y, "To elect, type  ", Role.TEXT);
+    int x = inside.put(0, y, stake + " Type  ", Role.TEXT);
     x = inside.put(x, y, wanted(), Role.STRONG);
-    x = inside.put(x, y, "  and press enter: ", Role.TEXT);
+    x = inside.put(x, y, "  here: ", Role.TEXT);
     answer.draw(inside, x, y);
   }
 
   private void drawTable(Canvas canvas) {
     int name = Math.max(26, canvas.width() / 3);
-    int loss = name + 12;
+    int loss = name + 15;
     canvas.put(0, 0, "PARTITION", Role.COLUMN_HEAD);
-    canvas.put(name, 0, "NEW LEADER", Role.COLUMN_HEAD);
+    canvas.put(
+        name, 0, proposal.newReplicas().isEmpty() ? "NEW LEADER" : "REPLICAS", Role.COLUMN_HEAD);
     canvas.put(loss, 0, "DATA LOSS", Role.COLUMN_HEAD);
     int height = canvas.height() - 1;
     int top = Math.max(0, Math.min(first, rows.size() - height));
     for (int y = 0; y < height && top + y < rows.size(); y++) {
       PlannedElection election = rows.get(top + y);
       canvas.put(0, y + 1, Text.cutMiddle(election.id().toString(), name - 1), Role.TEXT);
-      canvas.put(name, y + 1, "" + election.leader(), Role.TEXT);
-      String words = PlanSummary.loss(election);
+      canvas.put(name, y + 1, Text.cut(text.leader(election), loss - name - 1), Role.TEXT);
+      String words = text.loss(election);
       canvas.put(
           loss,
           y + 1,
           Text.cut(words, canvas.width() - loss),
-          loss(election).none() ? Role.DONE : Role.LOSS);
+          election.loss().none() ? Role.DONE : Role.LOSS);
     }
     int more = rows.size() - top - height;
     if (more > 0) {
-      canvas.putRight(
-          canvas.width(), height, "%s more below".formatted(Words.number(more)), Role.DIM);
-    }
-  }
-
-  /** Who else is concerned, and what is saved. */
-  private List<String> below() {
-    List<String> below = new ArrayList<>();
-    if (!harmless() && dependents.isEmpty()) {
-      below.add("Consumer groups ahead of the new leaders: asking the brokers ...");
-    } else if (!harmless()) {
-      dependents.stream().filter(sentence -> !sentence.isEmpty()).forEach(below::add);
-    }
-    summary.abandoned().ifPresent(below::add);
-    session.salvage().flatMap(summary::saved).ifPresent(below::add);
-    return below;
-  }
-
-  private String groups(Dependents found) {
-    Map<String, Long> beyond = new TreeMap<>();
-    forEach(
-        (partition, leader) ->
-            GroupBeyondEnd.of(partition, leader, found)
-                .forEach(group -> beyond.merge(group.group(), group.records(), Long::sum)));
-    String unknown = unknownGroups(found);
-    return beyond.isEmpty()
-        ? unknown.isEmpty()
-            ? "Consumer groups ahead of the new leaders: none."
-            : "Consumer groups ahead of the new leaders: unknown." + unknown
-        : "Consumer groups ahead of the new leaders: %s.%s"
-            .formatted(
-                Words.few(
-                    beyond.entrySet().stream()
-                        .map(
-                            group ->
-                                "%s (%s)"
-                                    .formatted(
-                                        group.getKey(), Words.count(group.getValue(), "record")))
-                        .toList()),
-                unknown);
-  }
-
-  private String unknownGroups(Dependents found) {
-    if (!offsetsFirst.isEmpty()) {
-      return " Some offsets are in partitions of __consumer_offsets that are offline, too: elect"
-          + " those first (^o).";
-    }
-    return found.complete() ? "" : " Some groups or transactions could not be read.";
-  }
-
-  private String transactions(Dependents found) {
-    Map<TopicPartition, Integer> open = new HashMap<>();
-    forEach(
-        (partition, leader) -> {
-          int count = found.openTransactions(partition.id(), leader);
-          if (count > 0) {
-            open.put(partition.id(), count);
-          }
-        });
-    return open.isEmpty()
-        ? ""
-        : "Open transactions in the new leaders' logs of %s: read-committed consumers may stop there (kafka-transactions.sh find-hanging)."
-            .formatted(Words.count(open.size(), "partition"));
-  }
-
-  private interface Visitor {
-    void visit(PartitionState partition, int leader);
-  }
-
-  private void forEach(Visitor visitor) {
-    for (PlannedElection election : plan.elections()) {
-      session
-          .incident()
-          .decision(election.id())
-          .ifPresent(decision -> visitor.visit(decision.partition(), election.leader()));
+      canvas.putRight(canvas.width(), 0, "%s more below".formatted(Words.number(more)), Role.DIM);
     }
   }
 }

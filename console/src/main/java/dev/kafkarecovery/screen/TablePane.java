@@ -7,6 +7,7 @@ import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Decision.Kind;
+import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.screen.PartitionTable.Group;
 import dev.kafkarecovery.screen.PartitionTable.Row;
 import dev.kafkarecovery.terminal.Canvas;
@@ -14,6 +15,7 @@ import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.SituationText;
 import dev.kafkarecovery.text.Words;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -42,9 +44,9 @@ final class TablePane {
   void draw(Canvas canvas, Optional<LineInput> filter, boolean live) {
     boolean narrow = canvas.width() < 90;
     // 80 columns hold a cause with its brokers, what only one has, and how long to wait.
-    leader = narrow ? 34 : Math.min(60, canvas.width() * 34 / 100);
-    loss = leader + (narrow ? 8 : 12);
-    step = loss + (narrow ? 18 : Math.max(24, canvas.width() * 22 / 100));
+    leader = narrow ? 32 : Math.min(60, canvas.width() * 34 / 100);
+    loss = leader + (narrow ? 7 : 12);
+    step = loss + (narrow ? 21 : Math.max(24, canvas.width() * 22 / 100));
     drawHead(canvas, filter, narrow);
     int height = canvas.height() - 1;
     int position = table.position();
@@ -107,15 +109,24 @@ final class TablePane {
     line.put(2, 0, table.isOpen(row.cause()) ? "▾" : "▸", Role.KEY);
     line.put(4, 0, table.isSelected(row.cause()) ? "✔" : " ", Role.SELECTED);
     String count = Text.right(Words.number(group.decisions().size()), table.countWidth());
-    line.put(NAME, 0, Text.cut(count + " " + row.cause(), leader - NAME - 1), Role.STRONG);
-    Decision first = group.decisions().get(0);
-    first = incident.shown(first.id()).orElse(first);
+    line.put(
+        NAME,
+        0,
+        Text.cut(count + " " + SituationText.cause(row.cause()), leader - NAME - 1),
+        Role.STRONG);
+    Decision first = table.example(row.cause());
     String leaders =
         group.leaders().stream().map(String::valueOf).collect(Collectors.joining(", "));
     line.put(leader, 0, Text.cut(leaders.isEmpty() ? "-" : leaders, loss - leader - 1), Role.TEXT);
     if (group.kind() != Kind.HAS_LEADER) {
       drawLoss(line, leaders.isEmpty(), group.loss());
-      line.put(step, 0, Text.cut(DecisionText.nextStep(first), line.width() - step), role(first));
+      boolean overridden =
+          row.cause().step() == Situation.Step.ELECT_WITHOUT_LOSS && !group.loss().none();
+      String next =
+          overridden
+              ? "check your overrides"
+              : SituationText.nextStep(row.cause(), first.timeLeft());
+      line.put(step, 0, Text.cut(next, line.width() - step), overridden ? Role.LOSS : role(first));
     } else if (group.alarms() > 0) {
       line.put(loss, 0, "▲ %s to look at".formatted(Words.number(group.alarms())), Role.LOSS);
     }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.KeepDown;
+import dev.kafkarecovery.plan.Situation.Evidence;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.Map;
@@ -35,12 +36,12 @@ public final class BrokerOutlook {
   }
 
   private void add(Decision decision, Replica replica) {
-    RestartAdvice.Disk disk = RestartAdvice.disk(replica);
+    Evidence disk = Evidence.of(replica);
     bringsBack += decision.bringsBack().orElse(-1) == replica.broker() ? 1 : 0;
     lostLogs += KeepDown.returnsWithLess(decision.partition(), replica) ? 1 : 0;
-    notSupplied += disk == RestartAdvice.Disk.NOT_SUPPLIED ? 1 : 0;
+    notSupplied += disk == Evidence.NOT_SUPPLIED ? 1 : 0;
     KeepDown.wipedLastLeader(decision.partition()).ifPresent(stopFirst::add);
-    unverified |= disk != RestartAdvice.Disk.INTACT;
+    unverified |= disk != Evidence.READ;
     keepDown |= decision.keepDown().contains(replica.broker());
   }
 
@@ -61,7 +62,7 @@ public final class BrokerOutlook {
    */
   public String text(boolean starting) {
     if (keepDown) {
-      return "%s: lost records of %s"
+      return "%s: would lose records of %s"
           .formatted(
               starting ? "STOP IT" : "KEEP IT DOWN",
               lostLogs == 0 ? "other partitions" : Words.count(lostLogs, "partition"));

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -9,152 +10,43 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.plan.ControllerRule;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.Truncation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** What a decision means, in a few words for tables and in sentences for details. */
 public final class DecisionText {
-  private static final Set<Reason> SILENT = Set.of(Reason.NOT_RESPONDING, Reason.UNREACHABLE);
 
   private DecisionText() {}
-
-  /** Why the partition is as it is; the same for all partitions of a group. */
-  public static String cause(Decision decision) {
-    DataLoss loss = decision.loss();
-    return switch (decision.kind()) {
-      case ELECT_IN_SYNC ->
-          loss.none() ? "in-sync replica is up" : "in-sync replica came back with less";
-      case AWAIT_BROKER -> "last in sync on " + Words.ids(decision.brokers());
-      case ELECT_NEWEST -> {
-        if (loss.none()) {
-          yield "live replicas have all records";
-        }
-        if (!decision.brokers().isEmpty()) {
-          yield "last in sync on "
-              + Words.ids(decision.brokers())
-              + RestartAdvice.qualifier(decision);
-        }
-        List<Integer> emptied = lostRecords(decision.partition());
-        if (!emptied.isEmpty()) {
-          yield "records lost on " + Words.ids(emptied);
-        }
-        if (!loss.unseen().isEmpty()) {
-          yield "%s cannot be read".formatted(Words.brokers(loss.unseen()));
-        }
-        yield loss.gone().isEmpty()
-            ? "no in-sync replica is up"
-            : "%s %s lost"
-                .formatted(Words.brokers(loss.gone()), loss.gone().size() == 1 ? "is" : "are");
-      }
-      case UNDECIDED -> undecided(decision.partition());
-      case NO_REPLICA ->
-          "no replica up, "
-              + (decision.brokers().isEmpty()
-                  ? "all lost"
-                  : "needs " + Words.ids(decision.brokers()) + RestartAdvice.qualifier(decision));
-      case HAS_LEADER -> "led again";
-    };
-  }
-
-  private static String undecided(PartitionState partition) {
-    if (!ControllerRule.known(partition)) {
-      return "the ELR is unknown";
-    }
-    Set<Reason> reasons =
-        partition.replicas().stream()
-            .filter(Replica::online)
-            .flatMap(replica -> replica.log().why().stream())
-            .map(why -> why.reason())
-            .filter(reason -> reason != Reason.NO_REPLICA)
-            .collect(Collectors.toSet());
-    return reasons.contains(Reason.NOT_AUTHORIZED)
-        ? "no right to read logs"
-        : SILENT.containsAll(reasons) ? "replicas do not answer" : "logs cannot be read";
-  }
 
   /** What electing the recommended leader loses. */
   public static String loss(Decision decision) {
     return decision.leader().isEmpty() ? "-" : loss(decision.loss());
   }
 
-  /** {@code none}, {@code 1,377 records}, {@code what only 3 has}, or some of these. */
+  /** {@code none}, {@code 1,377 records}, {@code 665 records + unknown (broker 4)}. */
   public static String loss(DataLoss loss) {
     if (loss.none()) {
       return "none";
     }
     List<String> parts = new ArrayList<>();
-    if (loss.lost().isEmpty()) {
-      parts.add("an unknown number of records");
-    } else if (loss.lost().getAsLong() > 0) {
-      parts.add(Words.count(loss.lost().getAsLong(), "record"));
+    if (loss.lost().orElse(0) > 0) {
+      parts.add(records(loss, loss.lost().getAsLong(), "record"));
     }
-    Set<Integer> unread = new TreeSet<>(loss.unseen());
-    unread.addAll(loss.gone());
-    if (!unread.isEmpty()) {
-      String verb = loss.unseen().isEmpty() ? "had" : unread.size() == 1 ? "has" : "have";
-      parts.add("what only %s %s".formatted(Words.ids(unread), verb));
+    if (!loss.unreadBrokers().isEmpty()) {
+      parts.add("unknown (%s)".formatted(Words.brokers(loss.unreadBrokers())));
     }
-    return String.join(", ", parts);
+    return loss.lost().isEmpty() ? "unknown" : String.join(" + ", parts);
   }
 
-  /** What to do now, and what it buys. */
-  public static String nextStep(Decision decision) {
-    boolean waits =
-        decision.kind() == Decision.Kind.AWAIT_BROKER
-            || decision.kind() == Decision.Kind.NO_REPLICA
-            || (decision.kind() == Decision.Kind.ELECT_NEWEST && !decision.loss().none());
-    return RestartAdvice.instead(decision)
-        .filter(any -> waits)
-        .orElseGet(() -> usualStep(decision));
-  }
-
-  private static String bringBack(Decision decision) {
-    return diskOffline(decision)
-        ? "repair " + Words.ids(decision.brokers())
-        : RestartAdvice.start(decision);
-  }
-
-  private static String usualStep(Decision decision) {
-    return switch (decision.kind()) {
-      case ELECT_IN_SYNC -> decision.loss().none() ? "elect now" : "look before you elect";
-      case AWAIT_BROKER ->
-          decision
-              .timeLeft()
-              .asOptional()
-              .map(time -> "wait %s: no loss if intact".formatted(Words.about(time)))
-              .orElse("wait: no loss if intact");
-      case ELECT_NEWEST -> electNewest(decision);
-      case UNDECIDED -> "enter shows why";
-      case NO_REPLICA ->
-          decision.brokers().isEmpty()
-              ? "create empty replicas"
-              : starting(decision)
-                  ? "wait for " + Words.ids(decision.brokers())
-                  : bringBack(decision);
-      case HAS_LEADER -> "";
-    };
-  }
-
-  private static String electNewest(Decision decision) {
-    if (decision.loss().none()) {
-      return "elect now";
-    }
-    if (!decision.brokers().isEmpty()) {
-      return bringBack(decision) + ", or elect";
-    }
-    List<Integer> emptied = lostRecords(decision.partition());
-    if (!emptied.isEmpty()) {
-      return "keep %s down, elect".formatted(Words.ids(emptied));
-    }
-    List<Integer> unseen = decision.loss().unseen();
-    return unseen.isEmpty() ? "elect" : "repair %s, or elect".formatted(Words.ids(unseen));
+  /** One of a loss's counts; with {@code up to} where offsets may outnumber records. */
+  public static String records(DataLoss loss, long count, String noun) {
+    return (loss.upperBound().isPresent() ? "up to " : "") + Words.count(count, noun);
   }
 
   private static boolean starting(Decision decision) {
@@ -263,7 +155,8 @@ public final class DecisionText {
         .ifPresent(
             leader ->
                 sentences.add(
-                    "Electing broker %d now loses %s.".formatted(leader, loss(decision.loss()))));
+                    "Data loss if broker %d is elected now: %s."
+                        .formatted(leader, loss(decision.loss()))));
   }
 
   private static String times(int count) {
@@ -281,7 +174,7 @@ public final class DecisionText {
       sentences.add(
           "%s of other replicas %s lost."
               .formatted(
-                  Words.count(loss.lost().getAsLong(), "record"),
+                  capital(records(loss, loss.lost().getAsLong(), "record")),
                   Words.are(loss.lost().getAsLong())));
     }
     List<Integer> disks = disksWithMore(decision.partition(), decision.leader().orElseThrow());
@@ -300,10 +193,19 @@ public final class DecisionText {
     List<Integer> unread = new ArrayList<>(loss.unseen());
     unread.removeAll(emptied);
     if (!unread.isEmpty()) {
-      boolean one = unread.size() == 1;
+
       sentences.add(
-          "%s cannot be read. What only %s is lost."
-              .formatted(capital(Words.brokers(unread)), one ? "it has" : "they have"));
+          "%s cannot be read in full, so an unknown number of records is lost%s."
+              .formatted(
+                  capital(Words.brokers(unread)),
+                  Impact.of(
+                          decision.partition(),
+                          decision.leader().orElseThrow(),
+                          loss,
+                          Dependents.UNKNOWN)
+                      .writesAfter()
+                      .map(last -> ": writes after " + Words.moment(last))
+                      .orElse("")));
     }
     if (loss.none()) {
       sentences.add("Electing it loses nothing: no other log has more.");
@@ -328,7 +230,8 @@ public final class DecisionText {
       sentences.add(
           "%s of other replicas %s removed. Such records are older, even where that log is longer: an earlier election went on without them."
               .formatted(
-                  Words.count(loss.abandoned(), "abandoned record"), Words.are(loss.abandoned())));
+                  capital(records(loss, loss.abandoned(), "abandoned record")),
+                  Words.are(loss.abandoned())));
     }
   }
 
@@ -385,7 +288,7 @@ public final class DecisionText {
       sentences.add(RestartAdvice.comesBack(decision));
     } else if (decision.heldBack().isEmpty()) {
       sentences.add(
-          "%s %s: records are lost, but not all."
+          "%s %s: the partition resumes with whatever is left there."
               .formatted(
                   starting(decision) ? "Wait for" : "Bring back",
                   Words.brokers(decision.brokers())));

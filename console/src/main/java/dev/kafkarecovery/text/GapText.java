@@ -39,10 +39,10 @@ public final class GapText {
       case LOG_DIRS ->
           "The disk of broker %s is not read, or not all of it%s.".formatted(gap.subject(), detail);
       case LOG_FILE ->
-          "A bad file on the disk of broker %s is ignored%s. All records can still be read."
+          "The disk of broker %s has a bad file%s. Its records can be read here, but repair the file before you start the broker (docs/disks.md)."
               .formatted(gap.subject(), detail);
       case KEEP_DOWN ->
-          "Keep broker %s down: it lost records of offline partitions that are not listed here%s. Elect those first."
+          "Keep broker %s down: it lost records of offline partitions that are not listed here%s. Bring those online first."
               .formatted(gap.subject(), detail);
       case PROGRESS -> "Log recovery of broker %s is unknown%s.".formatted(gap.subject(), detail);
     };

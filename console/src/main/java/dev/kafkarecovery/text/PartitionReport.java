@@ -5,8 +5,10 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Decision.Kind;
+import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.text.TextTable.Align;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -37,7 +39,7 @@ public final class PartitionReport {
             Words.moment(snapshot.takenAt()));
   }
 
-  /** A line for each cause: how many partitions, what electing costs, the next step. */
+  /** A line for each cause: how many partitions, what electing all of them costs, the next step. */
   public static TextTable summary(List<Decision> decisions) {
     TextTable table =
         new TextTable()
@@ -46,14 +48,8 @@ public final class PartitionReport {
             .column("NEW LEADER", Align.LEFT)
             .column("DATA LOSS", Align.LEFT)
             .column("NEXT STEP", Align.LEFT);
-    Map<String, List<Decision>> byCause =
-        decisions.stream()
-            .collect(
-                Collectors.groupingBy(
-                    one ->
-                        "%s %s %s"
-                            .formatted(
-                                one.kind(), DecisionText.cause(one), DecisionText.loss(one))));
+    Map<Situation, List<Decision>> byCause =
+        decisions.stream().collect(Collectors.groupingBy(Situation::of));
     byCause.values().stream()
         .sorted(
             Comparator.comparing((List<Decision> group) -> group.get(0).kind())
@@ -72,12 +68,15 @@ public final class PartitionReport {
                           .toList());
               table.row(
                   Words.number(group.size()),
-                  DecisionText.cause(first),
+                  SituationText.cause(Situation.of(first)),
                   leaders.isEmpty() ? "-" : leaders,
-                  DecisionText.loss(first),
+                  leaders.isEmpty()
+                      ? "-"
+                      : DecisionText.loss(
+                          DataLoss.sum(group.stream().map(Decision::loss).toList())),
                   first.kind() == Kind.UNDECIDED
                       ? "--details shows why"
-                      : DecisionText.nextStep(first));
+                      : SituationText.nextStep(Situation.of(first), first.timeLeft()));
             });
     return table;
   }

@@ -5,8 +5,7 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Decision.Kind;
 import dev.kafkarecovery.plan.KeepDown;
 import dev.kafkarecovery.plan.PlannedElection;
-import dev.kafkarecovery.plan.PlannedElection.Basis;
-import dev.kafkarecovery.text.TextTable.Align;
+import dev.kafkarecovery.plan.Situation;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -27,8 +26,7 @@ public final class PlanSummary {
   /** Without those that are older than the elected log: retention has deleted them there. */
   private long removed;
 
-  private final Set<Integer> unseen = new TreeSet<>();
-  private final Set<Integer> gone = new TreeSet<>();
+  private final DataLoss total;
 
   public PlanSummary(List<PlannedElection> elections) {
     this.elections = elections;
@@ -45,15 +43,9 @@ public final class PlanSummary {
       lost += loss.lost().orElse(0);
       abandoned += loss.abandoned();
       removed += loss.lost().orElse(0) - loss.older() + loss.abandoned();
-      unseen.addAll(loss.unseen());
-      gone.addAll(loss.gone());
     }
     lossy = count;
-  }
-
-  /** How many elections may lose records; what is unknown counts. */
-  public int lossy() {
-    return lossy;
+    total = DataLoss.sum(elections.stream().map(PlannedElection::loss).toList());
   }
 
   /** What is removed besides, which nobody misses; empty if nothing. */
@@ -68,19 +60,28 @@ public final class PlanSummary {
         : Optional.of(
             "%s %s removed from other replicas of %s: an earlier election went on without them."
                 .formatted(
-                    Words.count(abandoned, "abandoned record"),
+                    DecisionText.capital(
+                        DecisionText.records(total, abandoned, "abandoned record")),
                     Words.are(abandoned),
                     Words.few(partitions)));
   }
 
+  /** Whether a salvage directory would save any record that is current. */
+  boolean salvageable() {
+    return removed > abandoned;
+  }
+
   /** What is saved in this directory first, and what cannot be; empty if nothing is removed. */
-  public Optional<String> saved(Path directory) {
+  public Optional<String> saved(Path directory, long offloaded) {
     if (removed == 0) {
       return unknown == 0
           ? Optional.empty()
           : Optional.of("Nothing is saved first: what is removed is unknown.");
     }
     List<String> not = unread();
+    if (offloaded > 0) {
+      not.add(DecisionText.records(total, offloaded, "record") + " in tiered storage");
+    }
     if (unknown > 0) {
       not.add("unknown records of " + Words.count(unknown, "partition"));
     }
@@ -88,39 +89,17 @@ public final class PlanSummary {
         "Saved first, in %s: %s of other replicas, where readable.%s"
             .formatted(
                 Words.path(directory),
-                Words.count(removed, "record"),
+                DecisionText.records(total, Math.max(0, removed - offloaded), "record"),
                 not.isEmpty() ? "" : " Cannot be saved: %s.".formatted(String.join(", ", not))));
   }
 
-  /** What only brokers have whose logs are unknown. */
+  /** The part that only brokers hold whose logs are unknown. */
   private List<String> unread() {
     List<String> what = new ArrayList<>();
-    if (!unseen.isEmpty()) {
-      what.add(
-          "what only %s %s".formatted(Words.brokers(unseen), unseen.size() == 1 ? "has" : "have"));
-    }
-    if (!gone.isEmpty()) {
-      what.add("what only %s had".formatted(Words.brokers(gone)));
+    if (!total.unreadBrokers().isEmpty()) {
+      what.add("an unknown number of records on " + Words.brokers(total.unreadBrokers()));
     }
     return what;
-  }
-
-  /** A line for each election. */
-  public static TextTable table(List<PlannedElection> elections) {
-    TextTable table =
-        new TextTable()
-            .column("PARTITION", Align.LEFT)
-            .column("NEW LEADER", Align.RIGHT)
-            .column("DATA LOSS", Align.LEFT)
-            .column("NOTE", Align.LEFT);
-    elections.forEach(
-        one -> table.row(one.id().toString(), "" + one.leader(), loss(one), one.note()));
-    return table;
-  }
-
-  /** What one election loses; unknown for one that was written by hand. */
-  public static String loss(PlannedElection election) {
-    return election.basis().map(Basis::loss).map(DecisionText::loss).orElse("unknown");
   }
 
   /**
@@ -136,7 +115,7 @@ public final class PlanSummary {
     }
     List<String> what = new ArrayList<>();
     if (lost > 0) {
-      what.add(Words.count(lost, "record"));
+      what.add(DecisionText.records(total, lost, "record"));
     }
     if (unknown > 0) {
       what.add("an unknown number of records of " + Words.count(unknown, "partition"));
@@ -166,7 +145,10 @@ public final class PlanSummary {
             .filter(sentence -> !sentences.contains(sentence))
             .ifPresent(sentences::add);
         if (!decision.heldBack().isEmpty()) {
-          canWait += decision.loss().none() ? 0 : 1;
+          canWait +=
+              decision.loss().none() || Situation.of(decision).evidence() != Situation.Evidence.READ
+                  ? 0
+                  : 1;
           continue;
         }
         boolean starting = decision.kind() == Kind.AWAIT_BROKER;

@@ -128,7 +128,8 @@ public final class ReplicaText {
       return "keeps all it has";
     }
     return newest
-        ? "%s abandoned removed".formatted(Words.number(removed))
-        : "%s removed".formatted(Words.count(removed, "record"));
+        ? "truncates %s abandoned"
+            .formatted((log.sparse().isPresent() ? "up to " : "") + Words.number(removed))
+        : "truncates " + DecisionText.records(loss, removed, "record");
   }
 }

@@ -5,11 +5,15 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.OrderResult;
+import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.plan.ControllerRule;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.PlannedElection.Basis;
 import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.plan.ResultCode.Outcome;
+import dev.kafkarecovery.workflow.Proposal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -62,6 +66,10 @@ public final class ResultText {
                   .formatted(designated);
       case REASSIGNMENT_UNKNOWN ->
           "whether a reassignment is in flight is unknown%s".formatted(detail);
+      case NO_BROKER -> "no live broker can take a new replica";
+      case REPLICA_RETURNED ->
+          "one of its replicas is back online, so it was not recreated"
+              + (detail.isEmpty() ? "" : "; reassign it to its old replicas" + detail);
       case CORDONED -> cordoned(result);
       case SALVAGE_FAILED -> "records could not be saved first%s".formatted(detail);
       case REFUSED -> "the cluster refused it%s".formatted(refusal(result));
@@ -74,6 +82,34 @@ public final class ResultText {
     };
   }
 
+  /** The same for a result of this proposal, which may be about empty replicas. */
+  public static String clause(ElectionResult result, Proposal proposal) {
+    List<Integer> replicas = proposal.newReplicas().get(result.id());
+    return replicas != null && result.code() == ResultCode.ELECTED
+        ? "recreated empty on " + Words.brokers(replicas) + cost(result)
+        : clause(result);
+  }
+
+  /** {@code 43 elected, 0 had a leader, 0 failed}. An unverified election is not called failed. */
+  public static String totals(RecoveryReport report, Proposal proposal) {
+    long elected = report.count(Outcome.ELECTED);
+    long led = report.count(Outcome.NOT_NEEDED);
+    long unknown = report.count(Outcome.UNKNOWN);
+    return "%s %s, %s had a leader, %s failed%s"
+        .formatted(
+            Words.number(elected),
+            proposal.newReplicas().isEmpty() ? "elected" : "recreated empty",
+            Words.number(led),
+            Words.number(report.results().size() - elected - led - unknown),
+            unknown == 0 ? "" : ", %s unverified".formatted(Words.number(unknown)));
+  }
+
+  /** Why an election is left out by {@code --max-loss}. */
+  public static String overLimit(PlannedElection election, long limit) {
+    return "%s: left out, it may lose more than %s: %s"
+        .formatted(election.id(), Words.count(limit, "record"), DecisionText.loss(election.loss()));
+  }
+
   /** What the election cost, as it was agreed to; empty if nothing. */
   private static String cost(ElectionResult result) {
     Optional<DataLoss> loss = result.election().basis().map(Basis::loss);
@@ -83,7 +119,8 @@ public final class ResultText {
         .map(
             one ->
                 "%s; %s removed from other replicas"
-                    .formatted(lost, Words.count(one.abandoned(), "abandoned record")))
+                    .formatted(
+                        lost, DecisionText.records(one, one.abandoned(), "abandoned record")))
         .orElse(lost);
   }
 
@@ -114,6 +151,16 @@ public final class ResultText {
         new ControllerAnswer(ControllerAnswer.Status.REFUSED, "", result.detail())
             .refusedBroker()
             .map(Map.Entry::getKey)
+            .or(
+                () ->
+                    result
+                        .seen()
+                        .flatMap(
+                            seen ->
+                                seen
+                                    .brokers(replica -> replica.is(Replica.Restriction.CORDONED))
+                                    .stream()
+                                    .findFirst()))
             .orElse(result.election().leader());
     boolean live =
         result.seen().flatMap(seen -> seen.replica(broker)).map(Replica::online).orElse(true);
@@ -186,7 +233,7 @@ public final class ResultText {
   public static String note(Note note) {
     return switch (note.kind()) {
       case JOURNAL -> "Nothing more was sent, because %s.".formatted(note.detail());
-      case SALVAGE -> DecisionText.capital(note.detail()) + ".";
+      case SALVAGE -> note.detail() + ".";
       case UNREGISTERED ->
           "A reassignment removes the unregistered %s. Add replicas to restore the replication factor."
               .formatted(note.detail());

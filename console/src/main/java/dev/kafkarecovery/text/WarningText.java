@@ -26,11 +26,13 @@ public final class WarningText {
   private static String sentence(ElectionWarning warning, List<TopicPartition> ids) {
     int broker = warning.broker();
     String partitions =
-        ids.size() == 1 ? ids.get(0).toString() : Words.count(ids.size(), "partition");
+        ids.size() == 1
+            ? ids.get(0).toString()
+            : Words.few(ids.stream().map(TopicPartition::toString).toList(), 2);
     String dir = warning.directory().map(LogDirectory::path).orElse("");
     return switch (warning.kind()) {
       case REORDER_CORDONED, REORDER_CORDONED_DOWN ->
-          "Broker %d is cordoned, and Kafka 4.4 or newer refuses the replica reorder needed for %s. First %s"
+          "Broker %d is cordoned, and Kafka refuses the replica reorder needed for %s. First %s"
               .formatted(
                   broker,
                   partitions,

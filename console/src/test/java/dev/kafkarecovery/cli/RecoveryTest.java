@@ -101,7 +101,8 @@ final class RecoveryTest {
         .startsWith("2 of 2 partitions are offline on fake-cluster, 2026-11-29 12:04:31Z\n")
         .containsPattern("lossy-0 +3 .* 100 +0 .* 3 ")
         .containsPattern("lossy-0 +1 .* \\? +\\? ")
-        .containsPattern("1 +last in sync on 1 +3 +what only 1 has +start 1 if intact, or elect");
+        .containsPattern(
+            "1 +last in sync on 1 +3 +unknown .broker 1. +start 1 if intact, or elect");
     assertThat(rig.nothingSent()).isTrue();
     assertThat(rig.files()).isEmpty();
   }
@@ -150,9 +151,9 @@ final class RecoveryTest {
             rig.elect("--path-to-json-file", "@plan.json", "--dry-run", "--output=markdown").out())
         .startsWith("# 2 elections on fake-cluster, planned 2026-11-29 12:04:31Z\n")
         .contains(
-            "DATA MAY BE LOST in 1 partition: what only broker 1 has.\n",
+            "DATA MAY BE LOST in 1 partition: an unknown number of records on broker 1.\n",
             "\n| PARTITION | NEW LEADER | DATA LOSS | NOTE |\n| --- | ---: | --- | --- |\n",
-            "\n| lossy-0 | 3 | what only 1 has |  |\n");
+            "\n| lossy-0 | 3 | unknown: writes after 2026-11-30 00:53:20 |  |\n");
   }
 
   @Test
@@ -173,7 +174,8 @@ final class RecoveryTest {
 
     Rig.Run run = rig.elect("--path-to-json-file", "@plan.json", "--yes");
     assertThat(run.status()).as(run.err()).isZero();
-    assertThat(run.out()).contains("lossy-0: broker 3 leads; lost: what only 1 has", "2 elected");
+    assertThat(run.out())
+        .contains("lossy-0: broker 3 leads; lost: unknown (broker 1)", "2 elected");
     assertThat(leader(LOSSY)).hasValue(3);
     assertThat(leader(SAFE)).hasValue(2);
     assertThat(order()).containsExactly(1, 2, 3);
@@ -231,11 +233,11 @@ final class RecoveryTest {
   @Test
   void lost_broker_is_not_waited_for_and_its_records_are_told_as_lost() {
     Rig.Run run = rig.recovery("--lost-brokers=1", "--show-replica-info");
-    assertThat(run.out()).containsPattern("1 is lost +3 +what only 1 had +elect\n");
+    assertThat(run.out()).containsPattern("1 is lost +3 +unknown .broker 1. +elect\n");
     rig.recovery(
         "--lost-brokers=1", "--all-offline-partitions", "--manual-recovery-output-file", "@p");
     assertThat(rig.elect("--path-to-json-file", "@p", "--yes").out())
-        .contains("lossy-0: broker 3 leads; lost: what only 1 had");
+        .contains("lossy-0: broker 3 leads; lost: unknown (broker 1)");
   }
 
   /** Broker 1 has loaded its logs. The second look fails; by the third it is back, or never. */

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.PlanFile;
-import dev.kafkarecovery.text.PostMortem;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.Charset;
@@ -14,9 +13,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
-import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -225,7 +222,7 @@ final class UserInputTest {
                     "--all-offline-partitions", "--automated-recovery", "--lost-brokers", " 1, 2 9")
                 .err())
         .containsSubsequence(
-            "WARNING: broker 2", "LIVE", "WARNING: broker 9", "UNKNOWN", "To elect")
+            "WARNING: broker 2", "LIVE", "WARNING: broker 9", "UNKNOWN", "To go on")
         .doesNotContain("WARNING: broker 1");
   }
 
@@ -273,18 +270,14 @@ final class UserInputTest {
     rig.file("p", PLAN.replace("2", "2,note:'" + text + "'"));
     assertThat(rig.elect("--path-to-json-file=@p", "--dry-run", "--output=markdown").out())
         .contains(escaped);
+    rig.elect("--path-to-json-file=@p", "--yes", "--cluster", text);
     assertThat(
-            new PostMortem(
-                    text,
-                    Instant.EPOCH,
-                    Instant.EPOCH,
-                    List.of(),
-                    List.of(),
-                    Set.of(),
-                    List.of(),
-                    List.of(text))
-                .markdown())
-        .contains("# Recovery of " + escaped, "\n- " + escaped);
+            rig.read(
+                rig.files().stream()
+                    .filter(name -> name.endsWith(".md"))
+                    .findFirst()
+                    .orElseThrow()))
+        .contains("# Recovery of " + escaped, "Note: " + escaped);
   }
 
   @Test

@@ -10,7 +10,7 @@ import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.fake.FakeCluster;
-import dev.kafkarecovery.files.FileJournal;
+import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Depth;
 import dev.kafkarecovery.terminal.Display;
@@ -59,8 +59,7 @@ class ConsoleRig implements Display {
   /** What a look at the cluster does not show. */
   final List<Gap> gaps = new ArrayList<>();
 
-  /** Whether nothing can be written to the journal. */
-  boolean diskFull;
+  final Path journal;
 
   /** Elections and questions to the cluster wait while this is true. */
   boolean held;
@@ -82,6 +81,7 @@ class ConsoleRig implements Display {
   ConsoleRig(Path folder, boolean live, String readOnly, boolean ascii) {
     Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
     cluster = new FakeCluster(clock);
+    journal = folder.resolve("journal.jsonl");
     watcher = new Watcher(cluster, ConsoleSettings.DEFAULT, this::see, this::fail);
     ConsoleProgram.Setup setup =
         new ConsoleProgram.Setup(
@@ -92,7 +92,7 @@ class ConsoleRig implements Display {
             Optional.of(readOnly).filter(why -> !why.isEmpty()),
             Set.of(),
             new BrokerDisks(List.of()),
-            () -> journal(folder.resolve("journal.jsonl"), clock),
+            new JournalStore(Optional.of(journal), folder, folder, clock),
             id -> salvage,
             id -> List.of(),
             listener -> Optional.empty(),
@@ -111,12 +111,14 @@ class ConsoleRig implements Display {
     app.open(new MainScreen(app, session));
   }
 
-  private FileJournal journal(Path file, Clock clock) {
-    FileJournal journal = FileJournal.open(file, clock);
-    if (diskFull) {
-      journal.close();
-    }
-    return journal;
+  /** The console as its command set it up, on a fake cluster. */
+  ConsoleRig(ConsoleProgram.Setup setup) {
+    cluster = (FakeCluster) setup.cluster().orElseThrow();
+    journal = setup.journals().folder();
+    watcher = new Watcher(cluster, setup.settings(), this::see, this::fail);
+    app = new App(setup.clock(), /* ascii= */ false, this::interrupt, this::electing);
+    session = new Session(app, setup, background::add);
+    app.open(new MainScreen(app, session));
   }
 
   /** Brings about {@link #night} and looks at it. */
@@ -127,7 +129,7 @@ class ConsoleRig implements Display {
   }
 
   private boolean electing() {
-    return session.electing();
+    return session.changes().running();
   }
 
   private void interrupt() {
@@ -198,7 +200,7 @@ class ConsoleRig implements Display {
     app.post(
         () -> {
           session.trouble(Optional.empty());
-          session.incident().see(large(look.snapshot()), look.led()).forEach(app::say);
+          session.see(new Watcher.Look(large(look.snapshot()), look.led()));
           session.incident().recovery(Map.copyOf(recovery));
         });
     Thread.currentThread().interrupt();

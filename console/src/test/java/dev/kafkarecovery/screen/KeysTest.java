@@ -219,7 +219,7 @@ class KeysTest {
     console.held = false;
     console.text();
     assertThat(console.text()).contains("The elections are over: l shows the report.");
-    assertThat(console.press("l").text()).contains("2 of 33 partitions have a leader again");
+    assertThat(console.press("l").text()).contains("2 of 33 partitions are back online");
   }
 
   @Test
@@ -245,7 +245,7 @@ class KeysTest {
   @Test
   void a_lost_broker_is_not_waited_for() {
     assertThat(show(Scene.MAIN).row("sync on 106")).contains("start 106 if intact, or elect");
-    assertThat(show(Scene.BROKER_LOST).row("what only 106 had")).endsWith(" elect");
+    assertThat(show(Scene.BROKER_LOST).row("unknown (broker 106)")).endsWith(" elect");
   }
 
   @Test
@@ -264,7 +264,7 @@ class KeysTest {
     ConsoleRig console = show(Scene.BEGIN_ANEW).press("enter");
     assertThat(console.cluster.orders()).isEmpty();
     console.press("empty 1", "enter");
-    assertThat(console.text()).contains("All records: new, empty replicas were made");
+    assertThat(console.text()).contains("Partition 0: recreated empty");
     console.look();
     assertThat(console.cluster.state(new TopicPartition("archive", 0)))
         .satisfies(state -> assertThat(state.leader()).isPresent())
@@ -275,22 +275,22 @@ class KeysTest {
   void leaving_ends_the_making_of_empty_replicas_and_the_report_tells_it() {
     ConsoleRig console = show(Scene.BEGIN_ANEW);
     console.held = true;
-    assertThat(console.press("empty 1", "enter", "q").text()).contains("Leave?");
+    assertThat(console.press("empty 1", "enter", "escape", "q").text()).contains("Leave?");
     console.press("y");
-    console.session.stop();
+    console.session.changes().stop();
     console.work();
     assertThat(console.cluster.orders()).isEmpty();
-    assertThat(console.session.report())
-        .contains("- Without new replicas: archive-0 (nothing was sent).");
-    assertThat(console.session.failed()).isTrue();
+    assertThat(console.session.changes().report())
+        .anyMatch(line -> line.contains("still offline, was not sent"));
+    assertThat(console.session.changes().failed()).isTrue();
   }
 
   @Test
-  void without_a_journal_no_partition_begins_anew() {
+  void without_a_journal_no_partition_begins_anew() throws IOException {
     ConsoleRig console = show(Scene.BEGIN_ANEW);
-    console.diskFull = true;
-    assertThat(console.press("empty 1", "enter").text()).contains("nothing was sent; the journal");
-    assertThat(console.session.incident().begunAnew()).isEmpty();
+    Files.createDirectory(console.journal);
+    assertThat(console.press("empty 1", "enter").text()).contains("Nothing was sent: the journal");
+    assertThat(console.session.incident().ledAgain()).isEmpty();
     assertThat(console.cluster.orders()).isEmpty();
   }
 

@@ -72,7 +72,7 @@ final class AdviceTest {
                     missing(Reason.NO_REPLICA),
                     partition("alone", 0).onDisk(3, "0:5").isr(3))))
         .contains(
-            "KEEP IT DOWN: lost records of 1 partition",
+            "KEEP IT DOWN: would lose records of 1 partition",
             "keep 3 down, elect",
             "keep 3 down for now")
         .doesNotContain("start 3", "brings back", "Bring ");

@@ -18,6 +18,7 @@ import dev.kafkarecovery.plan.Decision.Kind;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.plan.Situation;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -94,10 +95,10 @@ class SentencesTest {
   @ParameterizedTest
   @MethodSource("decisions")
   void decisions(Decision decision) {
-    clause(DecisionText.cause(decision));
+    clause(SituationText.cause(Situation.of(decision)));
     clause(DecisionText.loss(decision));
     if (decision.kind() != Kind.HAS_LEADER) {
-      clause(DecisionText.nextStep(decision));
+      clause(SituationText.nextStep(Situation.of(decision), decision.timeLeft()));
     }
     assertThat(DecisionText.sentences(decision, RECOVERY))
         .isNotEmpty()
@@ -113,7 +114,8 @@ class SentencesTest {
   void what_keeps_logs_from_being_read_is_named(Observed.Reason reason, String cause) {
     PartitionState unread =
         one().replica(1, Replica.State.ONLINE, Observed.unknown(reason, "")).isr(1).build();
-    assertThat(DecisionText.cause(RecoveryPlanner.SNAPSHOT_ONLY.decide(unread))).isEqualTo(cause);
+    assertThat(SituationText.cause(Situation.of(RecoveryPlanner.SNAPSHOT_ONLY.decide(unread))))
+        .isEqualTo(cause);
   }
 
   @Test
@@ -134,9 +136,11 @@ class SentencesTest {
   void partitions_with_one_cause_have_one_next_step() {
     Map<String, String> steps = new HashMap<>();
     for (Decision decision : decisions()) {
-      String step = DecisionText.nextStep(decision);
-      assertThat(steps.merge(DecisionText.cause(decision), step, (first, next) -> first))
-          .as(DecisionText.cause(decision))
+      String step = SituationText.nextStep(Situation.of(decision), decision.timeLeft());
+      assertThat(
+              steps.merge(
+                  SituationText.cause(Situation.of(decision)), step, (first, next) -> first))
+          .as(SituationText.cause(Situation.of(decision)))
           .isEqualTo(step);
     }
   }
@@ -171,7 +175,7 @@ class SentencesTest {
       clause(ResultText.order(new OrderResult(one().build().id(), List.of(1, 2), code, "POLICY")));
     }
     for (Note.Kind kind : Note.Kind.values()) {
-      sentence(ResultText.note(new Note(kind, "the disk is full")));
+      sentence(ResultText.note(new Note(kind, "The disk is full")));
     }
     for (Observed.Reason reason : Observed.Reason.values()) {
       clause(DecisionText.unknown(new Observed.Unknown<>(reason, "no answer")));

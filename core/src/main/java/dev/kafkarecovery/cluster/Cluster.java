@@ -19,6 +19,12 @@ public interface Cluster extends AutoCloseable {
    */
   ClusterSnapshot snapshot(Targets targets, Duration timeLimit) throws InterruptedException;
 
+  /** The leader epoch of every partition without a leader, by the metadata alone. */
+  Map<TopicPartition, Integer> offline(Duration timeLimit) throws InterruptedException;
+
+  /** Whether this user lacks ALTER on the cluster, which elections and reassignments need. */
+  boolean deniesChanges(Duration timeLimit) throws InterruptedException;
+
   /** Who leads these partitions. One that does not exist is missing. */
   Map<TopicPartition, Leadership> leaders(Set<TopicPartition> partitions, Duration timeLimit)
       throws InterruptedException;

@@ -16,6 +16,9 @@ public record Dependents(
     boolean complete) {
   public static final Dependents NONE = new Dependents(Map.of(), Map.of(), /* complete= */ true);
 
+  public static final Dependents UNKNOWN =
+      new Dependents(Map.of(), Map.of(), /* complete= */ false);
+
   public Dependents {
     committed = Map.copyOf(committed);
     openTransactions = Map.copyOf(openTransactions);

@@ -14,6 +14,8 @@ import java.util.OptionalLong;
  * @param highWatermark what this replica knows to be committed; out of date after a kill
  * @param lastTimestampMs the time of the last record, in milliseconds since 1970
  * @param localStartOffset present if the records before this offset are only in tiered storage
+ * @param sparse present if offsets may outnumber records, because of compaction or transaction
+ *     markers
  */
 public record ReplicaLog(
     long startOffset,
@@ -21,7 +23,8 @@ public record ReplicaLog(
     List<EpochEnd> epochs,
     long highWatermark,
     OptionalLong lastTimestampMs,
-    OptionalLong localStartOffset) {
+    OptionalLong localStartOffset,
+    Optional<Boolean> sparse) {
   /** The epoch of a log that knows none: nothing was written, or all records were deleted. */
   public static final int NO_EPOCH = -1;
 
@@ -40,7 +43,14 @@ public record ReplicaLog(
       List<EpochEnd> epochs,
       long highWatermark,
       OptionalLong lastTimestampMs) {
-    this(startOffset, endOffset, epochs, highWatermark, lastTimestampMs, OptionalLong.empty());
+    this(
+        startOffset,
+        endOffset,
+        epochs,
+        highWatermark,
+        lastTimestampMs,
+        OptionalLong.empty(),
+        Optional.empty());
   }
 
   /** The leader epoch of the last record; {@link #NO_EPOCH} if there is none. */
@@ -87,7 +97,13 @@ public record ReplicaLog(
 
   public ReplicaLog withEpochs(List<EpochEnd> newEpochs) {
     return new ReplicaLog(
-        startOffset, endOffset, newEpochs, highWatermark, lastTimestampMs, localStartOffset);
+        startOffset,
+        endOffset,
+        newEpochs,
+        highWatermark,
+        lastTimestampMs,
+        localStartOffset,
+        sparse);
   }
 
   /** The same log, whose records before this offset are only in tiered storage. */
@@ -99,7 +115,8 @@ public record ReplicaLog(
         epochs,
         highWatermark,
         lastTimestampMs,
-        localStart > startOffset ? OptionalLong.of(localStart) : OptionalLong.empty());
+        localStart > startOffset ? OptionalLong.of(localStart) : OptionalLong.empty(),
+        sparse);
   }
 
   /** True if it ends in message format v0 or v1, which has no leader epochs. */
@@ -110,5 +127,19 @@ public record ReplicaLog(
   /** True if both logs end with the same record. */
   public boolean sameEnd(ReplicaLog other) {
     return lastEpoch() == other.lastEpoch() && endOffset == other.endOffset;
+  }
+
+  /** The same log, marked as {@link #sparse} if the condition holds. */
+  public ReplicaLog sparseIf(boolean condition) {
+    return condition
+        ? new ReplicaLog(
+            startOffset,
+            endOffset,
+            epochs,
+            highWatermark,
+            lastTimestampMs,
+            localStartOffset,
+            Optional.of(true))
+        : this;
   }
 }

@@ -92,7 +92,10 @@ final class LogScan {
                 last == null || last.maxTimestamp() < 0
                     ? OptionalLong.empty()
                     : OptionalLong.of(last.maxTimestamp()))
-            .offloadedBefore(localStart));
+            .offloadedBefore(localStart)
+            .sparseIf(
+                (last != null && last.isTransactional())
+                    || (first != null && first.isTransactional())));
   }
 
   private interface SegmentRead {

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.ControllerAnswer.Status;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.PlannedElection;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,10 +47,19 @@ final class ControllerRequests {
         });
   }
 
-  /** Gives partitions other replicas. */
-  Map<TopicPartition, ControllerAnswer> assign(Map<TopicPartition, List<Integer>> replicas)
+  /**
+   * Gives partitions other replicas.
+   *
+   * @param before their assignments so far, for the journal
+   */
+  Map<TopicPartition, ControllerAnswer> assign(
+      Map<TopicPartition, List<Integer>> replicas, Map<TopicPartition, List<Integer>> before)
       throws InterruptedException {
-    return send("replicas", replicas, cluster::assign);
+    return send(
+        "replicas",
+        replicas,
+        Map.of("before", byName(only(before, replicas.keySet()))),
+        cluster::assign);
   }
 
   /** Sets the orders of these changes. */
@@ -75,10 +85,18 @@ final class ControllerRequests {
 
   private <V> Map<TopicPartition, ControllerAnswer> send(
       String name, Map<TopicPartition, V> all, Request<V> request) throws InterruptedException {
+    return send(name, all, Map.of(), request);
+  }
+
+  private <V> Map<TopicPartition, ControllerAnswer> send(
+      String name, Map<TopicPartition, V> all, Map<String, Object> fields, Request<V> request)
+      throws InterruptedException {
     if (all.isEmpty()) {
       return Map.of();
     }
-    journal.write(name + "-sent", Map.of("partitions", byName(all)));
+    Map<String, Object> line = new TreeMap<>(fields);
+    line.put("partitions", byName(all));
+    journal.write(name + "-sent", line);
     Map<TopicPartition, ControllerAnswer> answers = new HashMap<>(request.send(all));
     Map<TopicPartition, String> errors = new HashMap<>();
     answers.forEach((id, answer) -> errors.put(id, answer.text()));
@@ -92,14 +110,15 @@ final class ControllerRequests {
         });
     if (tooLarge.size() > 1) {
       int half = tooLarge.size() / 2;
-      answers.putAll(send(name, only(all, tooLarge.subList(0, half)), request));
-      answers.putAll(send(name, only(all, tooLarge.subList(half, tooLarge.size())), request));
+      answers.putAll(send(name, only(all, tooLarge.subList(0, half)), fields, request));
+      answers.putAll(
+          send(name, only(all, tooLarge.subList(half, tooLarge.size())), fields, request));
     }
     return answers;
   }
 
   private static <V> Map<TopicPartition, V> only(
-      Map<TopicPartition, V> all, List<TopicPartition> ids) {
+      Map<TopicPartition, V> all, Collection<TopicPartition> ids) {
     Map<TopicPartition, V> some = new HashMap<>(all);
     some.keySet().retainAll(ids);
     return some;

@@ -7,6 +7,8 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.Preconditions;
+import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.ResultCode;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -88,6 +90,48 @@ public record ElectionResult(
             ? ResultCode.HAS_LEADER
             : lossless ? ResultCode.CAME_BACK : ResultCode.CAME_BACK_WITH_LOSS;
     return new ElectionResult(election, code, leader, Optional.of(seen), "");
+  }
+
+  /** The result for a partition that got a leader although no election was planned. */
+  public static ElectionResult returned(PartitionState before, PartitionState now) {
+    return notElected(
+        new PlannedElection(now.id(), now.leader().orElse(-1), Optional.empty(), /* note= */ ""),
+        Optional.of(before),
+        now);
+  }
+
+  /**
+   * The result of an election that must not be sent; empty if it can be. The review and the check
+   * right before the request both use this.
+   *
+   * @param before the partition when it was first seen without a leader
+   * @param now empty if it does not exist
+   */
+  public static Optional<ElectionResult> ifNotToBeSent(
+      PlannedElection election,
+      RecoveryPlan plan,
+      String clusterId,
+      Optional<PartitionState> before,
+      Optional<PartitionState> now) {
+    if (plan.clusterId().filter(id -> !id.equals(clusterId)).isPresent()) {
+      return Optional.of(unsent(election, ResultCode.OTHER_CLUSTER, now, clusterId));
+    }
+    if (now.isEmpty()) {
+      return Optional.of(unsent(election, ResultCode.UNKNOWN_PARTITION, now, ""));
+    }
+    return Preconditions.violated(election, now.get(), plan.declaredLost())
+        .map(
+            code ->
+                code == ResultCode.HAS_LEADER
+                    ? notElected(election, before, now.get())
+                    : unsent(election, code, now, ""));
+  }
+
+  /** The result of an election that changed nothing. */
+  public static ElectionResult unsent(
+      PlannedElection election, ResultCode code, Optional<PartitionState> seen, String detail) {
+    return new ElectionResult(
+        election, code, seen.map(PartitionState::leader).orElse(OptionalInt.empty()), seen, detail);
   }
 
   /**

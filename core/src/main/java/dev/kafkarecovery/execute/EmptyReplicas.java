@@ -1,34 +1,35 @@
 package dev.kafkarecovery.execute;
 
-import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
-import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.ControllerAnswer.Status;
-import dev.kafkarecovery.cluster.Leadership;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.ResultCode;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
- * Gives partitions whose replicas are all lost new ones, without records, on live brokers. A
- * reassignment adds them, an unclean election makes one the leader, and the same reassignment sent
- * once more lets go of the lost ones (docs/kafka-facts.md).
+ * Gives partitions whose replicas are all lost new, empty ones on live brokers. A reassignment adds
+ * them, an unclean election makes one the leader, and the same reassignment sent once more removes
+ * the lost ones (docs/kafka-facts.md).
  */
 public final class EmptyReplicas {
   private static final long PAUSE_MS = 500;
@@ -37,168 +38,182 @@ public final class EmptyReplicas {
   private final Journal journal;
   private final ControllerRequests requests;
   private final ExecutionSettings settings;
+  private final Map<TopicPartition, List<Integer>> wanted;
+  private final Set<TopicPartition> open;
 
-  /** Partitions that get none, and why. */
-  private final Map<TopicPartition, String> leftAlone = new TreeMap<>();
+  /** What is known of each partition so far. */
+  private final Map<TopicPartition, ElectionResult> results = new TreeMap<>();
 
-  /** The replicas that partitions had before they were given new ones. */
+  /** The assignments before the new replicas were added. */
   private final Map<TopicPartition, List<Integer>> before = new HashMap<>();
 
-  public EmptyReplicas(Cluster cluster, Journal journal, ExecutionSettings settings) {
+  /** Elections that the controller may have carried out. They are never sent again. */
+  private final Set<TopicPartition> elected = new HashSet<>();
+
+  /**
+   * @param wanted the new replicas of each partition, the leader first
+   */
+  public EmptyReplicas(
+      Cluster cluster,
+      Journal journal,
+      ExecutionSettings settings,
+      Map<TopicPartition, List<Integer>> wanted) {
     this.cluster = cluster;
     this.journal = journal;
     this.requests = new ControllerRequests(cluster, journal);
     this.settings = settings;
+    this.wanted = Map.copyOf(wanted);
+    this.open = new HashSet<>(wanted.keySet());
   }
 
   /**
-   * Where they go: live brokers in turn, as many as there were replicas if there are so many. Never
-   * to a broker that had one: it may have come back with its records.
+   * Creates them and waits until they serve. Once begun it is not stopped, because half of it would
+   * leave a partition without a leader; an interrupt ends it at once.
    */
-  public static Map<TopicPartition, List<Integer>> choose(
-      ClusterSnapshot snapshot, Collection<PartitionState> partitions) {
-    Map<TopicPartition, List<Integer>> chosen = new TreeMap<>();
-    for (PartitionState partition : partitions) {
-      List<Integer> live =
-          snapshot.brokers().stream()
-              .filter(Broker::live)
-              .map(Broker::id)
-              .filter(id -> partition.replica(id).isEmpty())
-              .sorted()
-              .toList();
-      List<Integer> replicas = new ArrayList<>();
-      for (int n = 0; n < Math.min(live.size(), partition.replicas().size()); n++) {
-        replicas.add(live.get((partition.id().partition() + n) % live.size()));
-      }
-      chosen.put(partition.id(), replicas);
-    }
-    return chosen;
-  }
-
-  /**
-   * Does it, and waits until they are served.
-   *
-   * @param clusterId for the journal
-   * @param wanted the new replicas of each partition, the leader first
-   * @return those that are not served by their new replicas alone, and what is known of them
-   */
-  public Map<TopicPartition, String> create(
-      String clusterId, Map<TopicPartition, List<Integer>> wanted, BooleanSupplier stop)
-      throws InterruptedException {
-    Map<TopicPartition, String> open = new TreeMap<>();
-    wanted.forEach(
-        (id, brokers) -> {
-          if (brokers.isEmpty()) {
-            leftAlone.put(id, "no other broker is live");
-          } else {
-            open.put(id, "nothing was sent");
-          }
-        });
-    if (stop.getAsBoolean() || open.isEmpty()) {
-      open.putAll(leftAlone);
-      return open;
-    }
+  public RecoveryReport create(String clusterId, BooleanSupplier stop) {
+    open.forEach(id -> note(id, ResultCode.NOT_STARTED, OptionalInt.empty(), ""));
+    List<Note> notes = new ArrayList<>();
+    boolean stopped = stop.getAsBoolean();
     try {
-      journal.write("run-started", Map.of("clusterId", clusterId, "emptyReplicas", wanted.size()));
-      long end = System.nanoTime() + settings.verifyTimeout().toNanos();
-      // What has begun goes on: half of it would leave a partition without a leader.
-      while (!open.isEmpty() && System.nanoTime() < end) {
-        try {
-          step(wanted, open);
-        } catch (ClusterException e) {
-          // Nobody answers at the moment.
-        }
-        if (!open.isEmpty()) {
-          TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
-        }
+      if (!stopped && !open.isEmpty()) {
+        journal.write(
+            "run-started", Map.of("clusterId", clusterId, "emptyReplicas", wanted.size()));
+        stepUntilServed();
+        Map<String, ResultCode> left = new TreeMap<>();
+        results.values().stream()
+            .filter(one -> one.code() != ResultCode.ELECTED)
+            .forEach(one -> left.put(one.id().toString(), one.code()));
+        journal.write("run-ended", Map.of("notServed", left, "partitions", Map.of()));
       }
-      Map<String, String> left = new TreeMap<>();
-      open.forEach((id, why) -> left.put(id.toString(), why));
-      leftAlone.forEach((id, why) -> left.put(id.toString(), why));
-      journal.write("run-ended", Map.of("notServed", left, "partitions", Map.of()));
     } catch (UncheckedIOException e) {
-      // Nothing more was sent, and what was sent must be reported.
-      open.replaceAll((id, why) -> "%s; %s".formatted(why, e.getMessage()));
+      notes.add(new Note(Note.Kind.JOURNAL, String.valueOf(e.getMessage())));
+      stopped = true;
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      stopped = true;
     }
-    open.putAll(leftAlone);
-    return open;
+    return new RecoveryReport(List.copyOf(results.values()), List.of(), notes, stopped);
+  }
+
+  private void stepUntilServed() throws InterruptedException {
+    long end = System.nanoTime() + settings.verifyTimeout().toNanos();
+    while (!open.isEmpty() && System.nanoTime() < end) {
+      try {
+        step();
+      } catch (ClusterException e) {
+        // No broker answers at the moment.
+      }
+      if (!open.isEmpty()) {
+        TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
+      }
+    }
   }
 
   /** Sends what each partition needs next, by what the cluster shows. */
-  private void step(Map<TopicPartition, List<Integer>> wanted, Map<TopicPartition, String> open)
-      throws InterruptedException {
+  private void step() throws InterruptedException {
     Map<TopicPartition, List<Integer>> assign = new HashMap<>();
     Map<TopicPartition, List<Integer>> undo = new HashMap<>();
     Map<TopicPartition, PlannedElection> elect = new HashMap<>();
     Map<TopicPartition, Integer> led = new HashMap<>();
-    Targets targets = Targets.of(Set.copyOf(open.keySet()));
-    for (PartitionState now : cluster.snapshot(targets, settings.readTimeout()).partitions()) {
+    for (PartitionState now :
+        cluster.snapshot(Targets.of(open), settings.readTimeout()).partitions()) {
       TopicPartition id = now.id();
-      List<Integer> replicas = Optional.ofNullable(wanted.get(id)).orElseThrow();
-      Optional<String> better = better(now, replicas);
-      if (better.isPresent()) {
-        leftAlone.put(id, better.get());
+      if (oldReplicaIsBack(now)) {
+        note(id, ResultCode.REPLICA_RETURNED, OptionalInt.empty(), "");
         open.remove(id);
-        Optional.ofNullable(before.get(id)).ifPresent(old -> undo.put(id, old));
-      } else if (!now.assignment().containsAll(replicas)) {
-        before.putIfAbsent(id, now.brokers(one -> !one.is(Replica.Restriction.UNREGISTERED)));
-        assign.put(id, replicas);
-      } else if (now.offline()) {
-        elect.put(
-            id, new PlannedElection(id, replicas.get(0), Optional.empty(), "an empty replica"));
-      } else {
+        List<Integer> unregistered = now.brokers(one -> one.is(Replica.Restriction.UNREGISTERED));
+        Optional.ofNullable(before.get(id))
+            .ifPresent(
+                old ->
+                    undo.put(
+                        id,
+                        old.stream().filter(broker -> !unregistered.contains(broker)).toList()));
+      } else if (!now.assignment().containsAll(replicas(id))) {
+        before.putIfAbsent(id, now.assignment());
+        assign.put(id, replicas(id));
+      } else if (!now.offline()) {
         now.leader().ifPresent(leader -> led.put(id, leader));
+      } else if (!elected.contains(id)) {
+        elect.put(id, election(id));
       }
     }
     requests
-        .assign(undo)
+        .assign(undo, wanted)
+        .forEach(
+            (id, answer) ->
+                note(
+                    id,
+                    ResultCode.REPLICA_RETURNED,
+                    OptionalInt.empty(),
+                    answer.status() == Status.DONE ? "" : answer.text()));
+    if (!led.isEmpty()) {
+      // Not by the snapshot: it also lists replicas that are only on disks.
+      cluster
+          .leaders(Set.copyOf(led.keySet()), settings.readTimeout())
+          .forEach(
+              (id, shown) -> {
+                if (shown.replicas().size() > replicas(id).size()) {
+                  led.remove(id);
+                  assign.put(id, replicas(id));
+                }
+              });
+    }
+    requests.assign(assign, before).forEach(this::answered);
+    requests
+        .elect(
+            elect,
+            ids -> {
+              elected.addAll(ids);
+              ids.forEach(id -> answered(id, SentElections.NO_ANSWER));
+            })
         .forEach(
             (id, answer) -> {
-              if (answer.status() != Status.DONE) {
-                leftAlone.merge(
-                    id,
-                    "reassign it to those of its old replicas that are up (%s)"
-                        .formatted(answer.text()),
-                    "%s; %s"::formatted);
+              if (answer.status() == Status.NOT_TAKEN || answer.status() == Status.REFUSED) {
+                elected.remove(id);
               }
+              answered(id, answer);
             });
-    // Not by the snapshot: it has replicas that are on disks alone.
-    Map<TopicPartition, Leadership> leaders =
-        led.isEmpty()
-            ? Map.of()
-            : cluster.leaders(Set.copyOf(led.keySet()), settings.readTimeout());
-    leaders.forEach(
-        (id, shown) -> {
-          List<Integer> replicas = Optional.ofNullable(wanted.get(id)).orElseThrow();
-          if (shown.replicas().size() > replicas.size()) {
-            led.remove(id);
-            assign.put(id, replicas);
-          }
-        });
-    requests.assign(assign).forEach((id, answer) -> open.put(id, said("new replicas", answer)));
-    requests
-        .elect(elect, ids -> {})
-        .forEach((id, answer) -> open.put(id, said("the election", answer)));
-    cluster.served(led, settings.readTimeout()).forEach(open::remove);
-  }
-
-  /** Why the partition needs no new replicas any more; empty once one of these leads. */
-  private static Optional<String> better(PartitionState now, List<Integer> replicas) {
-    if (!now.offline()) {
-      return replicas.contains(now.leader().orElse(-1))
-          ? Optional.empty()
-          : Optional.of("has a leader again");
+    for (TopicPartition id : cluster.served(led, settings.readTimeout())) {
+      note(id, ResultCode.ELECTED, OptionalInt.of(Objects.requireNonNull(led.get(id))), "");
+      open.remove(id);
     }
-    return now.replicas().stream()
-        .filter(one -> one.online() && !replicas.contains(one.broker()))
-        .filter(one -> !one.log().isUnknown(Reason.NO_REPLICA))
-        .map(one -> "broker %d came back".formatted(one.broker()))
-        .findFirst();
   }
 
-  private static String said(String what, ControllerAnswer answer) {
-    return answer.status() == Status.DONE
-        ? what + " accepted, but no leader answers yet"
-        : "%s refused: %s".formatted(what, answer.text());
+  private boolean oldReplicaIsBack(PartitionState now) {
+    List<Integer> fresh = replicas(now.id());
+    return now.offline()
+        ? now.replicas().stream()
+            .anyMatch(
+                one ->
+                    one.online()
+                        && !fresh.contains(one.broker())
+                        && !one.log().isUnknown(Reason.NO_REPLICA))
+        : !fresh.contains(now.leader().orElse(-1));
+  }
+
+  private void answered(TopicPartition id, ControllerAnswer answer) {
+    ResultCode code =
+        switch (answer.status()) {
+          case DONE, NOT_NEEDED, UNKNOWN -> ResultCode.NO_LEADER_YET;
+          case NOT_TAKEN -> ResultCode.NO_CONTROLLER;
+          case REFUSED, TOO_LARGE -> ResultCode.REFUSED;
+        };
+    note(
+        id,
+        elected.contains(id) ? ResultCode.NO_LEADER_YET : code,
+        OptionalInt.empty(),
+        answer.status() == Status.DONE ? "" : answer.text());
+  }
+
+  private void note(TopicPartition id, ResultCode code, OptionalInt leader, String detail) {
+    results.put(id, new ElectionResult(election(id), code, leader, Optional.empty(), detail));
+  }
+
+  private PlannedElection election(TopicPartition id) {
+    return new PlannedElection(id, replicas(id).get(0), Optional.empty(), "an empty replica");
+  }
+
+  private List<Integer> replicas(TopicPartition id) {
+    return Objects.requireNonNull(wanted.get(id));
   }
 }

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.execute;
 
+import java.nio.file.Path;
+
 /** Told how a run goes, on the thread that runs it. */
 public interface ExecutionListener {
   /** The steps of an election. */
@@ -7,7 +9,9 @@ public interface ExecutionListener {
     CHECKING,
     SAVING_RECORDS,
     ELECTING,
-    VERIFYING
+    VERIFYING,
+    /** For brokers that are starting; the other partitions are done. */
+    WAITING
   }
 
   ExecutionListener NONE =
@@ -18,6 +22,9 @@ public interface ExecutionListener {
         @Override
         public void onResult(ElectionResult result) {}
       };
+
+  /** The journal is open. From now on requests may be sent. */
+  default void onJournal(Path file) {}
 
   void onStep(Step step);
 

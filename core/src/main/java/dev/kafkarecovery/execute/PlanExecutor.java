@@ -12,7 +12,6 @@ import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.execute.RecordSaver.Saved;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.plan.PlannedElection;
-import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.ResultCode;
 import java.io.UncheckedIOException;
@@ -23,7 +22,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
@@ -251,26 +249,18 @@ public final class PlanExecutor {
   private List<ReadyElection> check(List<PlannedElection> elections) {
     List<ReadyElection> ready = new ArrayList<>();
     for (PlannedElection election : elections) {
-      PartitionState partition = snapshots.partition(election.id()).orElse(null);
-      String clusterId = snapshots.clusterId();
-      if (plan.clusterId().filter(id -> !id.equals(clusterId)).isPresent()) {
-        settle(election, ResultCode.OTHER_CLUSTER, clusterId);
-      } else if (partition == null) {
-        settle(election, ResultCode.UNKNOWN_PARTITION, "");
-      } else {
-        Optional<ResultCode> violated =
-            Preconditions.violated(election, partition, plan.declaredLost());
-        if (violated.isEmpty()) {
-          ready.add(new ReadyElection(election, partition));
-        } else if (!sent.contains(election.id())) {
-          if (violated.get() == ResultCode.HAS_LEADER) {
-            settle(
-                ElectionResult.notElected(
-                    election, snapshots.whenOffline(election.id()), partition));
-          } else {
-            settle(election, violated.get(), "");
-          }
-        }
+      Optional<PartitionState> partition = snapshots.partition(election.id());
+      Optional<ElectionResult> result =
+          ElectionResult.ifNotToBeSent(
+              election,
+              plan,
+              snapshots.clusterId(),
+              snapshots.whenOffline(election.id()),
+              partition);
+      if (result.isEmpty()) {
+        ready.add(new ReadyElection(election, partition.orElseThrow()));
+      } else if (!sent.contains(election.id())) {
+        settle(result.get());
       }
     }
     return ready;
@@ -365,9 +355,7 @@ public final class PlanExecutor {
   }
 
   private void settle(PlannedElection election, ResultCode code, String detail) {
-    Optional<PartitionState> partition = snapshots.partition(election.id());
-    OptionalInt leader = partition.map(PartitionState::leader).orElse(OptionalInt.empty());
-    settle(new ElectionResult(election, code, leader, partition, detail));
+    settle(ElectionResult.unsent(election, code, snapshots.partition(election.id()), detail));
   }
 
   private void settle(ElectionResult result) {

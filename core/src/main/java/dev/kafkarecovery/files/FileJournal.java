@@ -47,24 +47,39 @@ public final class FileJournal implements Journal, AutoCloseable {
    * @throws FileException if it cannot be opened
    */
   public static FileJournal open(Path file, Clock clock) {
-    if (waitsForAReader(file)) {
-      throw new FileException(
-          "the journal %s cannot be opened: it is a pipe; name a file".formatted(file));
-    }
+    check(file);
     try {
       boolean made = !Files.exists(file);
-      if (!made && Files.isRegularFile(file) && !isJournal(file)) {
-        throw new FileException("%s is no journal: name another file".formatted(file));
-      }
-      if (Files.isRegularFile(file)) {
-        FileKind.JOURNAL.checkSize(file, Files.size(file));
-      }
       boolean torn = endsInMidLine(file);
       FileOutputStream output = new FileOutputStream(file.toFile(), /* append= */ true);
       if (torn) {
         output.write('\n');
       }
       return new FileJournal(file, clock, output, made);
+    } catch (IOException failure) {
+      throw new FileException(
+          "the journal %s cannot be opened: %s".formatted(file, openingFailure(file, failure)),
+          failure);
+    }
+  }
+
+  /**
+   * Finds what would keep {@link #open} from working, and creates nothing.
+   *
+   * @throws FileException naming it
+   */
+  static void check(Path file) {
+    try {
+      if (waitsForAReader(file)) {
+        throw new IOException("it is a pipe; name a file");
+      }
+      if (Files.isRegularFile(file) && !isJournal(file)) {
+        throw new FileException("%s is no journal: name another file".formatted(file));
+      }
+      Path written = Files.exists(file) ? file : file.toAbsolutePath().resolveSibling(".");
+      if (Files.isDirectory(file) || !Files.isWritable(written)) {
+        throw new IOException("permission denied");
+      }
     } catch (IOException failure) {
       throw new FileException(
           "the journal %s cannot be opened: %s".formatted(file, openingFailure(file, failure)),
@@ -84,7 +99,7 @@ public final class FileJournal implements Journal, AutoCloseable {
     line.put("event", event);
     line.putAll(fields);
     line.put("run", run);
-    if (!written) {
+    if (!written || event.equals("run-started")) {
       // Set by the launcher: asking Java for the host's name can take seconds.
       line.put("host", System.getProperty("recovery.host", ""));
       line.put("user", System.getProperty("user.name", ""));

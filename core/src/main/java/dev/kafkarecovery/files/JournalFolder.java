@@ -3,7 +3,9 @@ package dev.kafkarecovery.files;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermission;
 import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
@@ -65,7 +67,7 @@ public final class JournalFolder {
       Path folder, Instant now, Consumer<String> warnings, BiPredicate<Long, Instant> lives) {
     List<UnfinishedRun> runs = new ArrayList<>();
     long left = MOST_BYTES;
-    for (Named journal : newest(folder, now)) {
+    for (Named journal : newest(folder, now).stream().limit(MOST_FILES).toList()) {
       try {
         long size = Files.size(journal.file());
         if (size == 0 || lives.test(journal.pid(), journal.begun())) {
@@ -88,14 +90,39 @@ public final class JournalFolder {
     return runs;
   }
 
+  /** A moment as it is written in file names: {@code 20261130T040431Z}. */
+  public static String stamp(Instant moment) {
+    return TIME.format(moment);
+  }
+
+  /** The journals of the last 14 days. */
+  static List<Path> recent(Path folder, Instant now) {
+    return newest(folder, now).stream().map(Named::file).sorted().toList();
+  }
+
+  /** In a folder that anybody can write to, such as /tmp, only this user's files count. */
+  private static boolean trusted(Path folder, Path file) {
+    try {
+      if (!Files.getPosixFilePermissions(folder).contains(PosixFilePermission.OTHERS_WRITE)) {
+        return true;
+      }
+      // A container's user often has no name, so /proc tells more than user.name.
+      Path self = Path.of("/proc/self");
+      String user =
+          Files.exists(self) ? Files.getOwner(self).getName() : System.getProperty("user.name");
+      return Files.getOwner(file, LinkOption.NOFOLLOW_LINKS).getName().equals(user);
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
   private static List<Named> newest(Path folder, Instant now) {
     try (Stream<Path> files = Files.list(folder)) {
       return files
           .flatMap(file -> named(file).stream())
           .filter(journal -> journal.begun().isAfter(now.minus(OLDEST)))
-          .filter(journal -> Files.isRegularFile(journal.file()))
+          .filter(journal -> Files.isRegularFile(journal.file()) && trusted(folder, journal.file()))
           .sorted(Comparator.comparing(Named::begun).reversed())
-          .limit(MOST_FILES)
           .toList();
     } catch (IOException | UncheckedIOException none) {
       return List.of();

@@ -20,10 +20,13 @@ import java.util.regex.Pattern;
  * was cut short counts as not written. Any other line that is not understood is reported.
  */
 public final class JournalReader {
+  /** The name of the events that the incident report is computed from. */
+  public static final String HISTORY = "incident";
+
   private static final int VERSION = 2;
   private static final Pattern PARTITION = Pattern.compile("(.+)-(\\d{1,9})");
   private static final Set<String> NO_ORDER_CHANGE =
-      Set.of("election-sent", "election-answered", "replicas-sent", "replicas-answered");
+      Set.of("election-sent", "election-answered", "replicas-sent", "replicas-answered", HISTORY);
 
   /**
    * What a journal says.
@@ -210,11 +213,20 @@ public final class JournalReader {
   }
 
   private static Map<TopicPartition, JsonNode> partitions(JsonNode line) {
-    if (!line.path("partitions").isObject()) {
+    return byPartition(line.path("partitions"));
+  }
+
+  /**
+   * The entries of an object whose keys are partition names.
+   *
+   * @throws IllegalArgumentException if it is something else
+   */
+  public static Map<TopicPartition, JsonNode> byPartition(JsonNode named) {
+    if (!named.isObject()) {
       throw new IllegalArgumentException("its partitions are missing");
     }
     Map<TopicPartition, JsonNode> partitions = new HashMap<>();
-    for (Map.Entry<String, JsonNode> entry : line.path("partitions").properties()) {
+    for (Map.Entry<String, JsonNode> entry : named.properties()) {
       Matcher name = PARTITION.matcher(entry.getKey());
       if (!name.matches()) {
         throw new IllegalArgumentException("'%.60s' is not a partition".formatted(entry.getKey()));

@@ -163,6 +163,11 @@ public final class Json {
 
   private Json() {}
 
+  /** A value as a tree that can be edited before it is written. */
+  public static JsonNode tree(Object value) {
+    return MAPPER.valueToTree(value);
+  }
+
   /** One line. */
   public static String line(Object value) {
     return write(value, /* indented= */ false);

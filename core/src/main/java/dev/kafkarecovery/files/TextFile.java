@@ -157,4 +157,13 @@ public final class TextFile {
     String message = failure.getMessage();
     return message == null ? failure.getClass().getSimpleName() : message;
   }
+
+  /** Whether files can be created in this folder, once it and its missing parents are. */
+  public static boolean canCreateIn(Path folder) {
+    Path existing = folder.toAbsolutePath();
+    while (existing != null && !Files.exists(existing)) {
+      existing = existing.getParent();
+    }
+    return existing != null && Files.isDirectory(existing) && Files.isWritable(existing);
+  }
 }

@@ -18,24 +18,22 @@ import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.CreateTopicsRequestData;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaAssignment;
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
-import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
-import org.apache.kafka.common.requests.DescribeClusterRequest;
-import org.apache.kafka.common.requests.DescribeClusterResponse;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * How this cluster's controller treats reassignments.
  *
  * @param completion empty if unknown
  * @param restricted brokers that are down and that an assignment may not be able to name
+ * @param cordonBlocks false if the controller is known to accept assignments on cordoned brokers
  */
-record AssignmentRules(Optional<Completion> completion, Map<Integer, Restriction> restricted) {
+record AssignmentRules(
+    Optional<Completion> completion, Map<Integer, Restriction> restricted, boolean cordonBlocks) {
   private static final String METADATA_VERSION = "metadata.version";
   private static final int KAFKA_3_8 = 20;
   private static final int KAFKA_4_3 = 30;
@@ -51,28 +49,31 @@ record AssignmentRules(Optional<Completion> completion, Map<Integer, Restriction
         restricted.put(broker.id(), Restriction.POSSIBLY_UNREGISTERED);
       }
     }
-    return new AssignmentRules(Optional.empty(), restricted);
+    return new AssignmentRules(Optional.empty(), restricted, /* cordonBlocks= */ true);
   }
 
   /** Asks through a broker that reaches the controller. */
   static AssignmentRules read(
       BrokerConnection broker, Collection<Broker> brokers, Deadline deadline)
       throws BrokerException, InterruptedException {
-    Completion completion =
-        completion(
-            broker
-                .send(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class, deadline)
-                .data());
+    ApiVersionsResponseData versions =
+        broker.send(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class, deadline).data();
+    Completion completion = completion(versions);
     if (completion == Completion.ZOOKEEPER) {
       // It knows neither unregistered nor cordoned brokers.
-      return new AssignmentRules(Optional.of(completion), Map.of());
+      return new AssignmentRules(Optional.of(completion), Map.of(), /* cordonBlocks= */ false);
     }
     Map<Integer, Restriction> restricted = new HashMap<>(of(brokers).restricted);
     List<Integer> down = brokers.stream().filter(one -> !one.live()).map(Broker::id).toList();
-    if (!down.isEmpty() && mayCreateTopics(broker, deadline)) {
+    // Checked first, so that the probe leaves no denials in the authorizer's log.
+    if (!down.isEmpty() && new MetadataReader(broker, deadline).permits(AclOperation.CREATE)) {
       probe(broker, down, restricted, deadline);
     }
-    return new AssignmentRules(Optional.of(completion), restricted);
+    var supported = versions.supportedFeatures().find(METADATA_VERSION);
+    return new AssignmentRules(
+        Optional.of(completion),
+        restricted,
+        supported == null || supported.maxVersion() > KAFKA_4_3);
   }
 
   /**
@@ -91,21 +92,6 @@ record AssignmentRules(Optional<Completion> completion, Map<Integer, Restriction
     return supported.maxVersion() < KAFKA_4_3
         ? Completion.ALL_TARGETS
         : Completion.ADDED_UNLESS_SHRINKING;
-  }
-
-  /** Asked first, so that the probe leaves no denials in the authorizer's log. */
-  private static boolean mayCreateTopics(BrokerConnection broker, Deadline deadline)
-      throws BrokerException, InterruptedException {
-    int allowed =
-        broker
-            .send(
-                new DescribeClusterRequest.Builder(
-                    new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true)),
-                DescribeClusterResponse.class,
-                deadline)
-            .data()
-            .clusterAuthorizedOperations();
-    return Utils.from32BitField(allowed).contains(AclOperation.CREATE.code());
   }
 
   /**
@@ -165,12 +151,13 @@ record AssignmentRules(Optional<Completion> completion, Map<Integer, Restriction
                     Optional.ofNullable(all.get(partition.id()))
                         .map(one -> new Reassignment(one.adding(), one.removing(), completion))
                         .orElse(Reassignment.NONE)));
-    return restricted.isEmpty()
+    return restricted.isEmpty() && cordonBlocks
         ? moving
         : moving.mapReplicas(
             replica ->
                 replica.withRestriction(
                     Optional.ofNullable(restricted.get(replica.broker()))
-                        .or(replica::restriction)));
+                        .or(replica::restriction)
+                        .filter(kind -> cordonBlocks || kind != Restriction.CORDONED)));
   }
 }

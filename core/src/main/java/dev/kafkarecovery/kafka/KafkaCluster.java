@@ -36,6 +36,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** A real cluster, over the protocol of released brokers and, where there are any, add-ons. */
@@ -54,7 +55,7 @@ public final class KafkaCluster implements Cluster {
 
   private final ControllerClient controller;
   private final HiddenTopics hiddenTopics;
-  private final TieredTopics tieredTopics;
+  private final TopicSettings topics;
   private final Optional<AddOnClient> addOns;
   private final BrokerDisks disks;
   private final Clock clock;
@@ -69,7 +70,7 @@ public final class KafkaCluster implements Cluster {
     controllerBrokers = new BrokerClient(settings);
     controller = new ControllerClient(controllerBrokers, this::controllerRoute);
     hiddenTopics = new HiddenTopics(controllerBrokers);
-    tieredTopics = new TieredTopics(brokers);
+    topics = new TopicSettings(brokers);
   }
 
   /**
@@ -134,7 +135,7 @@ public final class KafkaCluster implements Cluster {
     List<PartitionState> wanted = new ArrayList<>(metadata.partitions());
     int listed = wanted.size();
     wanted.addAll(unlisted(targets, timeLimit));
-    List<PartitionState> collected = collector.collect(wanted, tieredTopics.of(wanted));
+    List<PartitionState> collected = collector.collect(wanted, topics.tiered(wanted));
     List<PartitionState> partitions = collected.subList(0, listed);
     List<Gap> gaps = new ArrayList<>(metadata.gaps());
     gaps.addAll(collector.gaps());
@@ -156,7 +157,7 @@ public final class KafkaCluster implements Cluster {
             metadata.brokers().values().stream().map(collector::withLogDirs).toList(),
             metadata.totalPartitions(),
             partitions.stream()
-                .map(partition -> rules.join().describe(partition, inFlight))
+                .map(partition -> rules.join().describe(topics.describe(partition), inFlight))
                 .toList(),
             gaps);
     return new Look(seen, found.way());
@@ -234,6 +235,19 @@ public final class KafkaCluster implements Cluster {
     Deadline deadline = Deadline.after(timeLimit);
     return brokers.askAny(
         broker -> new MetadataReader(broker, deadline).leaders(partitions), deadline);
+  }
+
+  @Override
+  public Map<TopicPartition, Integer> offline(Duration timeLimit) throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    return brokers.askAny(broker -> new MetadataReader(broker, deadline).offlineEpochs(), deadline);
+  }
+
+  @Override
+  public boolean deniesChanges(Duration timeLimit) throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    return brokers.askAny(
+        broker -> !new MetadataReader(broker, deadline).permits(AclOperation.ALTER), deadline);
   }
 
   @Override

@@ -23,6 +23,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
@@ -36,10 +37,12 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeClusterResponse;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsResponse;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.utils.Utils;
 
 /** Reads from one broker what the cluster's metadata says of brokers, partitions and topics. */
 final class MetadataReader {
@@ -110,6 +113,28 @@ final class MetadataReader {
   /** Whether a topic has partitions without a leader. */
   boolean offline(String topic) throws BrokerException, InterruptedException {
     return !found(metadata(Optional.of(Set.of(topic))), Targets.ALL_OFFLINE).isEmpty();
+  }
+
+  /** The leader epoch of every partition without a leader. */
+  Map<TopicPartition, Integer> offlineEpochs() throws BrokerException, InterruptedException {
+    return found(metadata(Optional.empty()), Targets.ALL_OFFLINE).stream()
+        .filter(one -> one.metadata().errorCode() != Errors.LISTENER_NOT_FOUND.code())
+        .collect(Collectors.toMap(Found::id, one -> one.metadata().leaderEpoch()));
+  }
+
+  /** Whether this user has a permission on the cluster. */
+  boolean permits(AclOperation operation) throws BrokerException, InterruptedException {
+    DescribeClusterRequestData request =
+        new DescribeClusterRequestData().setIncludeClusterAuthorizedOperations(true);
+    int allowed =
+        broker
+            .send(
+                new DescribeClusterRequest.Builder(request),
+                DescribeClusterResponse.class,
+                deadline)
+            .data()
+            .clusterAuthorizedOperations();
+    return Utils.from32BitField(allowed).contains(operation.code());
   }
 
   /** Who leads these partitions. */

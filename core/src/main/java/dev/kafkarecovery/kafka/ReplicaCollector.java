@@ -73,13 +73,16 @@ final class ReplicaCollector {
             answer
                 .why()
                 .ifPresent(why -> gaps.add(new Gap(Gap.Kind.BROKER_LOGS, "" + id, why.detail()))));
+    // Without a live replica, other brokers' directories matter: as a hint, and for new replicas.
+    boolean stranded =
+        partitions.stream().anyMatch(one -> one.replicas().stream().noneMatch(Replica::online));
     readStorage(
         byBroker,
         live.keySet().stream()
             .filter(
                 id ->
                     answers.get(id) instanceof Observed.Known<?>
-                        || (byBroker.isEmpty() && !disks.brokers().isEmpty()))
+                        || (stranded && !answers.containsKey(id)))
             .toList());
     int logDirs =
         storage.values().stream().mapToInt(one -> one.directories().size()).max().orElse(0);

@@ -249,11 +249,12 @@ final class ReplicaLogReader {
     return Optional.of(
         Observed.known(
             new ReplicaLog(
-                start,
-                end,
-                epoch < 0 ? List.of() : List.of(new EpochEnd(epoch, end)),
-                committed,
-                last.maxTimestamp() < 0 ? NO_TIMESTAMP : OptionalLong.of(last.maxTimestamp()))));
+                    start,
+                    end,
+                    epoch < 0 ? List.of() : List.of(new EpochEnd(epoch, end)),
+                    committed,
+                    last.maxTimestamp() < 0 ? NO_TIMESTAMP : OptionalLong.of(last.maxTimestamp()))
+                .sparseIf(last.isTransactional())));
   }
 
   /**

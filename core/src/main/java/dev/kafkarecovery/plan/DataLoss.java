@@ -5,12 +5,15 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * What electing one replica does to a partition's records, counted in offsets.
@@ -25,6 +28,7 @@ import java.util.Set;
  * @param revived records of another history that become current again
  * @param unseen brokers whose logs are unknown and may hold records that no other has
  * @param gone such brokers that were declared lost: what only they had is lost
+ * @param upperBound present if the counts are of offsets that may hold fewer records
  */
 public record DataLoss(
     OptionalLong lost,
@@ -32,23 +36,77 @@ public record DataLoss(
     long abandoned,
     long revived,
     List<Integer> unseen,
-    List<Integer> gone) {
+    List<Integer> gone,
+    Optional<Boolean> upperBound) {
   public static final DataLoss NONE =
       new DataLoss(OptionalLong.of(0), 0, 0, 0, List.of(), List.of());
+
+  public static final DataLoss UNKNOWN =
+      new DataLoss(OptionalLong.empty(), 0, 0, 0, List.of(), List.of());
 
   public DataLoss {
     unseen = List.copyOf(unseen);
     gone = List.copyOf(gone);
   }
 
+  public DataLoss(
+      OptionalLong lost,
+      long older,
+      long abandoned,
+      long revived,
+      List<Integer> unseen,
+      List<Integer> gone) {
+    this(lost, older, abandoned, revived, unseen, gone, Optional.empty());
+  }
+
+  /** What several elections lose together. */
+  public static DataLoss sum(Collection<DataLoss> losses) {
+    Set<Integer> unseen = new TreeSet<>();
+    Set<Integer> gone = new TreeSet<>();
+    boolean known = true;
+    Optional<Boolean> upperBound = Optional.empty();
+    long lost = 0;
+    long older = 0;
+    long abandoned = 0;
+    long revived = 0;
+    for (DataLoss loss : losses) {
+      known &= loss.lost.isPresent();
+      upperBound = upperBound.or(loss::upperBound);
+      lost += loss.lost.orElse(0);
+      older += loss.older;
+      abandoned += loss.abandoned;
+      revived += loss.revived;
+      unseen.addAll(loss.unseen);
+      gone.addAll(loss.gone);
+    }
+    return new DataLoss(
+        known ? OptionalLong.of(lost) : OptionalLong.empty(),
+        older,
+        abandoned,
+        revived,
+        List.copyOf(unseen),
+        List.copyOf(gone),
+        upperBound);
+  }
+
+  /** The brokers whose logs may add an unknown part to the loss. */
+  public List<Integer> unreadBrokers() {
+    return Stream.concat(unseen.stream(), gone.stream()).distinct().sorted().toList();
+  }
+
+  /** Whether it is certain that at most so many records are lost. */
+  public boolean atMost(long records) {
+    return unseen.isEmpty() && gone.isEmpty() && lost.isPresent() && lost.getAsLong() <= records;
+  }
+
   /** True if it is certain that no current record is lost. */
   public boolean none() {
-    return unseen.isEmpty() && gone.isEmpty() && lost.isPresent() && lost.getAsLong() == 0;
+    return atMost(0);
   }
 
   /** Whether whoever accepted this loss has accepted that one, which may have grown since. */
   public boolean covers(DataLoss now) {
-    return now.unseen.stream().allMatch(broker -> unseen.contains(broker) || gone.contains(broker))
+    return unreadBrokers().containsAll(now.unreadBrokers())
         && (lost.isEmpty() || (now.lost.isPresent() && now.lost.getAsLong() <= lost.getAsLong()));
   }
 
@@ -116,7 +174,12 @@ public record DataLoss(
         abandoned,
         Math.max(0, leader.endOffset() - Math.max(agreed.getAsLong(), leader.startOffset())),
         unseen,
-        gone);
+        gone,
+        newer + older + abandoned == 0
+            ? Optional.empty()
+            : partition.replicas().stream()
+                .flatMap(replica -> replica.log().asOptional().flatMap(ReplicaLog::sparse).stream())
+                .findFirst());
   }
 
   private record Range(long from, long to) {}

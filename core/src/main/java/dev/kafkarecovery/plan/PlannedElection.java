@@ -34,6 +34,11 @@ public record PlannedElection(TopicPartition id, int leader, Optional<Basis> bas
     }
   }
 
+  /** What was accepted to be lost; unknown without a basis. */
+  public DataLoss loss() {
+    return basis.map(Basis::loss).orElse(DataLoss.UNKNOWN);
+  }
+
   /** Whether it was certain that no current record is lost. */
   public boolean losesNothing() {
     return basis.filter(seen -> seen.loss().none()).isPresent();

@@ -38,7 +38,8 @@ public final class Preconditions {
         : Optional.of(ResultCode.LEADER_EPOCH_CHANGED);
   }
 
-  private static Optional<ResultCode> notElectable(int leader, PartitionState now) {
+  /** Why this broker cannot be elected now, whatever the plan; empty if it can. */
+  public static Optional<ResultCode> notElectable(int leader, PartitionState now) {
     Optional<Replica> replica = now.replica(leader);
     if (replica.isEmpty()) {
       return Optional.of(ResultCode.NOT_A_REPLICA);

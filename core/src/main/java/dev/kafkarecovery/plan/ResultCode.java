@@ -31,6 +31,10 @@ public enum ResultCode {
   /** A reassignment in flight removes the designated replica, or forbids the order it needs. */
   REASSIGNMENT(Outcome.SKIPPED),
   REASSIGNMENT_UNKNOWN(Outcome.SKIPPED),
+  /** No live broker can take a new, empty replica. */
+  NO_BROKER(Outcome.SKIPPED),
+  /** A replica is online again, so that no empty ones are needed. */
+  REPLICA_RETURNED(Outcome.SKIPPED),
   /** Its broker takes no replicas, so that the order cannot be changed. */
   CORDONED(Outcome.SKIPPED),
   /** Records that would be removed could not be saved first. */

@@ -1,6 +1,8 @@
 package dev.kafkarecovery.salvage;
 
 import dev.kafkarecovery.execute.RecordSaver;
+import dev.kafkarecovery.execute.RecordSaver.Removal;
+import dev.kafkarecovery.execute.RecordSaver.Saved;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +22,7 @@ public record BestEffortSaver(RecordSaver saver) implements RecordSaver {
         .forEach(
             (id, why) ->
                 notes.add(
-                    "records of %s were not saved (--elect-without-salvage): %s"
+                    "Records of %s were not saved (--elect-without-salvage): %s"
                         .formatted(id, why)));
     return new Saved(Map.of(), notes, saved.wrote());
   }

@@ -4,6 +4,7 @@ import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
 import dev.kafkarecovery.files.Json;
+import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.salvage.Salvage.Header;
 import dev.kafkarecovery.salvage.SavedRange.SavedFile;
 import java.io.IOException;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 
@@ -23,6 +25,9 @@ import org.apache.kafka.common.utils.Utils;
 final class Manifest implements AutoCloseable {
   /** Not the manifest itself: a process that closes a file that it has read loses its lock. */
   private static final String LOCK = "lock";
+
+  /** The folder of a console's run, and what a new volume comes with. */
+  private static final Pattern NEIGHBOUR = Pattern.compile("\\d{8}T\\d{6}Z-\\d+|lost\\+found");
 
   private final Path directory;
   private final FileChannel lock;
@@ -39,8 +44,8 @@ final class Manifest implements AutoCloseable {
     this.directory = directory;
     try {
       Files.createDirectories(directory);
-      checkContent(clusterId);
-      lock = lock();
+      checkContent(directory, clusterId);
+      lock = lock(directory);
     } catch (IOException e) {
       throw unusable(e);
     }
@@ -81,7 +86,25 @@ final class Manifest implements AutoCloseable {
     return new SalvageException("%s cannot be used".formatted(directory), cause);
   }
 
-  private void checkContent(String clusterId) throws IOException {
+  /** Makes the checks of the constructor, and creates nothing. */
+  static void check(Path directory, String clusterId) {
+    try {
+      if (!TextFile.canCreateIn(directory)) {
+        throw new SalvageException(
+            "%s is not a writable directory: name another".formatted(directory));
+      }
+      if (Files.exists(directory)) {
+        checkContent(directory, clusterId);
+      }
+      if (Files.exists(directory.resolve(LOCK))) {
+        lock(directory).close();
+      }
+    } catch (IOException e) {
+      throw new SalvageException("%s cannot be used".formatted(directory), e);
+    }
+  }
+
+  private static void checkContent(Path directory, String clusterId) throws IOException {
     Optional<Salvage> existing = ManifestReader.read(directory);
     if (existing.isPresent()) {
       String known = existing.get().clusterId();
@@ -94,14 +117,18 @@ final class Manifest implements AutoCloseable {
       return;
     }
     try (Stream<Path> files = Files.list(directory)) {
-      if (files.anyMatch(other -> !other.endsWith(LOCK) && !other.endsWith(Salvage.MANIFEST))) {
+      if (files.anyMatch(
+          other ->
+              !other.endsWith(LOCK)
+                  && !other.endsWith(Salvage.MANIFEST)
+                  && !NEIGHBOUR.matcher(String.valueOf(other.getFileName())).matches())) {
         throw new SalvageException(
             "%s holds other files: name a new or an empty directory".formatted(directory));
       }
     }
   }
 
-  private FileChannel lock() throws IOException {
+  private static FileChannel lock(Path directory) throws IOException {
     FileChannel channel = FileChannel.open(directory.resolve(LOCK), CREATE, WRITE);
     try {
       if (channel.tryLock() != null) {

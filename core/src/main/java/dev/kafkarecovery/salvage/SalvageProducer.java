@@ -7,6 +7,7 @@ import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -32,6 +33,8 @@ public final class SalvageProducer implements AutoCloseable {
   private final Producer<byte[], byte[]> producer;
   private final ProduceTarget target;
   private long acknowledged;
+  private final Map<Map.Entry<TopicPartition, Integer>, RecordSpan> restored =
+      new LinkedHashMap<>();
   private boolean plain;
   private long sent;
   private Optional<Position> lastSent = Optional.empty();
@@ -89,6 +92,11 @@ public final class SalvageProducer implements AutoCloseable {
     return result();
   }
 
+  /** The acknowledged records, by the replica that they were saved from. */
+  public synchronized List<RecordSpan> restored() {
+    return List.copyOf(restored.values());
+  }
+
   /** What is produced so far, for any thread. */
   public synchronized Result result() {
     return new Result(acknowledged, List.copyOf(failures.values()));
@@ -136,6 +144,15 @@ public final class SalvageProducer implements AutoCloseable {
       headers.add(header.key(), array(header.value()));
     }
     long number = track(record, headers);
+    Position position = record.position();
+    RecordSpan span =
+        RecordSpan.of(
+            position.partition(),
+            record.broker(),
+            position.offset(),
+            position.offset() + 1,
+            1,
+            record.timestampMs());
     var unused =
         producer.send(
             new ProducerRecord<>(
@@ -145,13 +162,18 @@ public final class SalvageProducer implements AutoCloseable {
                 array(record.key()),
                 array(record.value()),
                 headers),
-            (metadata, error) -> answered(number, partition, record.position(), error));
+            (metadata, error) -> answered(number, partition, position, span, error));
   }
 
   private synchronized void answered(
-      long number, TopicPartition partition, Position position, @Nullable Exception error) {
+      long number,
+      TopicPartition partition,
+      Position position,
+      RecordSpan span,
+      @Nullable Exception error) {
     if (error == null) {
       acknowledged++;
+      restored.merge(Map.entry(span.partition(), span.broker()), span, RecordSpan::plus);
       unacknowledged.remove(number);
     } else {
       fail(partition.toString(), "%s: %s".formatted(position, error.getMessage()));

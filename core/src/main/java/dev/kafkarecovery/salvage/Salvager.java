@@ -14,7 +14,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +48,8 @@ public final class Salvager implements RecordSaver, AutoCloseable {
   private final long maxFileBytes;
   private final LongSupplier freeBytes;
   private final AtomicLong bytesWritten = new AtomicLong();
+
+  private final Queue<RecordSpan> spans = new ConcurrentLinkedQueue<>();
 
   /** Notes that were given already. */
   private final Set<String> reported = new HashSet<>();
@@ -108,9 +112,44 @@ public final class Salvager implements RecordSaver, AutoCloseable {
 
   @Override
   public Saved save(List<Removal> removals, BooleanSupplier stop) throws InterruptedException {
-    List<TruncatedRange> ranges = new ArrayList<>();
     Queue<String> notes = new ConcurrentLinkedQueue<>();
     Map<TopicPartition, String> failed = new TreeMap<>();
+    List<TruncatedRange> ranges = ranges(removals, notes, failed);
+    ranges.removeAll(saved);
+    long before = bytesWritten.get();
+    save(ranges, stop, notes)
+        .forEach((range, why) -> addFailure(failed, range.partition(), range.broker(), why));
+    return new Saved(
+        failed, notes.stream().filter(reported::add).toList(), bytesWritten.get() > before);
+  }
+
+  /** The partitions for which {@link #save} would fail before reading anything, and why. */
+  public Map<TopicPartition, String> unsavable(List<Removal> removals) {
+    Map<TopicPartition, String> failed = new TreeMap<>();
+    var unused = ranges(removals, new ArrayDeque<>(), failed);
+    return failed;
+  }
+
+  /**
+   * Checks the directory without changing it.
+   *
+   * @throws SalvageException if it cannot be used
+   */
+  public void check() {
+    Manifest.check(directory, clusterId);
+  }
+
+  /** What was saved since the last call. */
+  public List<RecordSpan> takeSaved() {
+    List<RecordSpan> taken = new ArrayList<>(spans);
+    spans.clear();
+    taken.sort(Comparator.comparing(RecordSpan::partition).thenComparing(RecordSpan::broker));
+    return taken;
+  }
+
+  private List<TruncatedRange> ranges(
+      List<Removal> removals, Queue<String> notes, Map<TopicPartition, String> failed) {
+    List<TruncatedRange> ranges = new ArrayList<>();
     for (Removal removal : removals) {
       PartitionState partition = removal.partition();
       TopicPartition id = partition.id();
@@ -134,7 +173,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
           continue;
         }
         if (!replica.readable()) {
-          notes.add("broker %d cannot be read: what it removes later is lost".formatted(broker));
+          notes.add(
+              "Broker %d is unreachable, so its records cannot be salvaged. It will truncate them when it rejoins"
+                  .formatted(broker));
         } else if (from.isPresent()) {
           String topicId = partition.topicId();
           long leaderEnd = leaderLog.map(ReplicaLog::endOffset).orElse(0L);
@@ -155,12 +196,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
         }
       }
     }
-    ranges.removeAll(saved);
-    long before = bytesWritten.get();
-    save(ranges, stop, notes)
-        .forEach((range, why) -> addFailure(failed, range.partition(), range.broker(), why));
-    return new Saved(
-        failed, notes.stream().filter(reported::add).toList(), bytesWritten.get() > before);
+    return ranges;
   }
 
   private static void addFailure(
@@ -219,7 +255,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
                 path, range.topicId(), manifest().files(path), maxFileBytes, bytesWritten)) {
       List<Offsets> deleted = saver.save(range, files);
       String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-      manifest().add(new SavedRange(range, now, deleted, files.of(range)));
+      SavedRange done = new SavedRange(range, now, deleted, files.of(range));
+      manifest().add(done);
+      RecordSpan.of(done, path).ifPresent(spans::add);
       replicas.put(path, files);
       for (Offsets gone : deleted) {
         notes.add(

@@ -3,17 +3,23 @@ package dev.kafkarecovery.execute;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeCluster.Call;
+import dev.kafkarecovery.plan.ReplicaPlacement;
+import dev.kafkarecovery.plan.ResultCode;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** What a real cluster does with it is in SalvageIT. */
@@ -21,6 +27,7 @@ final class EmptyReplicasTest {
   private static final TopicPartition FIRST = new TopicPartition("a", 0);
   private static final TopicPartition SECOND = new TopicPartition("a", 1);
 
+  private final Map<String, Map<String, ?>> journal = new HashMap<>();
   private final FakeCluster cluster = new FakeCluster(Clock.systemUTC());
 
   @Test
@@ -30,7 +37,8 @@ final class EmptyReplicasTest {
         partition("a", 1).dead(7).isr(7),
         partition("b", 0).alive(1, "1:1").alive(2, "1:1").isr(1, 2).leader(1));
     ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, Duration.ofSeconds(1));
-    assertThat(EmptyReplicas.choose(snapshot, List.of(cluster.state(FIRST), cluster.state(SECOND))))
+    assertThat(
+            ReplicaPlacement.choose(snapshot, List.of(cluster.state(FIRST), cluster.state(SECOND))))
         .isEqualTo(Map.of(FIRST, List.of(1, 2), SECOND, List.of(2)));
   }
 
@@ -38,10 +46,7 @@ final class EmptyReplicasTest {
   void a_partition_whose_broker_came_back_is_left_alone() throws Exception {
     // It was not in sync, so that it does not lead by itself.
     cluster.put(partition("a", 0).alive(7, "1:90").dead(8).isr(8));
-    Map<TopicPartition, String> left =
-        new EmptyReplicas(cluster, Journal.NONE, ExecutionSettings.DEFAULT)
-            .create(FakeCluster.ID, Map.of(FIRST, List.of(1)), () -> false);
-    assertThat(left).isEqualTo(Map.of(FIRST, "broker 7 came back"));
+    assertThat(create()).isEqualTo(ResultCode.REPLICA_RETURNED);
     assertThat(cluster.orders()).isEmpty();
     assertThat(cluster.elections()).isEmpty();
   }
@@ -64,10 +69,7 @@ final class EmptyReplicasTest {
                             .toList()));
           }
         });
-    Map<TopicPartition, String> left =
-        new EmptyReplicas(cluster, Journal.NONE, ExecutionSettings.DEFAULT)
-            .create(FakeCluster.ID, Map.of(FIRST, List.of(1)), () -> false);
-    assertThat(left).isEqualTo(Map.of(FIRST, "broker 7 came back"));
+    assertThat(create()).isEqualTo(ResultCode.REPLICA_RETURNED);
     assertThat(cluster.orders())
         .containsExactly(Map.of(FIRST, List.of(1)), Map.of(FIRST, List.of(7, 8)));
     assertThat(cluster.elections()).isEmpty();
@@ -76,24 +78,57 @@ final class EmptyReplicasTest {
   @Test
   void a_partition_that_has_its_leader_again_is_left_alone() throws Exception {
     cluster.put(partition("a", 0).alive(7, "1:90").dead(8).isr(7).leader(7));
-    assertThat(
-            new EmptyReplicas(cluster, Journal.NONE, ExecutionSettings.DEFAULT)
-                .create(FakeCluster.ID, Map.of(FIRST, List.of(1)), () -> false))
-        .isEqualTo(Map.of(FIRST, "has a leader again"));
+    assertThat(create()).isEqualTo(ResultCode.REPLICA_RETURNED);
     assertThat(cluster.orders()).isEmpty();
   }
 
   @Test
   void they_never_go_to_a_broker_that_had_one() throws Exception {
-    cluster.put(partition("a", 0).dead(7).isr(7));
-    PartitionState lost = cluster.state(FIRST);
     cluster.put(partition("a", 0).alive(7, "1:90").isr(7));
-    ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, Duration.ofSeconds(1));
-    Map<TopicPartition, List<Integer>> chosen = EmptyReplicas.choose(snapshot, List.of(lost));
+
     assertThat(
-            new EmptyReplicas(cluster, Journal.NONE, ExecutionSettings.DEFAULT)
-                .create(FakeCluster.ID, chosen, () -> false))
-        .isEqualTo(Map.of(FIRST, "no other broker is live"));
-    assertThat(cluster.orders()).isEmpty();
+            ReplicaPlacement.choose(
+                cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO),
+                List.of(partition("a", 0).dead(7).isr(7).build())))
+        .isEqualTo(Map.of(FIRST, List.of()));
+  }
+
+  @Test
+  void they_go_to_different_racks() {
+    List<Broker> brokers =
+        Stream.of(1, 2, 3)
+            .map(id -> new Broker(id, "h", 1, id < 3 ? "a" : "b", Broker.State.LIVE))
+            .toList();
+
+    assertThat(
+            ReplicaPlacement.choose(
+                new ClusterSnapshot("c", Instant.EPOCH, brokers, 1, List.of(), List.of()),
+                List.of(partition("a", 0).dead(7).dead(8).build())))
+        .isEqualTo(Map.of(FIRST, List.of(1, 3)));
+  }
+
+  @Test
+  void unanswered_election_is_unknown_and_not_sent_again_and_the_old_assignment_is_journalled() {
+    cluster.put(partition("a", 0).dead(7).dead(8).isr(8));
+    cluster.answer(
+        Call.ELECTION,
+        new ControllerAnswer(ControllerAnswer.Status.UNKNOWN, "REQUEST_TIMED_OUT", ""),
+        /* done= */ false);
+
+    assertThat(create()).isEqualTo(ResultCode.NO_LEADER_YET);
+    assertThat(cluster.elections()).hasSize(1);
+    assertThat(journal.get("replicas-sent").get("before")).isEqualTo(Map.of("a-0", List.of(7, 8)));
+  }
+
+  private ResultCode create() {
+    return new EmptyReplicas(
+            cluster,
+            journal::put,
+            new ExecutionSettings(0, Duration.ofSeconds(1), Duration.ofSeconds(4), 10),
+            Map.of(FIRST, List.of(1)))
+        .create(FakeCluster.ID, () -> false)
+        .results()
+        .get(0)
+        .code();
   }
 }

@@ -35,6 +35,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * A cluster in memory that elects as KRaft's controller does. It can be changed behind the back of
@@ -75,6 +76,7 @@ public final class FakeCluster implements Cluster {
   private Dependents dependents = Dependents.NONE;
   private LogReader logs = (id, broker, offset, size) -> Observed.unknown(Reason.NO_REPLICA, "");
   private long controllerBack = System.nanoTime();
+  private boolean denied;
   private Duration lag = Duration.ZERO;
   private String clusterId = ID;
   private int largestRequest = Integer.MAX_VALUE;
@@ -285,6 +287,24 @@ public final class FakeCluster implements Cluster {
     }
   }
 
+  @Override
+  public synchronized Map<TopicPartition, Integer> offline(Duration timeLimit) {
+    return partitions.values().stream()
+        .filter(PartitionState::offline)
+        .collect(Collectors.toMap(PartitionState::id, PartitionState::leaderEpoch));
+  }
+
+  @Override
+  public boolean deniesChanges(Duration timeLimit) {
+    return denied;
+  }
+
+  /** The user loses ALTER on the cluster. */
+  public synchronized void denyChanges() {
+    denied = true;
+    partitions.keySet().forEach(id -> refuse(id, "CLUSTER_AUTHORIZATION_FAILED"));
+  }
+
   private static Leadership leadership(PartitionState state) {
     return new Leadership(state.leader(), state.leaderEpoch(), state.assignment());
   }
@@ -338,6 +358,16 @@ public final class FakeCluster implements Cluster {
         id -> {
           List<Integer> order = wanted.get(id);
           for (int broker : order) {
+            if (state(id)
+                .replica(broker)
+                .filter(one -> one.is(Replica.Restriction.CORDONED))
+                .isPresent()) {
+              return new ControllerAnswer(
+                  Status.REFUSED,
+                  "INVALID_REPLICA_ASSIGNMENT",
+                  "includes broker %d, but all its log directories are cordoned."
+                      .formatted(broker));
+            }
             if (unregistered.contains(broker)) {
               return new ControllerAnswer(
                   Status.REFUSED,

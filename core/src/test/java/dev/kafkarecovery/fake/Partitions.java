@@ -219,7 +219,8 @@ public final class Partitions {
         log.epochs(),
         highWatermark,
         log.lastTimestampMs(),
-        log.localStartOffset());
+        log.localStartOffset(),
+        log.sparse());
   }
 
   /** The log that these epochs make. */

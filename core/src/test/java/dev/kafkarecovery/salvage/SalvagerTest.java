@@ -176,7 +176,8 @@ final class SalvagerTest {
         .isEqualTo(
             new Saved(
                 Map.of(),
-                List.of("broker 3 cannot be read: what it removes later is lost"),
+                List.of(
+                    "Broker 3 is unreachable, so its records cannot be salvaged. It will truncate them when it rejoins"),
                 /* wrote= */ false));
     assertThat(salvager.save(List.of(election), stop::get).notes()).isEmpty();
   }

@@ -15,20 +15,21 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 
-/** Which topics use tiered storage. Each topic is asked about once. */
-final class TieredTopics {
+/** Which topics are tiered or compacted. Each topic is asked about once. */
+final class TopicSettings {
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   private final BrokerClient brokers;
   private final Set<String> answered = ConcurrentHashMap.newKeySet();
+  private final Set<String> notCompacted = ConcurrentHashMap.newKeySet();
   private final Map<String, Boolean> known = new ConcurrentHashMap<>();
 
-  TieredTopics(BrokerClient brokers) {
+  TopicSettings(BrokerClient brokers) {
     this.brokers = brokers;
   }
 
   /** A topic is missing if its configuration cannot be read, as without DESCRIBE_CONFIGS. */
-  Map<String, Boolean> of(List<PartitionState> partitions) throws InterruptedException {
+  Map<String, Boolean> tiered(List<PartitionState> partitions) throws InterruptedException {
     List<DescribeConfigsResource> topics =
         partitions.stream()
             .map(partition -> partition.id().topic())
@@ -40,7 +41,9 @@ final class TieredTopics {
                         .setResourceType(ConfigResource.Type.TOPIC.id())
                         .setResourceName(topic)
                         .setConfigurationKeys(
-                            List.of(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)))
+                            List.of(
+                                TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG,
+                                TopicConfig.CLEANUP_POLICY_CONFIG)))
             .toList();
     if (!topics.isEmpty()) {
       Deadline deadline = Deadline.after(LIMIT);
@@ -57,12 +60,26 @@ final class TieredTopics {
     return Map.copyOf(known);
   }
 
+  /** Marks the logs of a topic that is compacted, or may be. To be called after {@link #tiered}. */
+  PartitionState describe(PartitionState partition) {
+    return notCompacted.contains(partition.id().topic())
+        ? partition
+        : partition.mapReplicas(
+            replica -> replica.withLog(replica.log().map(log -> log.sparseIf(!log.empty()))));
+  }
+
   private void remember(DescribeConfigsResponseData response) {
     for (var topic : response.results()) {
       if (topic.errorCode() == Errors.NONE.code()) {
         known.put(
             topic.resourceName(),
             topic.configs().stream().anyMatch(config -> Boolean.parseBoolean(config.value())));
+        if (topic.configs().stream()
+            .noneMatch(
+                config ->
+                    String.valueOf(config.value()).contains(TopicConfig.CLEANUP_POLICY_COMPACT))) {
+          notCompacted.add(topic.resourceName());
+        }
       }
       answered.add(topic.resourceName());
     }

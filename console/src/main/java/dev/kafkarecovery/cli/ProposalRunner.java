@@ -1,0 +1,226 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.ElectionResult;
+import dev.kafkarecovery.execute.ExecutionListener;
+import dev.kafkarecovery.execute.ExecutionListener.Step;
+import dev.kafkarecovery.execute.RecoveryReport;
+import dev.kafkarecovery.execute.RecoveryReport.Note;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.text.ProposalText;
+import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.Applied;
+import dev.kafkarecovery.workflow.BrokerWait;
+import dev.kafkarecovery.workflow.Proposal;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.Workflow;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Prints a proposal, asks for consent, hands it to its workflow and prints the results. */
+final class ProposalRunner {
+  private final Environment environment;
+  private final RunOptions options;
+  private final Output output;
+  private final JsonReport report;
+
+  /** Result lines wait here, so that they are printed in order. */
+  private final Map<TopicPartition, Runnable> unprinted = new TreeMap<>();
+
+  private boolean success = true;
+  private Optional<Path> journal = Optional.empty();
+
+  ProposalRunner(Environment environment, RunOptions options, Output output, JsonReport report) {
+    this.environment = environment;
+    this.options = options;
+    this.output = output;
+    this.report = report;
+    environment
+        .stop()
+        .lastWords(
+            (reason, status) -> {
+              printResults();
+              report.problem("cluster", reason);
+              output.document(() -> report.document(status));
+            });
+  }
+
+  void failed() {
+    success = false;
+  }
+
+  void warn(List<String> sentences) {
+    sentences.forEach(report::warn);
+    sentences.forEach(output::error);
+  }
+
+  /** Reports elections that {@code --max-loss} leaves out. */
+  void leaveOut(List<PlannedElection> elections) {
+    success &= elections.isEmpty();
+    warn(
+        elections.stream()
+            .map(one -> ResultText.overLimit(one, options.maxLoss().orElseThrow()))
+            .toList());
+  }
+
+  /**
+   * Reviews a proposal and carries it out, unless this is a dry run or the operator declines.
+   *
+   * @param wait what the workflow holds back
+   */
+  void run(Workflow workflow, Proposal proposal, BrokerWait wait) throws InterruptedException {
+    leaveOut(proposal.overLimit());
+    List<PlannedElection> elections = proposal.plan().elections();
+    if (elections.isEmpty() && proposal.unsent().isEmpty() && wait.partitions().isEmpty()) {
+      return;
+    }
+    ProposalText text = new ProposalText(proposal);
+    text.cost().forEach(options.dryRun() ? output::line : output::error);
+    warn(text.warnings());
+    text.remarks().forEach(output::error);
+    try {
+      if (options.dryRun()) {
+        List<ElectionResult> results = workflow.dryRun(proposal);
+        results.forEach(result -> settle(result, proposal));
+        printResults();
+        int ready = elections.size() + proposal.unsent().size() - results.size();
+        output.line(
+            proposal.newReplicas().isEmpty()
+                ? "Dry run: %s would be elected.".formatted(Words.count(ready, "leader"))
+                : "Dry run: %s would be recreated empty."
+                    .formatted(Words.count(ready, "partition")));
+      } else if (elections.isEmpty() || options.yes() || confirmed(proposal, text)) {
+        apply(workflow, proposal, wait);
+      } else {
+        report.declined(elections);
+        output.error("Not confirmed; nothing was sent.");
+        success = false;
+      }
+    } catch (SalvageException e) {
+      success = false;
+      warn(List.of("Nothing was sent: " + e.getMessage()));
+    }
+  }
+
+  private boolean confirmed(Proposal proposal, ProposalText text) {
+    environment.stop().idle();
+    text.rejected().forEach(output::error);
+    return proposal
+        .consent()
+        .map(
+            wanted ->
+                output
+                    .ask(
+                        "%s? %s To go on, type  %s  and press enter:"
+                            .formatted(text.action(), text.stake(), wanted))
+                    .equals(wanted))
+        .orElseGet(() -> output.agreed(text.action() + "?"));
+  }
+
+  private void apply(Workflow workflow, Proposal proposal, BrokerWait wait)
+      throws InterruptedException {
+    environment.stop().sending();
+    if (!wait.partitions().isEmpty()) {
+      output.error(
+          "Waiting at most %s for the in-sync replicas of %s."
+              .formatted(
+                  Words.duration(wait.limit()),
+                  Words.count(wait.partitions().size(), "partition")));
+    }
+    Applied applied =
+        workflow.apply(
+            proposal,
+            new ExecutionListener() {
+              @Override
+              public void onJournal(Path file) {
+                journal = Optional.of(file);
+                report.journal(file.toString());
+                if (proposal.newReplicas().isEmpty()) {
+                  report.sending(proposal.plan().elections());
+                }
+              }
+
+              @Override
+              public void onStep(Step step) {
+                if (step == Step.WAITING) {
+                  printResults();
+                }
+              }
+
+              @Override
+              public void onResult(ElectionResult result) {
+                settle(result, proposal);
+              }
+            },
+            environment.stop()::requested);
+    printResults();
+    RecoveryReport done = applied.report();
+    Set<TopicPartition> abandoned = new TreeSet<>(wait.partitions());
+    done.results().forEach(result -> abandoned.remove(result.id()));
+    warn(
+        abandoned.stream()
+            .map("%s: did not come back, and nobody may be elected"::formatted)
+            .toList());
+    report.orders(done.orders());
+    done.orders().forEach(order -> output.error(ResultText.order(order)));
+    for (Note note : done.notes()) {
+      report.problem(note.kind().name().toLowerCase(Locale.ROOT), ResultText.note(note));
+      output.error(ResultText.note(note));
+    }
+    success &= done.success() && abandoned.isEmpty();
+    output.line(ResultText.totals(done, proposal));
+    applied
+        .salvaged()
+        .ifPresent(
+            directory ->
+                output.line("removed records: bin/kafka-salvage list " + Words.path(directory)));
+  }
+
+  private synchronized void settle(ElectionResult result, Proposal proposal) {
+    boolean fine = result.code().outcome().success();
+    String line = result.id() + ": " + ResultText.clause(result, proposal);
+    // The document's results are those of elections among existing replicas.
+    if (proposal.newReplicas().isEmpty()) {
+      report.result(result);
+    } else if (!fine) {
+      report.warn(line);
+    }
+    success &= fine;
+    unprinted.put(result.id(), fine ? () -> output.line(line) : () -> output.error(line));
+  }
+
+  private synchronized void printResults() {
+    unprinted.values().forEach(Runnable::run);
+    unprinted.clear();
+  }
+
+  /** After a change: writes the incident report, and says what is still offline. */
+  void conclude(RecoveryContext context, ConnectionOptions connection) {
+    journal.ifPresent(
+        file -> {
+          output.line("journal: " + file);
+          context
+              .report()
+              .ifPresent(
+                  incident ->
+                      output.line(
+                          Journals.writeReport(context.log(), incident, connection, output)
+                              .status()));
+        });
+  }
+
+  /** Prints the document in JSON mode; gives the exit status. */
+  int finish() {
+    int status = environment.stop().status().orElse(success ? ExitStatus.FINE : ExitStatus.FAILED);
+    output.document(() -> report.document(status));
+    return status;
+  }
+}

@@ -1,0 +1,77 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.history.Outage;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Impact;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What a new leader costs, with bounds where it cannot be counted. */
+final class ImpactText {
+  private ImpactText() {}
+
+  /** The count, or the lower bound that a committed offset proves. */
+  static String amount(Impact impact) {
+    return impact.atLeast().isPresent()
+        ? "at least " + Words.count(impact.atLeast().getAsLong(), "offset")
+        : DecisionText.loss(impact.loss());
+  }
+
+  /** {@code 665 records}, {@code unknown: writes after 03:19:49}. */
+  static String bounded(Impact impact, Instant now) {
+    DataLoss loss = impact.loss();
+    if (loss.unreadBrokers().isEmpty()
+        || impact.writesAfter().isEmpty()
+        || loss.lost().orElse(0) > 0) {
+      return amount(impact);
+    }
+    return "%s: writes after %s"
+        .formatted(
+            impact.atLeast().isPresent() ? amount(impact) : "unknown",
+            Words.time(impact.writesAfter().get(), now));
+  }
+
+  /** {@code 100-129}, or {@code from 100} where the end is unknown. */
+  static String offsets(Impact impact) {
+    if (impact.fromOffset().isEmpty()) {
+      return impact.loss().none() ? "-" : "unknown";
+    }
+    long from = impact.fromOffset().getAsLong();
+    return impact.toOffset().isPresent()
+        ? from + "-" + (impact.toOffset().getAsLong() - 1)
+        : "from " + from;
+  }
+
+  /** When the lost records were written. */
+  static String written(Impact impact, Instant day) {
+    String span =
+        Stream.concat(
+                impact.writesAfter().map(time -> "after " + Words.time(time, day)).stream(),
+                impact.writesUntil().map(time -> "until " + Words.time(time, day)).stream())
+            .collect(Collectors.joining(", "));
+    return !span.isEmpty() ? span : impact.loss().none() ? "-" : "unknown";
+  }
+
+  static List<String> groups(Map<String, Long> offsetsAhead) {
+    return offsetsAhead.entrySet().stream()
+        .map(
+            group ->
+                "%s (by %s)".formatted(group.getKey(), Words.count(group.getValue(), "offset")))
+        .toList();
+  }
+
+  /** Who chose which leader, and why. */
+  static String choice(Outage.Choice choice) {
+    return "%s broker %d%s.%s"
+        .formatted(
+            choice.by().isEmpty() ? "you chose" : choice.by() + " chose",
+            choice.leader(),
+            choice.overrides().isPresent()
+                ? " instead of the recommended broker " + choice.overrides().getAsInt()
+                : "",
+            choice.note().isEmpty() ? "" : " Note: " + choice.note());
+  }
+}

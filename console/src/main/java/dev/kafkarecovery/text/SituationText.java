@@ -1,0 +1,78 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Situation;
+import java.time.Duration;
+import java.util.List;
+
+/** The cause and the next step of a group of partitions. */
+public final class SituationText {
+  private SituationText() {}
+
+  public static String cause(Situation situation) {
+    List<Integer> brokers = situation.about();
+    String cause =
+        switch (situation.cause()) {
+          case IN_SYNC_UP -> "in-sync replica is up";
+          case IN_SYNC_WITH_LESS -> "in-sync replica came back with less";
+          case LAST_IN_SYNC -> "last in sync on " + Words.ids(brokers);
+          case LIVE_HAVE_ALL -> "live replicas have all records";
+          case RECORDS_LOST -> "records lost on " + Words.ids(brokers);
+          case UNREADABLE -> Words.brokers(brokers) + " cannot be read";
+          case DECLARED_LOST ->
+              "%s %s lost".formatted(Words.brokers(brokers), Words.are(brokers.size()));
+          case NO_IN_SYNC -> "no in-sync replica is up";
+          case ELR_UNKNOWN -> "the ELR is unknown";
+          case NOT_AUTHORIZED -> "no right to read logs";
+          case SILENT -> "replicas do not answer";
+          case LOGS_UNREADABLE -> "logs cannot be read";
+          case NEEDS_BROKER -> "no replica up, needs " + Words.ids(brokers);
+          case ALL_LOST -> "no replica up, all lost";
+          case ONLINE -> "led again";
+        };
+    return cause
+        + switch (situation.evidence()) {
+          case NOT_NEEDED, NOT_READ -> "";
+          case READ -> ", log read";
+          case DAMAGED -> ", log damaged";
+          case NOT_SUPPLIED -> ", log not found";
+          case NOT_LOADABLE -> ", log not loadable";
+        };
+  }
+
+  /**
+   * What to do now.
+   *
+   * @param timeLeft until the brokers that it waits for have loaded their logs
+   */
+  public static String nextStep(Situation situation, Observed<Duration> timeLeft) {
+    String brokers = Words.ids(situation.actOn());
+    String orElect = situation.kind() == Decision.Kind.ELECT_NEWEST ? ", or elect" : "";
+    return switch (situation.step()) {
+      case ELECT_WITHOUT_LOSS -> "elect now";
+      case ELECT -> "elect";
+      case INSPECT ->
+          situation.kind() == Decision.Kind.UNDECIDED ? "enter shows why" : "look before you elect";
+      case WAIT ->
+          situation.kind() == Decision.Kind.NO_REPLICA
+              ? "wait for " + brokers
+              : "wait%s: no loss if intact"
+                  .formatted(timeLeft.asOptional().map(time -> " " + Words.about(time)).orElse(""));
+      case START ->
+          switch (situation.evidence()) {
+            case READ -> "start " + brokers + orElect;
+            case DAMAGED -> "salvage %s first".formatted(brokers);
+            default -> "start %s if intact%s".formatted(brokers, orElect);
+          };
+      case REPAIR -> "repair " + brokers + orElect;
+      case KEEP_DOWN_AND_ELECT -> "keep %s down, elect".formatted(brokers);
+      case KEEP_DOWN -> "keep %s down for now".formatted(brokers);
+      case FIX_LOG -> "keep %s down, fix the log".formatted(brokers);
+      case STOP_FIRST -> "stop %s first".formatted(brokers);
+      case SUPPLY_DIRS -> "add log dirs of " + brokers;
+      case RECREATE -> "create empty replicas";
+      case NONE -> "";
+    };
+  }
+}

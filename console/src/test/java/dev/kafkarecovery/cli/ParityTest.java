@@ -1,0 +1,131 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.screen.HeadlessConsole;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The same incident with the same settings, through the tools and through the console. */
+final class ParityTest {
+  private static final String[] SETTINGS = {"--salvage-dir", "@saved", "--lost-brokers", "4"};
+
+  private WorkflowRig tools;
+  private WorkflowRig console;
+
+  @BeforeEach
+  void break_two_clusters(@TempDir Path folder) throws IOException {
+    tools = new WorkflowRig(folder.resolve("a"));
+    console = new WorkflowRig(folder.resolve("b"));
+    TopicPartition read = new TopicPartition("orders", 0);
+    for (WorkflowRig rig : List.of(tools, console)) {
+      rig.cluster.put(
+          partition("orders", 0).dead(3).alive(1, "0:90").alive(2, "0:100").isr(3),
+          partition("orders", 1).onDisk(4, "0:130").alive(1, "0:100").isr(4),
+          partition("diverged", 0).gone(5).alive(1, "0:150").alive(2, "0:100 2:120").isr(5),
+          partition("safe", 0).alive(1, "0:10").dead(3).elr(1),
+          partition("refused", 0).alive(1, "0:10").dead(3).isr(3),
+          partition("stranded", 0).onDisk(4, "0:665").isr(4));
+      rig.cluster.refuse(new TopicPartition("refused", 0), "INVALID_REQUEST");
+      rig.cluster.commit(
+          new Dependents(
+              Map.of(read, Map.of("billing", 1_304L)), Map.of(read, Map.of(2, 1)), true));
+    }
+  }
+
+  /**
+   * @param question what the tools printed up to their question
+   */
+  private void assertSame(Rig.Run question, String review) throws IOException {
+    String shown = review.replaceAll(" +", " ").replaceAll("/\\S*/b/", "");
+    List<String> said =
+        question
+            .err()
+            .lines()
+            .takeWhile(line -> !line.contains("To go on"))
+            .filter(line -> !line.contains("nobody can be elected"))
+            .toList();
+    assertThat(said)
+        .hasSizeGreaterThan(2)
+        .allSatisfy(sentence -> assertThat(shown).contains(sentence));
+    List<String> rows =
+        question.out().lines().filter(line -> line.matches("\\S+-\\d+ {2,}.*")).toList();
+    assertThat(rows)
+        .isNotEmpty()
+        .allSatisfy(
+            row -> assertThat(shown).contains(row.replace("INC-7", "").replaceAll(" +", " ")));
+    assertThat(console.state(".jsonl")).isEqualTo(tools.state(".jsonl"));
+    assertThat(console.state(".md")).isEqualTo(tools.state(".md"));
+    assertThat(console.report()).isEqualTo(tools.report());
+  }
+
+  private Rig answering(String answer) {
+    tools.tools.terminal = true;
+    tools.tools.input = answer + "\n";
+    return tools.tools;
+  }
+
+  @Test
+  void recommended_elections() throws IOException {
+    Rig.Run run =
+        answering("elect 4")
+            .recovery(
+                WorkflowRig.with(SETTINGS, "--all-offline-partitions", "--automated-recovery"));
+    HeadlessConsole screen = console.console(SETTINGS);
+    String review = screen.press(" ", "down", " ", "down", " ", "down", " ", "c");
+    screen.press("elect 4", "enter");
+
+    assertSame(run, review);
+    assertThat(review)
+        .contains("billing", "at least 1,204", "writes after", "transactions", "unregistered");
+    assertThat(screen.status()).isEqualTo(run.status()).isEqualTo(1);
+  }
+
+  @Test
+  void plan_with_an_override_a_note_and_lost_brokers(@TempDir Path folder) throws IOException {
+    Path plan =
+        Files.writeString(
+            folder.resolve("plan.json"),
+            "{lostBrokers:[3],partitions:[{topic:'orders',partition:0,designatedLeader:1,note:'INC-7'}]}"
+                .replace('\'', '"'));
+
+    Rig.Run run =
+        answering("elect 1")
+            .elect("--salvage-dir", "@saved", "--path-to-json-file", plan.toString());
+    HeadlessConsole screen = console.console("--salvage-dir", "@saved");
+    String review = screen.press("i", "^u", plan.toString(), "enter", "c");
+    screen.press("elect 1", "enter");
+
+    assertSame(run, review);
+    assertThat(List.of(review, console.state(".md")))
+        .allSatisfy(
+            text ->
+                assertThat(text).contains("broker 1 instead of the recommended broker 2", "INC-7"));
+    assertThat(console.report().findValue("gone")).hasToString("[3]");
+  }
+
+  @Test
+  void empty_replicas_save_the_supplied_disk_first() throws IOException {
+    Rig.Run run =
+        answering("empty 1")
+            .recovery(
+                WorkflowRig.with(SETTINGS, "--all-offline-partitions", "--create-empty-replicas"));
+    HeadlessConsole screen = console.console(SETTINGS);
+    String review = screen.press("end", "c");
+    screen.press("empty 1", "enter");
+
+    assertSame(run, review);
+    assertThat(console.report().findValue("span").get("records").asInt()).isEqualTo(665);
+    assertThat(console.tools.files())
+        .anyMatch(name -> name.endsWith("broker-4/stranded-0/00000000000000000000.log"));
+  }
+}

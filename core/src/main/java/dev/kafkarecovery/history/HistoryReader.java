@@ -1,0 +1,169 @@
+package dev.kafkarecovery.history;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.files.FileContent;
+import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.files.FileKind;
+import dev.kafkarecovery.files.JournalReader;
+import dev.kafkarecovery.files.Json;
+import dev.kafkarecovery.history.IncidentEvent.Decided;
+import dev.kafkarecovery.history.IncidentEvent.Offline;
+import dev.kafkarecovery.history.IncidentEvent.Settled;
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.ResultCode;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/**
+ * Reads one cluster's events from a journal. Runs of release 0f21550 have none, so theirs are
+ * derived from their requests and results.
+ */
+final class HistoryReader {
+  /**
+   * What a line of a journal adds to the history.
+   *
+   * @param by {@code user@host}
+   * @param sent partitions whose election was sent
+   */
+  record Line(
+      Path journal, Instant at, String by, List<IncidentEvent> events, Set<TopicPartition> sent) {}
+
+  private static final class Run {
+    String clusterId = "";
+    String by = "";
+    boolean hasEvents;
+    boolean emptyReplicas;
+    final Map<TopicPartition, Integer> leaders = new HashMap<>();
+  }
+
+  private final Path journal;
+  private final String clusterId;
+  private final Map<String, Run> runs = new HashMap<>();
+  private final List<Line> lines = new ArrayList<>();
+  private Optional<String> fault = Optional.empty();
+
+  private HistoryReader(Path journal, String clusterId) {
+    this.journal = journal;
+    this.clusterId = clusterId;
+  }
+
+  /**
+   * @param unread told of the first thing in the journal that is left out
+   */
+  static List<Line> read(Path journal, String clusterId, Consumer<String> unread) {
+    HistoryReader reader = new HistoryReader(journal, clusterId);
+    try {
+      FileContent.of(journal, FileKind.JOURNAL).forEachLine(reader::takeLine);
+    } catch (FileException e) {
+      unread.accept(String.valueOf(e.getMessage()));
+    }
+    reader.fault.ifPresent(unread);
+    return reader.lines;
+  }
+
+  private void takeLine(String text, int number) {
+    try {
+      Json.parse(text).ifPresent(this::take);
+    } catch (IllegalArgumentException | DateTimeException e) {
+      fault =
+          fault.or(() -> Optional.of("%s, line %d: %s".formatted(journal, number, e.getMessage())));
+    }
+  }
+
+  private void take(JsonNode line) {
+    Run run = runs.computeIfAbsent(line.path("run").asText(), id -> new Run());
+    run.clusterId = line.path("clusterId").asText(run.clusterId);
+    if (line.has("user")) {
+      String host = line.path("host").asText();
+      run.by = line.path("user").asText() + (host.isEmpty() ? "" : "@" + host);
+    }
+    if (!run.clusterId.equals(clusterId)) {
+      return;
+    }
+    Instant at = Instant.parse(line.path("at").asText());
+    List<IncidentEvent> events = new ArrayList<>();
+    Set<TopicPartition> sent = Set.of();
+    switch (line.path("event").asText()) {
+      case JournalReader.HISTORY -> {
+        run.hasEvents = true;
+        line.path("events").forEach(event -> events.add(Json.value(event, IncidentEvent.class)));
+      }
+      case "run-started" -> run.emptyReplicas = line.has("emptyReplicas");
+      case "election-sent" -> {
+        Map<TopicPartition, JsonNode> elections =
+            JournalReader.byPartition(line.path("partitions"));
+        sent = Set.copyOf(elections.keySet());
+        if (!run.hasEvents) {
+          elections
+              .values()
+              .forEach(
+                  node -> events.addAll(decided(Json.value(node, PlannedElection.class), run, at)));
+        }
+      }
+      case "run-ended" -> {
+        if (!run.hasEvents) {
+          events.addAll(settled(line, run, at));
+        }
+      }
+      case "elect-sent" ->
+          throw new IllegalArgumentException(
+              "the first release did not record what its elections lost");
+      default -> {
+        // Other requests add nothing to the history.
+      }
+    }
+    if (!events.isEmpty() || !sent.isEmpty()) {
+      lines.add(new Line(journal, at, run.by, events, sent));
+    }
+  }
+
+  private static List<IncidentEvent> decided(PlannedElection election, Run run, Instant at) {
+    run.leaders.put(election.id(), election.leader());
+    return List.of(
+        new Offline(
+            election.id(), election.basis().map(PlannedElection.Basis::leaderEpoch).orElse(-1), at),
+        new Decided(
+            election.id(),
+            election.leader(),
+            OptionalInt.empty(),
+            election.note(),
+            run.emptyReplicas,
+            Impact.of(election.loss())));
+  }
+
+  private static List<IncidentEvent> settled(JsonNode line, Run run, Instant at) {
+    List<IncidentEvent> events = new ArrayList<>();
+    run.leaders.forEach(
+        (id, leader) -> {
+          boolean served = run.emptyReplicas && !line.path("notServed").has(id.toString());
+          ResultCode code =
+              served
+                  ? ResultCode.ELECTED
+                  : ResultCode.valueOf(
+                      line.path("results")
+                          .path(id.toString())
+                          .asText(ResultCode.NO_LEADER_YET.name()));
+          events.add(
+              new Settled(
+                  id,
+                  at,
+                  code,
+                  code == ResultCode.ELECTED ? OptionalInt.of(leader) : OptionalInt.empty(),
+                  "",
+                  Optional.empty()));
+        });
+    run.leaders.clear();
+    return events;
+  }
+}

@@ -1,0 +1,116 @@
+package dev.kafkarecovery.history;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.Chunks;
+import dev.kafkarecovery.execute.ElectionResult;
+import dev.kafkarecovery.execute.Journal;
+import dev.kafkarecovery.execute.OrderResult;
+import dev.kafkarecovery.execute.RecoveryReport.Note;
+import dev.kafkarecovery.files.JournalReader;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.salvage.RecordSpan;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/** A fact about an incident. Events are appended to the journal and never changed. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+@JsonSubTypes({
+  @JsonSubTypes.Type(name = "offline", value = IncidentEvent.Offline.class),
+  @JsonSubTypes.Type(name = "decided", value = IncidentEvent.Decided.class),
+  @JsonSubTypes.Type(name = "settled", value = IncidentEvent.Settled.class),
+  @JsonSubTypes.Type(name = "saved", value = IncidentEvent.Saved.class),
+  @JsonSubTypes.Type(name = "restored", value = IncidentEvent.Restored.class),
+  @JsonSubTypes.Type(name = "order", value = IncidentEvent.Order.class),
+  @JsonSubTypes.Type(name = "noted", value = IncidentEvent.Noted.class)
+})
+public sealed interface IncidentEvent {
+  /** A partition was seen without a leader. The leader epoch tells its outages apart. */
+  record Offline(TopicPartition id, int leaderEpoch, Instant since) implements IncidentEvent {}
+
+  /**
+   * The operator agreed to an election. Written before anything is sent.
+   *
+   * @param overrides the recommended leader, if another was chosen
+   * @param empty whether the leader is a new, empty replica
+   */
+  record Decided(
+      TopicPartition id,
+      int leader,
+      OptionalInt overrides,
+      String note,
+      boolean empty,
+      Impact impact)
+      implements IncidentEvent {}
+
+  /**
+   * An election ended, or a partition got a leader without one.
+   *
+   * @param impact of a leader other than the one decided on, if its log could be judged
+   */
+  record Settled(
+      TopicPartition id,
+      Instant at,
+      ResultCode code,
+      OptionalInt leader,
+      String detail,
+      Optional<Impact> impact)
+      implements IncidentEvent {
+    public static Settled of(ElectionResult result, Instant at, Dependents clients) {
+      int leader = result.leader().orElse(-1);
+      Optional<Impact> impact =
+          result
+              .seen()
+              .filter(seen -> seen.offline() && leader >= 0 && result.code() != ResultCode.ELECTED)
+              .map(seen -> Impact.of(seen, leader, loss(result.code(), seen, leader), clients));
+      return new Settled(result.id(), at, result.code(), result.leader(), result.detail(), impact);
+    }
+
+    private static DataLoss loss(ResultCode code, PartitionState seen, int leader) {
+      DataLoss loss = DataLoss.of(seen, leader, Set.of());
+      boolean compared =
+          seen.replicas().stream().anyMatch(one -> one.broker() != leader && one.log().isKnown());
+      // A broker that returns without any offset may have a new disk.
+      boolean suspect =
+          code == ResultCode.CAME_BACK_WITH_LOSS
+              || (!compared && seen.log(leader).filter(log -> log.endOffset() == 0).isPresent());
+      return loss.none() && suspect ? DataLoss.UNKNOWN : loss;
+    }
+  }
+
+  /** Records were saved in a salvage directory. */
+  record Saved(RecordSpan span, String directory) implements IncidentEvent {}
+
+  /** Saved records were produced to a topic and acknowledged. */
+  record Restored(RecordSpan span, String topic) implements IncidentEvent {}
+
+  /** A replica order was left changed, or one that was left has been dealt with. */
+  record Order(OrderResult result) implements IncidentEvent {}
+
+  /** Something else that a run reported. */
+  record Noted(Note note) implements IncidentEvent {}
+
+  /**
+   * Appends events to a journal, in lines of bounded size.
+   *
+   * @throws UncheckedIOException if it cannot be written
+   */
+  static void append(Journal journal, String clusterId, List<? extends IncidentEvent> events) {
+    for (List<? extends IncidentEvent> chunk : Chunks.of(events, 10_000)) {
+      // Jackson writes the type names for an array, and not for a list of an erased type.
+      journal.write(
+          JournalReader.HISTORY,
+          Map.of("clusterId", clusterId, "events", chunk.toArray(IncidentEvent[]::new)));
+    }
+  }
+}

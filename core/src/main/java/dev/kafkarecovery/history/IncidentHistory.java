@@ -1,0 +1,154 @@
+package dev.kafkarecovery.history;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.OrderResult;
+import dev.kafkarecovery.execute.RecoveryReport.Note;
+import dev.kafkarecovery.history.IncidentEvent.Decided;
+import dev.kafkarecovery.history.IncidentEvent.Offline;
+import dev.kafkarecovery.history.IncidentEvent.Settled;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Function;
+
+/** Folds the events of one cluster, in the order of their time, into its latest incident. */
+public final class IncidentHistory {
+  /** A new outage after so long without any event begins a new incident. */
+  private static final Duration QUIET = Duration.ofHours(24);
+
+  private final String clusterId;
+  private final List<String> unread;
+  private final Map<TopicPartition, List<OutageTracker>> outages = new TreeMap<>();
+  private final Set<IncidentEvent.Saved> saved = new LinkedHashSet<>();
+  private final List<IncidentEvent.Restored> restored = new ArrayList<>();
+  private final Map<TopicPartition, OrderResult> orders = new TreeMap<>();
+  private final Set<Note> notes = new LinkedHashSet<>();
+  private final Set<String> journals = new LinkedHashSet<>();
+  private Instant first = Instant.MAX;
+  private Instant last = Instant.EPOCH;
+
+  private IncidentHistory(String clusterId, List<String> unread) {
+    this.clusterId = clusterId;
+    this.unread = new ArrayList<>(unread);
+  }
+
+  /** Reads journals of any release. What cannot be read is named in the report. */
+  public static IncidentHistory read(List<Path> journals, String clusterId) {
+    List<String> unread = new ArrayList<>();
+    List<HistoryReader.Line> lines = new ArrayList<>();
+    journals.forEach(journal -> lines.addAll(HistoryReader.read(journal, clusterId, unread::add)));
+    lines.sort(Comparator.comparing(HistoryReader.Line::at));
+
+    IncidentHistory history = new IncidentHistory(clusterId, unread);
+    for (HistoryReader.Line line : lines) {
+      history = history.isOver(line) ? new IncidentHistory(clusterId, unread) : history;
+      history.take(line);
+    }
+    return history;
+  }
+
+  private boolean isOver(HistoryReader.Line next) {
+    if (next.at().isBefore(last.plus(QUIET))) {
+      return false;
+    }
+    List<Offline> seen =
+        next.events().stream().filter(Offline.class::isInstance).map(Offline.class::cast).toList();
+    return !seen.isEmpty() && seen.stream().noneMatch(one -> knows(one.id(), one.leaderEpoch()));
+  }
+
+  /** Takes in events that were just appended to a journal. */
+  public void add(Path journal, Instant at, List<IncidentEvent> events) {
+    take(new HistoryReader.Line(journal.toAbsolutePath().normalize(), at, "", events, Set.of()));
+  }
+
+  private void take(HistoryReader.Line line) {
+    journals.add(line.journal().toString());
+    first = line.at().isBefore(first) ? line.at() : first;
+    last = line.at();
+    line.events().forEach(event -> take(event, line.by()));
+    line.sent().forEach(id -> current(id).ifPresent(OutageTracker::sent));
+  }
+
+  private void take(IncidentEvent event, String by) {
+    if (event instanceof Offline seen) {
+      first = seen.since().isBefore(first) ? seen.since() : first;
+      if (current(seen.id()).filter(outage -> outage.continues(seen)).isEmpty()) {
+        outages.computeIfAbsent(seen.id(), any -> new ArrayList<>()).add(new OutageTracker(seen));
+      }
+    } else if (event instanceof Decided decided) {
+      current(decided.id()).ifPresent(outage -> outage.decide(decided, by));
+    } else if (event instanceof Settled settled) {
+      current(settled.id()).ifPresent(outage -> outage.settle(settled));
+    } else if (event instanceof IncidentEvent.Saved records) {
+      saved.add(records);
+    } else if (event instanceof IncidentEvent.Restored records) {
+      restored.add(records);
+    } else if (event instanceof IncidentEvent.Order order) {
+      orders.put(order.result().id(), order.result());
+    } else if (event instanceof IncidentEvent.Noted noted) {
+      notes.add(noted.note());
+    }
+  }
+
+  private Optional<OutageTracker> current(TopicPartition id) {
+    return Optional.ofNullable(outages.get(id)).map(all -> all.get(all.size() - 1));
+  }
+
+  /** Whether the outage with this leader epoch is recorded. */
+  public boolean knows(TopicPartition id, int leaderEpoch) {
+    return current(id)
+        .filter(
+            outage -> outage.leaderEpoch() == leaderEpoch && outage.state() != Outage.State.DELETED)
+        .isPresent();
+  }
+
+  /** The partitions that were not seen online again. */
+  public List<TopicPartition> open() {
+    return outages.keySet().stream()
+        .filter(id -> current(id).orElseThrow().state().open())
+        .toList();
+  }
+
+  /** Names something that the report does not cover. */
+  public void omits(String what) {
+    unread.add(what);
+  }
+
+  /** Empty if no outage and no salvage is recorded. */
+  public Optional<IncidentReport> report() {
+    Map<String, IncidentReport.Topic> topics = new TreeMap<>();
+    Function<TopicPartition, IncidentReport.Topic> topic =
+        id ->
+            topics.computeIfAbsent(
+                id.topic(),
+                name ->
+                    new IncidentReport.Topic(
+                        name, new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
+    outages.forEach((id, all) -> all.forEach(one -> topic.apply(id).outages().add(one.outage())));
+    saved.forEach(one -> topic.apply(one.span().partition()).saved().add(one));
+    restored.forEach(one -> topic.apply(one.span().partition()).restored().add(one));
+    if (topics.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new IncidentReport(
+            IncidentReport.VERSION,
+            clusterId,
+            first,
+            IncidentReport.ended(
+                topics.values().stream().flatMap(one -> one.latest().stream()).toList()),
+            List.copyOf(topics.values()),
+            orders.values().stream().filter(order -> !order.success()).toList(),
+            List.copyOf(notes),
+            List.copyOf(journals),
+            List.copyOf(unread)));
+  }
+}

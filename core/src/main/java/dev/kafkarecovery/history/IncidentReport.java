@@ -1,0 +1,82 @@
+package dev.kafkarecovery.history;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import dev.kafkarecovery.execute.OrderResult;
+import dev.kafkarecovery.execute.RecoveryReport.Note;
+import dev.kafkarecovery.files.Json;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The latest incident of a cluster, computed from its journals alone (docs/incident-report.md).
+ *
+ * @param begunAt when the first partition was seen offline
+ * @param recoveredAt when the last one was seen online; empty while any is not
+ * @param orders replica orders that were left changed
+ * @param journals the files that it rests on
+ * @param unread journals, or lines of them, that it does not cover
+ */
+public record IncidentReport(
+    int version,
+    String clusterId,
+    Instant begunAt,
+    Optional<Instant> recoveredAt,
+    List<Topic> topics,
+    List<OrderResult> orders,
+    List<Note> notes,
+    List<String> journals,
+    List<String> unread) {
+  static final int VERSION = 1;
+
+  /** What the owners of a topic ask about. */
+  public record Topic(
+      String topic,
+      List<Outage> outages,
+      List<IncidentEvent.Saved> saved,
+      List<IncidentEvent.Restored> restored) {
+    /** The last outage of each partition. */
+    public Collection<Outage> latest() {
+      Map<Integer, Outage> latest = new TreeMap<>();
+      outages.forEach(outage -> latest.put(outage.partition(), outage));
+      return latest.values();
+    }
+  }
+
+  /** The last outage of each partition. */
+  public List<Outage> latest() {
+    return topics.stream().flatMap(topic -> topic.latest().stream()).toList();
+  }
+
+  /** When the last of these outages ended; empty if one has not. */
+  public static Optional<Instant> ended(Collection<Outage> outages) {
+    return outages.stream().anyMatch(outage -> outage.state().open())
+        ? Optional.empty()
+        : outages.stream()
+            .flatMap(outage -> outage.backOnlineAt().stream())
+            .max(Comparator.naturalOrder());
+  }
+
+  /**
+   * The report as JSON. A loss with an unread part is unknown, so that no sum over it comes to 0.
+   */
+  public String json() {
+    JsonNode document = Json.tree(this);
+    for (JsonNode topic : document.path("topics")) {
+      for (JsonNode outage : topic.path("outages")) {
+        if (outage.at("/impact/loss") instanceof ObjectNode loss
+            && loss.path("lost").isNumber()
+            && loss.path("unseen").size() + loss.path("gone").size() > 0) {
+          loss.set("counted", loss.path("lost"));
+          loss.put("lost", "unknown");
+        }
+      }
+    }
+    return Json.text(document);
+  }
+}

@@ -1,0 +1,54 @@
+package dev.kafkarecovery.history;
+
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.ResultCode;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * One period in which a partition had no leader, and what ending it cost.
+ *
+ * @param offlineSince when it was first seen offline; it may have been so for longer
+ * @param backOnlineAt when it was first seen with a leader again
+ * @param choice the last election that was agreed to
+ * @param result what became of that election, or how the partition came back
+ * @param detail what the cluster said about it
+ * @param impact empty while no election can have taken effect
+ */
+public record Outage(
+    int partition,
+    int leaderEpoch,
+    State state,
+    Instant offlineSince,
+    Optional<Instant> backOnlineAt,
+    OptionalInt leader,
+    Optional<Choice> choice,
+    Optional<ResultCode> result,
+    String detail,
+    Optional<Impact> impact) {
+  /** How an outage stands. */
+  public enum State {
+    OFFLINE,
+    /** An election was sent, and no leader was seen to answer. */
+    UNVERIFIED,
+    ELECTED,
+    RECREATED_EMPTY,
+    /** It got a leader without an election in these journals. */
+    RETURNED,
+    /** Its topic was deleted, or is no longer visible. */
+    DELETED;
+
+    public boolean open() {
+      return this == OFFLINE || this == UNVERIFIED;
+    }
+  }
+
+  /**
+   * A leader that an operator agreed to.
+   *
+   * @param overrides the recommended leader, if another was chosen
+   * @param by {@code user@host}
+   */
+  public record Choice(int leader, OptionalInt overrides, String note, String by) {}
+}

@@ -1,0 +1,138 @@
+package dev.kafkarecovery.history;
+
+import dev.kafkarecovery.history.IncidentEvent.Decided;
+import dev.kafkarecovery.history.IncidentEvent.Offline;
+import dev.kafkarecovery.history.IncidentEvent.Settled;
+import dev.kafkarecovery.history.Outage.State;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.ResultCode;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** Follows one outage through the events. Several processes may report the same end. */
+final class OutageTracker {
+  private final int partition;
+  private int leaderEpoch;
+  private Instant since;
+  private State state = State.OFFLINE;
+  private Optional<Decided> decided = Optional.empty();
+  private String decidedBy = "";
+
+  /** The decision whose election may have taken effect. */
+  private Optional<Decided> sent = Optional.empty();
+
+  private Optional<Settled> result = Optional.empty();
+  private Optional<Instant> backOnlineAt = Optional.empty();
+  private Optional<Impact> impact = Optional.empty();
+
+  OutageTracker(Offline first) {
+    partition = first.id().partition();
+    leaderEpoch = first.leaderEpoch();
+    since = first.since();
+  }
+
+  State state() {
+    return state;
+  }
+
+  int leaderEpoch() {
+    return leaderEpoch;
+  }
+
+  /** Takes another sighting; false if it belongs to a later outage. */
+  boolean continues(Offline seen) {
+    if (seen.leaderEpoch() != leaderEpoch && state != State.OFFLINE) {
+      return false;
+    }
+    // Its topic was only hidden from whoever called it deleted.
+    state = state == State.DELETED ? State.OFFLINE : state;
+    leaderEpoch = seen.leaderEpoch();
+    since = seen.since().isBefore(since) ? seen.since() : since;
+    return true;
+  }
+
+  void decide(Decided decision, String by) {
+    if (state.open()) {
+      decided = Optional.of(decision);
+      decidedBy = by;
+    }
+  }
+
+  void sent() {
+    if (state.open()) {
+      state = State.UNVERIFIED;
+      sent = decided;
+      result = Optional.empty();
+      impact = sent.map(Decided::impact);
+    }
+  }
+
+  void settle(Settled settled) {
+    switch (settled.code()) {
+      case ELECTED, OTHER_LEADER, HAS_LEADER, CAME_BACK, CAME_BACK_WITH_LOSS -> end(settled);
+      default -> {
+        if (state.open()) {
+          fail(settled);
+        }
+      }
+    }
+  }
+
+  private void fail(Settled settled) {
+    ResultCode code = settled.code();
+    if (code == ResultCode.UNKNOWN_PARTITION
+        || (code == ResultCode.TOPIC_RECREATED && settled.leader().isPresent())) {
+      state = State.DELETED;
+    } else if (result.isEmpty()
+        && (code == ResultCode.REFUSED || code == ResultCode.NO_CONTROLLER)) {
+      state = State.OFFLINE;
+      sent = Optional.empty();
+      impact = Optional.empty();
+    }
+    result = Optional.of(settled);
+  }
+
+  /** The run that sent the election knows best, then whoever could judge the new leader's log. */
+  private void end(Settled settled) {
+    boolean better =
+        settled.code().sent()
+            || (state == State.RETURNED
+                && result.flatMap(Settled::impact).isEmpty()
+                && settled.impact().isPresent());
+    if (!state.open() && !better) {
+      return;
+    }
+    Optional<Decided> own =
+        sent.filter(
+            one ->
+                settled.code() == ResultCode.ELECTED
+                    || settled.leader().equals(OptionalInt.of(one.leader())));
+    if (own.isPresent()) {
+      state = own.get().empty() ? State.RECREATED_EMPTY : State.ELECTED;
+    } else {
+      state = settled.code().sent() ? State.ELECTED : State.RETURNED;
+    }
+    impact =
+        own.map(Decided::impact)
+            .or(settled::impact)
+            .or(() -> Optional.of(Impact.of(DataLoss.UNKNOWN)));
+    backOnlineAt = backOnlineAt.filter(settled.at()::isAfter).or(() -> Optional.of(settled.at()));
+    result = Optional.of(settled);
+  }
+
+  Outage outage() {
+    return new Outage(
+        partition,
+        leaderEpoch,
+        state,
+        since,
+        backOnlineAt,
+        result.map(Settled::leader).orElse(OptionalInt.empty()),
+        decided.map(one -> new Outage.Choice(one.leader(), one.overrides(), one.note(), decidedBy)),
+        result.map(Settled::code),
+        result.map(Settled::detail).orElse(""),
+        impact);
+  }
+}

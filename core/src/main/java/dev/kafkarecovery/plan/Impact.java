@@ -1,0 +1,104 @@
+package dev.kafkarecovery.plan;
+
+import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * What a new leader costs the users of a partition. Whatever is not known is empty.
+ *
+ * @param fromOffset the first lost offset that is known: where a newer log is truncated, or else
+ *     the new leader's log end
+ * @param toOffset the offset after the last lost one, if every log that matters was read
+ * @param writesAfter the time of the last record that is kept
+ * @param writesUntil the time of the last lost record, if every log that matters was read
+ * @param atLeast lost offsets that a committed offset proves, where no log shows them
+ * @param groups consumer groups by how many offsets they are beyond the new leader's log end
+ * @param openTransactions in the new leader's log, as far as they were read
+ * @param clientsKnown false if there may be more groups or transactions
+ */
+public record Impact(
+    DataLoss loss,
+    OptionalLong fromOffset,
+    OptionalLong toOffset,
+    Optional<Instant> writesAfter,
+    Optional<Instant> writesUntil,
+    OptionalLong atLeast,
+    Map<String, Long> groups,
+    int openTransactions,
+    boolean clientsKnown) {
+  /** For a loss of which nothing but the counts is known. */
+  public static Impact of(DataLoss loss) {
+    return new Impact(
+        loss,
+        OptionalLong.empty(),
+        OptionalLong.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        OptionalLong.empty(),
+        Map.of(),
+        0,
+        loss.none());
+  }
+
+  public static Impact of(PartitionState partition, int leader, DataLoss loss, Dependents clients) {
+    if (partition.log(leader).isEmpty() || loss.none()) {
+      return of(loss);
+    }
+    ReplicaLog kept = partition.log(leader).get();
+    ReplicaLog newest = ReplicaRanking.rank(partition).get(0).log().asOptional().orElse(kept);
+    boolean truncates = loss.lost().orElse(0) > loss.older();
+    boolean unread = !loss.unreadBrokers().isEmpty();
+    boolean losesTail = loss.lost().isPresent() && (truncates || unread);
+    Map<String, Long> groups = new TreeMap<>();
+    clients
+        .committed()
+        .getOrDefault(partition.id(), Map.of())
+        .forEach(
+            (group, offset) -> {
+              if (offset > kept.endOffset()) {
+                groups.put(group, offset - kept.endOffset());
+              }
+            });
+    OptionalLong from =
+        truncates ? Truncation.offset(kept, newest) : OptionalLong.of(kept.endOffset());
+    return new Impact(
+        loss,
+        losesTail ? from : OptionalLong.empty(),
+        truncates && !unread ? OptionalLong.of(newest.endOffset()) : OptionalLong.empty(),
+        // The last record of an abandoned history says nothing about when the lost one began.
+        lastWrite(kept).filter(any -> losesTail && loss.revived() == 0),
+        lastWrite(newest).filter(any -> truncates && !unread),
+        unread ? proven(partition, kept, groups) : OptionalLong.empty(),
+        groups,
+        clients.openTransactions(partition.id(), leader),
+        clients.complete());
+  }
+
+  /**
+   * A commit within a log that was read may stem from an abandoned history, and proves nothing. Nor
+   * does one on an empty log: retention may have deleted the records before it long ago.
+   */
+  private static OptionalLong proven(
+      PartitionState partition, ReplicaLog kept, Map<String, Long> groups) {
+    long furthest =
+        partition.replicas().stream()
+            .flatMap(replica -> replica.log().asOptional().stream())
+            .mapToLong(ReplicaLog::endOffset)
+            .max()
+            .orElse(0);
+    return groups.values().stream()
+        .mapToLong(Long::longValue)
+        .filter(beyond -> !kept.empty() && kept.endOffset() + beyond > furthest)
+        .max();
+  }
+
+  private static Optional<Instant> lastWrite(ReplicaLog log) {
+    return log.lastTimestampMs().stream().mapToObj(Instant::ofEpochMilli).findFirst();
+  }
+}

@@ -1,0 +1,193 @@
+package dev.kafkarecovery.plan;
+
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+
+/**
+ * What partitions have in common that are shown as one group: the cause and the next step.
+ *
+ * @param about the brokers that the cause names
+ * @param evidence what is known of the logs that the partition waits for
+ * @param actOn the brokers that the step names
+ */
+public record Situation(
+    Decision.Kind kind,
+    Cause cause,
+    List<Integer> about,
+    Evidence evidence,
+    Step step,
+    List<Integer> actOn) {
+  /** Why a partition is offline, or what decides about it. */
+  public enum Cause {
+    IN_SYNC_UP,
+    IN_SYNC_WITH_LESS,
+    LAST_IN_SYNC,
+    LIVE_HAVE_ALL,
+    RECORDS_LOST,
+    UNREADABLE,
+    DECLARED_LOST,
+    NO_IN_SYNC,
+    ELR_UNKNOWN,
+    NOT_AUTHORIZED,
+    SILENT,
+    LOGS_UNREADABLE,
+    NEEDS_BROKER,
+    ALL_LOST,
+    ONLINE
+  }
+
+  /** What is known of a log whose broker is down, the most worrying last. */
+  public enum Evidence {
+    NOT_NEEDED,
+    READ,
+    NOT_READ,
+    DAMAGED,
+    NOT_SUPPLIED,
+    NOT_LOADABLE;
+
+    public static Evidence of(Replica replica) {
+      if (replica.storage().flatMap(Replica.Storage::notLoadable).isPresent()) {
+        return NOT_LOADABLE;
+      }
+      if (replica.log().isUnknown(Reason.NOT_SUPPLIED)) {
+        return NOT_SUPPLIED;
+      }
+      if (replica.state() == Replica.State.ON_DISK_DAMAGED) {
+        return DAMAGED;
+      }
+      return replica.log().isKnown() ? READ : NOT_READ;
+    }
+  }
+
+  /** What to do now. */
+  public enum Step {
+    ELECT_WITHOUT_LOSS,
+    ELECT,
+    INSPECT,
+    WAIT,
+    START,
+    REPAIR,
+    KEEP_DOWN_AND_ELECT,
+    KEEP_DOWN,
+    FIX_LOG,
+    STOP_FIRST,
+    SUPPLY_DIRS,
+    RECREATE,
+    NONE
+  }
+
+  public static Situation of(Decision decision) {
+    return switch (decision.kind()) {
+      case ELECT_IN_SYNC ->
+          decision.loss().none()
+              ? plain(decision, Cause.IN_SYNC_UP, Step.ELECT_WITHOUT_LOSS)
+              : plain(decision, Cause.IN_SYNC_WITH_LESS, Step.INSPECT);
+      case AWAIT_BROKER -> waiting(decision, Cause.LAST_IN_SYNC);
+      case ELECT_NEWEST -> newest(decision);
+      case UNDECIDED -> plain(decision, undecided(decision.partition()), Step.INSPECT);
+      case NO_REPLICA ->
+          decision.allLost()
+              ? plain(decision, Cause.ALL_LOST, Step.RECREATE)
+              : waiting(decision, Cause.NEEDS_BROKER);
+      case HAS_LEADER -> plain(decision, Cause.ONLINE, Step.NONE);
+    };
+  }
+
+  private static Situation plain(Decision decision, Cause cause, Step step) {
+    return naming(List.of(), decision, cause, step);
+  }
+
+  private static Situation naming(
+      List<Integer> brokers, Decision decision, Cause cause, Step step) {
+    return new Situation(decision.kind(), cause, brokers, Evidence.NOT_NEEDED, step, brokers);
+  }
+
+  private static Situation newest(Decision decision) {
+    DataLoss loss = decision.loss();
+    if (loss.none()) {
+      return plain(decision, Cause.LIVE_HAVE_ALL, Step.ELECT_WITHOUT_LOSS);
+    }
+    if (!decision.brokers().isEmpty()) {
+      return waiting(decision, Cause.LAST_IN_SYNC);
+    }
+    PartitionState partition = decision.partition();
+    List<Integer> emptied =
+        partition.brokers(replica -> DataLoss.lostRecords(partition, replica)).stream()
+            .sorted()
+            .toList();
+    if (!emptied.isEmpty()) {
+      return naming(emptied, decision, Cause.RECORDS_LOST, Step.KEEP_DOWN_AND_ELECT);
+    }
+    if (!loss.unseen().isEmpty()) {
+      return naming(loss.unseen(), decision, Cause.UNREADABLE, Step.REPAIR);
+    }
+    return naming(
+        loss.gone(),
+        decision,
+        loss.gone().isEmpty() ? Cause.NO_IN_SYNC : Cause.DECLARED_LOST,
+        Step.ELECT);
+  }
+
+  private static Situation waiting(Decision decision, Cause cause) {
+    List<Replica> awaited =
+        decision.brokers().stream()
+            .flatMap(broker -> decision.partition().replica(broker).stream())
+            .toList();
+    Evidence evidence =
+        awaited.stream().map(Evidence::of).max(Comparator.naturalOrder()).orElse(Evidence.NOT_READ);
+    List<Integer> worst =
+        awaited.stream()
+            .filter(replica -> Evidence.of(replica) == evidence)
+            .map(Replica::broker)
+            .toList();
+    BiFunction<Step, List<Integer>, Situation> next =
+        (step, brokers) ->
+            new Situation(decision.kind(), cause, decision.brokers(), evidence, step, brokers);
+    Optional<Integer> wiped = KeepDown.wipedLastLeader(decision.partition());
+    if (wiped.isPresent()) {
+      return next.apply(Step.STOP_FIRST, List.of(wiped.get()));
+    }
+    if (evidence == Evidence.NOT_LOADABLE) {
+      return next.apply(Step.FIX_LOG, worst);
+    }
+    if (!decision.heldBack().isEmpty()) {
+      return next.apply(Step.KEEP_DOWN, decision.heldBack().stream().sorted().toList());
+    }
+    if (evidence == Evidence.NOT_SUPPLIED) {
+      return next.apply(Step.SUPPLY_DIRS, worst);
+    }
+    if (decision.kind() == Decision.Kind.AWAIT_BROKER
+        || !decision.timeLeft().isUnknown(Reason.NOT_REQUESTED)) {
+      return next.apply(Step.WAIT, decision.brokers());
+    }
+    boolean diskOffline =
+        awaited.stream().anyMatch(replica -> replica.state() == Replica.State.LOG_DIR_OFFLINE);
+    return next.apply(diskOffline ? Step.REPAIR : Step.START, decision.brokers());
+  }
+
+  private static Cause undecided(PartitionState partition) {
+    if (!ControllerRule.known(partition)) {
+      return Cause.ELR_UNKNOWN;
+    }
+    Set<Reason> reasons =
+        partition.replicas().stream()
+            .filter(Replica::online)
+            .flatMap(replica -> replica.log().why().stream())
+            .map(Observed.Unknown::reason)
+            .collect(Collectors.toSet());
+    if (reasons.contains(Reason.NOT_AUTHORIZED)) {
+      return Cause.NOT_AUTHORIZED;
+    }
+    return Set.of(Reason.NOT_RESPONDING, Reason.UNREACHABLE, Reason.NO_REPLICA).containsAll(reasons)
+        ? Cause.SILENT
+        : Cause.LOGS_UNREADABLE;
+  }
+}

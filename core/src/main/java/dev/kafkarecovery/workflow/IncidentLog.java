@@ -1,0 +1,183 @@
+package dev.kafkarecovery.workflow;
+
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Leadership;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.files.FileJournal;
+import dev.kafkarecovery.files.JournalFolder;
+import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.files.TextFile;
+import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.history.IncidentEvent.Offline;
+import dev.kafkarecovery.history.IncidentEvent.Settled;
+import dev.kafkarecovery.history.IncidentHistory;
+import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.plan.ResultCode;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** A cluster's journals as the history of its incident. Thread-safe. */
+public final class IncidentLog {
+  private final JournalStore journals;
+  private final String clusterId;
+
+  /** When this process first saw each partition's latest outage. */
+  private final Map<TopicPartition, Offline> firstSeen = new ConcurrentHashMap<>();
+
+  /** The journal that this process wrote to last. */
+  private volatile Optional<Path> own = Optional.empty();
+
+  public IncidentLog(JournalStore journals, String clusterId) {
+    this.journals = journals;
+    this.clusterId = clusterId;
+  }
+
+  String clusterId() {
+    return clusterId;
+  }
+
+  JournalStore journals() {
+    return own.map(journals::preferring).orElse(journals);
+  }
+
+  Instant now() {
+    return journals.clock().instant();
+  }
+
+  /** Remembers when partitions were first seen offline. Writes nothing. */
+  public void observe(ClusterSnapshot snapshot) {
+    for (PartitionState partition : snapshot.partitions()) {
+      if (partition.offline()) {
+        var unused = sighting(partition.id(), partition.leaderEpoch(), snapshot.takenAt());
+      }
+    }
+  }
+
+  private Offline sighting(TopicPartition id, int leaderEpoch, Instant at) {
+    return firstSeen.merge(
+        id,
+        new Offline(id, leaderEpoch, at),
+        (known, seen) -> known.leaderEpoch() == seen.leaderEpoch() ? known : seen);
+  }
+
+  List<Offline> sightings(Collection<PartitionState> partitions) {
+    Instant now = now();
+    return partitions.stream()
+        .filter(PartitionState::offline)
+        .map(one -> sighting(one.id(), one.leaderEpoch(), now))
+        .toList();
+  }
+
+  void append(FileJournal journal, List<? extends IncidentEvent> events) {
+    IncidentEvent.append(journal, clusterId, events);
+    own = Optional.of(journal.file());
+  }
+
+  /**
+   * Appends events that no request of a workflow goes with.
+   *
+   * @throws FileException if they cannot be written
+   */
+  public synchronized void record(List<? extends IncidentEvent> events) {
+    if (!events.isEmpty()) {
+      try (FileJournal journal = journals().get()) {
+        append(journal, events);
+      } catch (UncheckedIOException e) {
+        throw new FileException(String.valueOf(e.getMessage()), e);
+      }
+    }
+  }
+
+  /** The report by the journals alone; empty if they record no incident. */
+  public Optional<IncidentReport> report() {
+    return IncidentHistory.read(journals.recent(), clusterId).report();
+  }
+
+  /** The same after recording which other partitions are offline now, and which are no longer. */
+  synchronized Optional<IncidentReport> catchUp(Cluster cluster, Duration timeLimit) {
+    IncidentHistory history = IncidentHistory.read(journals.recent(), clusterId);
+    try {
+      List<IncidentEvent> news = news(history, cluster, timeLimit);
+      record(news);
+      own.filter(any -> !news.isEmpty()).ifPresent(journal -> history.add(journal, now(), news));
+    } catch (ClusterException | FileException e) {
+      history.omits("the present state of the cluster: " + e.getMessage());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      history.omits("the present state of the cluster");
+    }
+    return history.report();
+  }
+
+  private List<IncidentEvent> news(IncidentHistory history, Cluster cluster, Duration timeLimit)
+      throws InterruptedException {
+    List<IncidentEvent> news = new ArrayList<>();
+    Map<TopicPartition, Integer> offline = new TreeMap<>(cluster.offline(timeLimit));
+    // Metadata that lags behind an election shows the epoch of an outage that is known.
+    offline.forEach(
+        (id, epoch) -> {
+          if (!history.knows(id, epoch)) {
+            news.add(sighting(id, epoch, now()));
+          }
+        });
+    Set<TopicPartition> ended = new TreeSet<>(history.open());
+    ended.removeAll(offline.keySet());
+    if (!ended.isEmpty()) {
+      Map<TopicPartition, Leadership> shown = cluster.leaders(ended, timeLimit);
+      Map<TopicPartition, Integer> leaders = new HashMap<>();
+      shown.forEach((id, one) -> one.leader().ifPresent(leader -> leaders.put(id, leader)));
+      Set<TopicPartition> served = cluster.served(leaders, timeLimit);
+      for (TopicPartition id : ended) {
+        Leadership one = shown.get(id);
+        if (one == null) {
+          news.add(
+              new Settled(
+                  id,
+                  now(),
+                  ResultCode.UNKNOWN_PARTITION,
+                  OptionalInt.empty(),
+                  "",
+                  Optional.empty()));
+        } else if (served.contains(id)) {
+          news.add(
+              new Settled(id, now(), ResultCode.HAS_LEADER, one.leader(), "", Optional.empty()));
+        }
+      }
+    }
+    return news;
+  }
+
+  /**
+   * Writes a report as Markdown and as JSON beside this process's journal; gives the Markdown file.
+   *
+   * @throws FileException if they cannot be written
+   */
+  public synchronized Path write(IncidentReport report, String markdown) {
+    Path journal =
+        own.filter(Files::isRegularFile)
+            .orElseGet(() -> Path.of(report.journals().get(report.journals().size() - 1)));
+    String name = "report-" + JournalFolder.stamp(report.begunAt());
+    TextFile.write(journal.resolveSibling(name + ".json"), report.json(), /* overwrite= */ true);
+    Path file = journal.resolveSibling(name + ".md");
+    TextFile.write(file, markdown, /* overwrite= */ true);
+    return file;
+  }
+}

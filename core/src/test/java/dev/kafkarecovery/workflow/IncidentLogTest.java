@@ -1,0 +1,134 @@
+package dev.kafkarecovery.workflow;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.execute.ExecutionListener;
+import dev.kafkarecovery.execute.ExecutionSettings;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.files.JournalFolder;
+import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.history.Outage;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.RecoveryPlanner;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Assertions;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The report over time, and over journals in several places. */
+final class IncidentLogTest {
+  @TempDir Path folder;
+  private Instant now = Instant.parse("2026-11-30T04:00:00Z");
+  private final Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
+  private final FakeCluster cluster = new FakeCluster(clock);
+
+  private JournalStore store() {
+    return new JournalStore(Optional.empty(), folder.resolve("state"), folder, clock);
+  }
+
+  /** As in a new process. */
+  private RecoveryContext context(Optional<String> readOnly) {
+    return new RecoveryContext(
+        cluster,
+        new IncidentLog(store(), FakeCluster.ID),
+        readOnly,
+        Optional.empty(),
+        ExecutionSettings.DEFAULT);
+  }
+
+  private IncidentReport report() {
+    return context(Optional.empty()).report().orElseThrow();
+  }
+
+  private void elect(String topic, Optional<String> readOnly) throws InterruptedException {
+    cluster.put(partition(topic, 0).onDisk(3, "0:130").alive(2, "0:50").alive(1, "0:100").isr(3));
+    ClusterSnapshot seen = cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO);
+    List<Decision> decisions = RecoveryPlanner.SNAPSHOT_ONLY.decide(seen);
+    ElectionWorkflow workflow = new ElectionWorkflow(context(readOnly), BrokerWait.NONE);
+    workflow.apply(
+        workflow.propose(
+            ElectionWorkflow.plan(seen, decisions, Set.of(), Map.of(), Map.of()),
+            seen,
+            decisions,
+            OptionalLong.empty()),
+        ExecutionListener.NONE,
+        () -> false);
+  }
+
+  /** Leaves some lines of the only journal, under the name of a process that has ended. */
+  private void keep(UnaryOperator<Stream<String>> lines) throws IOException {
+    Path journal = store().recent().get(0);
+    Files.write(
+        journal.resolveSibling(JournalFolder.name(now, 999_999_999)),
+        lines.apply(Files.readAllLines(journal).stream()).toList());
+    Files.delete(journal);
+  }
+
+  @Test
+  void recovery_time_stays_and_a_new_outage_days_later_is_a_new_incident() throws Exception {
+    Instant elected = now;
+    elect("a", Optional.empty());
+    now = now.plus(Duration.ofDays(3));
+    assertThat(report().recoveredAt()).hasValue(elected);
+
+    elect("b", Optional.empty());
+    assertThat(report().topics()).extracting(IncidentReport.Topic::topic).containsExactly("b");
+  }
+
+  @Test
+  void killed_run_with_a_fallback_journal_keeps_its_loss_and_its_changed_order() throws Exception {
+    Files.createFile(folder.resolve("state"));
+    elect("a", Optional.empty());
+    keep(lines -> lines.takeWhile(line -> !line.contains("election-answered")));
+
+    assertThat(store().unfinished(FakeCluster.ID, Assertions::fail)).hasSize(1);
+    assertThat(context(Optional.of("read-only")).report().orElseThrow().latest())
+        .extracting(Outage::state)
+        .containsExactly(Outage.State.UNVERIFIED);
+    assertElectedWithLossOf30();
+  }
+
+  @Test
+  void journal_without_history_events_is_read_from_its_requests() throws Exception {
+    elect("a", Optional.empty());
+    keep(
+        lines ->
+            Stream.concat(lines.filter(line -> !line.contains("\"incident\"")), Stream.of("junk")));
+
+    assertElectedWithLossOf30();
+    assertThat(report().unread()).hasSize(1);
+  }
+
+  private void assertElectedWithLossOf30() {
+    assertThat(report().latest())
+        .extracting(Outage::state, one -> one.impact().orElseThrow().loss().lost())
+        .containsExactly(tuple(Outage.State.ELECTED, OptionalLong.of(30)));
+  }
+
+  @Test
+  void read_only_context_sends_and_writes_nothing() {
+    assertThatThrownBy(() -> elect("a", Optional.of("read-only"))).hasMessage("read-only");
+    assertThat(cluster.orders()).isEmpty();
+    assertThat(folder).isEmptyDirectory();
+  }
+}
