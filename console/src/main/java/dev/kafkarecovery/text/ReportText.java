@@ -240,6 +240,12 @@ public record ReportText(IncidentReport report, String cluster) {
                     ? ""
                     : " Committed offsets prove at least %s."
                         .formatted(Words.count(proven, "offset"))));
+    long atRisk = all.stream().mapToLong(impact -> impact.atRisk().orElse(0)).sum();
+    if (atRisk > 0) {
+      facts.add(
+          "Not verified: %s that the new leaders have only in tiered storage. Kafka may have deleted some of them too."
+              .formatted(Words.count(atRisk, "offset")));
+    }
     if (counted.abandoned() > 0) {
       facts.add(
           "Also truncated: %s that an earlier election had dropped."

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.ElectionWarning;
+import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.Truncation;
 import java.util.ArrayList;
@@ -65,6 +66,9 @@ public final class WarningText {
       case OFFLOADED_NOT_SALVAGEABLE ->
           "Some records that broker %d truncates from %s are only in tiered storage and cannot be salvaged from its disk."
               .formatted(broker, partitions);
+      case OFFLOADED_AT_RISK ->
+          "More may be lost than shown in %s: broker %d has records only in tiered storage, and Kafka deletes remote segments that reach beyond its log. Copy the remote segments first."
+              .formatted(partitions, broker);
       case NO_LEADER_EPOCHS ->
           "Logs of %s are in message format v0 or v1, without leader epochs. They are compared by length; if they diverged, more is lost than shown."
               .formatted(partitions);
@@ -85,6 +89,12 @@ public final class WarningText {
   /** What limits the figures of one partition, if this broker is elected. */
   static List<String> limits(PartitionState partition, int leader) {
     List<String> sentences = new ArrayList<>();
+    if (Impact.offloadedAtRisk(partition, leader).isPresent()) {
+      sentences.add(
+          sentence(
+              new ElectionWarning(ElectionWarning.Kind.OFFLOADED_AT_RISK, leader, Optional.empty()),
+              List.of(partition.id())));
+    }
     for (Replica replica : partition.replicas()) {
       long offloaded = Truncation.offloaded(partition, leader, replica.broker());
       if (offloaded > 0) {

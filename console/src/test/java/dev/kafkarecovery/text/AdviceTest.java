@@ -191,4 +191,15 @@ final class AdviceTest {
         .contains("stop 3 first", "stop broker 3 before you start it")
         .doesNotContain("start 4");
   }
+
+  @Test
+  void stale_leader_with_offloaded_records_may_lose_more_than_is_counted() {
+    ClusterSnapshot stale =
+        snapshot(intact().with(one -> one.withLog(one.log().map(log -> log.offloadedBefore(100)))));
+
+    assertThat(WarningText.sentences(elections(stale), stale))
+        .singleElement()
+        .asString()
+        .contains("More may be lost than shown in intact-0");
+  }
 }

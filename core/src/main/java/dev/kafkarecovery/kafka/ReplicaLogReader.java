@@ -166,7 +166,19 @@ final class ReplicaLogReader {
                     search
                         .result()
                         .map(last -> log.map(known -> known.withEpochs(List.of(last))))
-                        .orElse(unknown)));
+
+                        // Without any epoch Kafka cannot read its remote segments either.
+                        .orElse(
+                            search.done()
+                                ? log.map(
+                                    known ->
+                                        new ReplicaLog(
+                                            known.endOffset(),
+                                            known.endOffset(),
+                                            List.of(),
+                                            known.endOffset(),
+                                            NO_TIMESTAMP))
+                                : unknown)));
   }
 
   private static final OptionalLong NO_TIMESTAMP = OptionalLong.empty();

@@ -42,6 +42,8 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     LEADER_CORDONED,
     /** Records that this broker's replica loses are only in tiered storage. */
     OFFLOADED_NOT_SALVAGEABLE,
+    /** See {@link Impact#offloadedAtRisk}. */
+    OFFLOADED_AT_RISK,
     NO_LEADER_EPOCHS,
     DISK_UNKNOWN
   }
@@ -109,6 +111,9 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
   }
 
   private static void logs(PartitionState partition, int leader, Consumer<ElectionWarning> warn) {
+    if (Impact.offloadedAtRisk(partition, leader).isPresent()) {
+      warn.accept(new ElectionWarning(Kind.OFFLOADED_AT_RISK, leader));
+    }
     boolean legacy = false;
     for (Replica replica : partition.replicas()) {
       legacy |= replica.log().asOptional().filter(ReplicaLog::legacyFormat).isPresent();

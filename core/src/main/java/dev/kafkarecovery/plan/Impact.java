@@ -7,6 +7,7 @@ import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 
 /**
@@ -18,6 +19,7 @@ import java.util.TreeMap;
  * @param writesAfter the time of the last record that is kept
  * @param writesUntil the time of the last lost record, if every log that matters was read
  * @param atLeast lost offsets that a committed offset proves, where no log shows them
+ * @param atRisk see {@link #offloadedAtRisk}
  * @param groups consumer groups by how many offsets they are beyond the new leader's log end
  * @param openTransactions in the new leader's log, as far as they were read
  * @param clientsKnown false if there may be more groups or transactions
@@ -29,6 +31,7 @@ public record Impact(
     Optional<Instant> writesAfter,
     Optional<Instant> writesUntil,
     OptionalLong atLeast,
+    OptionalLong atRisk,
     Map<String, Long> groups,
     int openTransactions,
     boolean clientsKnown) {
@@ -40,6 +43,7 @@ public record Impact(
         OptionalLong.empty(),
         Optional.empty(),
         Optional.empty(),
+        OptionalLong.empty(),
         OptionalLong.empty(),
         Map.of(),
         0,
@@ -75,9 +79,27 @@ public record Impact(
         lastWrite(kept).filter(any -> losesTail && loss.revived() == 0),
         lastWrite(newest).filter(any -> truncates && !unread),
         unread ? proven(partition, kept, groups) : OptionalLong.empty(),
+        offloadedAtRisk(partition, leader),
         groups,
         clients.openTransactions(partition.id(), leader),
         clients.complete());
+  }
+
+  /**
+   * The offsets that a stale leader has only in tiered storage, and that may be lost on top of the
+   * count. Kafka deletes a remote segment that reaches beyond the leader's history, and brokers do
+   * not tell where remote segments end.
+   */
+  public static OptionalLong offloadedAtRisk(PartitionState partition, int leader) {
+    return partition
+        .log(leader)
+        .filter(
+            log ->
+                log.localStartOffset().isPresent()
+                    && !DataLoss.of(partition, leader, Set.of()).none())
+        .stream()
+        .mapToLong(log -> log.localStartOffset().getAsLong() - log.startOffset())
+        .findFirst();
   }
 
   /**
