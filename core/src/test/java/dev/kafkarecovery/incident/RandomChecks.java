@@ -71,6 +71,12 @@ final class RandomChecks {
       return wrong;
     }
     int leader = run.after.get(id).leader().getAsInt();
+    if (before.log(leader).filter(log -> log.localStartOffset().isPresent()).isPresent()
+        && run.planned.containsKey(id)
+        && run.planned.get(id).leader() == leader
+        && !entries(Set.of(leader), after).containsAll(entries(Set.of(leader), logs))) {
+      wrong.add("OFFLOADED RECORDS DROPPED from the elected log");
+    }
     Set<Integer> newest = newest(readable, inSync, logs);
     Set<Integer> stayed = new TreeSet<>(readable);
     stayed.removeAll(run.disturbed);

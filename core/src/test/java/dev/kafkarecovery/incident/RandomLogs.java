@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.lab.EpochCheckpoint;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LogBatch;
+import dev.kafkarecovery.lab.TieredStorage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -12,12 +13,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import javax.management.InstanceNotFoundException;
 import javax.management.JMException;
@@ -64,13 +67,13 @@ final class RandomLogs {
     }
 
     /**
-     * With those entries of an earlier log that a user had deleted. DeleteRecords removes remote
-     * segments for all replicas, but a stale one moves its log start only once it leads. The
-     * election did not lose those records.
+     * With those entries of an earlier log that were deleted before the election, which therefore
+     * did not lose them. Remote segments are deleted for all replicas, but a stale one moves its
+     * log start only once it leads.
      */
-    DiskLog withDeleted(DiskLog earlier, long deletedBefore) {
+    DiskLog withDeleted(DiskLog earlier, Predicate<Entry> deleted) {
       List<Entry> all = new ArrayList<>(earlier.entries);
-      all.removeIf(entry -> entry.offset() >= Math.min(start, deletedBefore));
+      all.removeIf(entry -> entry.offset() >= start || !deleted.test(entry));
       all.addAll(entries);
       return new DiskLog(start, end, all, localRecords);
     }
@@ -127,6 +130,21 @@ final class RandomLogs {
                   .ifPresent(log -> all.get(id).put(broker, log(broker, id, start, log))));
     }
     return all;
+  }
+
+  /** The records that exist in remote storage or in a segment file of one of these brokers. */
+  Set<Entry> stored(TopicPartition id, List<Integer> brokers) {
+    List<LogBatch> batches = new ArrayList<>();
+    brokers.forEach(
+        broker -> batches.addAll(lab.replicaBatches(broker, id.topic(), id.partition())));
+    batches.addAll(TieredStorage.batches(lab, id.topic(), id.partition()));
+    Set<Entry> stored = new HashSet<>();
+    for (LogBatch batch : batches) {
+      for (long offset = batch.baseOffset(); offset <= batch.lastOffset(); offset++) {
+        stored.add(new Entry(offset, batch.leaderEpoch()));
+      }
+    }
+    return stored;
   }
 
   /** From the broker's metrics, because its checkpoint can be a minute old. */

@@ -23,6 +23,7 @@ import dev.kafkarecovery.files.UnfinishedRun;
 import dev.kafkarecovery.incident.RandomChecks.Recovery;
 import dev.kafkarecovery.incident.RandomHistory.Exit;
 import dev.kafkarecovery.incident.RandomLogs.DiskLog;
+import dev.kafkarecovery.incident.RandomLogs.Entry;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.plan.Decision;
@@ -50,6 +51,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.ListOffsetsOptions;
 import org.apache.kafka.clients.admin.OffsetSpec;
@@ -179,6 +181,7 @@ final class RandomRecovery implements AutoCloseable {
     ClusterSnapshot live = offline(cluster);
     ClusterSnapshot full = offline(withDisks);
     var logs = files(live.partitions());
+    var deleted = deletedFromTieredLogs();
     boolean useDisks = random.nextBoolean();
     ClusterSnapshot snapshot = useDisks ? full : live;
     boolean byHand = what == Disturbance.NONE && random.nextInt(3) == 0;
@@ -216,15 +219,15 @@ final class RandomRecovery implements AutoCloseable {
     var logsAfter = files(after.values());
     for (PartitionState partition : after.values()) {
       TopicPartition id = partition.id();
-      if (!partition.offline() && history.hasSetting(id, "remote.storage.enable")) {
+      if (!partition.offline() && deleted.containsKey(id)) {
         DiskLog elected = logs.get(id).get(partition.leader().getAsInt());
-        long deleted = history.deletedBefore.getOrDefault(id, 0L);
+
         logsAfter
             .get(id)
             .replaceAll(
                 (broker, log) ->
                     elected != null && history.up.contains(broker)
-                        ? log.withDeleted(elected, deleted)
+                        ? log.withDeleted(elected, deleted.get(id))
                         : log);
       }
     }
@@ -241,6 +244,21 @@ final class RandomRecovery implements AutoCloseable {
         results,
         after,
         logsAfter);
+  }
+
+  /** What a user deleted, or an earlier unclean leader removed from remote storage. */
+  private Map<TopicPartition, Predicate<Entry>> deletedFromTieredLogs() {
+    List<Integer> readable = new ArrayList<>(RandomHistory.BROKERS);
+    readable.removeAll(history.frozen);
+    Map<TopicPartition, Predicate<Entry>> deleted = new TreeMap<>();
+    for (TopicPartition id : history.partitions) {
+      if (history.hasSetting(id, "remote.storage.enable")) {
+        Set<Entry> stored = history.logs.stored(id, readable);
+        long before = history.deletedBefore.getOrDefault(id, 0L);
+        deleted.put(id, entry -> entry.offset() < before || !stored.contains(entry));
+      }
+    }
+    return deleted;
   }
 
   private ClusterSnapshot offline(KafkaCluster from) throws InterruptedException {

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.lab;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 
 /** Sets up tiered storage for a lab's brokers, with the remote segments in {@code DIR/remote}. */
@@ -15,7 +16,14 @@ public final class TieredStorage {
   /** Not a class literal: the interface that it implements is only on the brokers' class path. */
   private static final String PLUGIN = "dev.kafkarecovery.lab.FileRemoteStorage";
 
+  private static final String FOLDER = "remote";
+
   private TieredStorage() {}
+
+  /** The batches in a partition's remote segments, in no order. Leaders can upload one twice. */
+  public static List<LogBatch> batches(Lab lab, String topic, int partition) {
+    return ReplicaLog.batches(List.of(lab.dir().resolve(FOLDER)), topic, partition);
+  }
 
   /** Writes the plugin's jar and returns broker settings that offload within a second or two. */
   static Map<String, String> install(Path dir, int brokers) {
@@ -25,7 +33,7 @@ public final class TieredStorage {
         Map.entry("remote.log.storage.manager.class.name", PLUGIN),
         Map.entry(
             "remote.log.storage.manager.class.path", Jvm.jar(PLUGIN, Map.of(), dir).toString()),
-        Map.entry("rsm.config.dir", dir.resolve("remote").toString()),
+        Map.entry("rsm.config.dir", dir.resolve(FOLDER).toString()),
         Map.entry("remote.log.metadata.manager.listener.name", "PLAINTEXT"),
         Map.entry(topic + "num.partitions", "2"),
         Map.entry(topic + "replication.factor", String.valueOf(Math.min(3, brokers))),
