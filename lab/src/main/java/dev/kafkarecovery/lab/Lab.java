@@ -218,6 +218,7 @@ public final class Lab implements AutoCloseable {
     return laidOut.lines().entrySet().stream()
         .filter(line -> line.getKey().endsWith(".port"))
         .map(line -> Integer.valueOf(line.getValue()))
+        .filter(port -> port != 0)
         .toList();
   }
 
