@@ -160,7 +160,10 @@ final class RandomHistory implements AutoCloseable {
     reassigned.clear();
     done(admin.deleteTopics(Set.copyOf(topicSettings.keySet())).all());
     topicSettings.clear();
+    // What the last incident left must not change the draws of this one.
+    random = new Random(number);
     bringBack(down());
+    random = with;
     partitions.clear();
     awaitSettled();
     switchElr();
