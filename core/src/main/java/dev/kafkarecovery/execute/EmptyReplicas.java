@@ -39,6 +39,7 @@ public final class EmptyReplicas {
   private final ControllerRequests requests;
   private final ExecutionSettings settings;
   private final Map<TopicPartition, List<Integer>> wanted;
+  private final Map<TopicPartition, PartitionState> agreed;
   private final Set<TopicPartition> open;
 
   /** What is known of each partition so far. */
@@ -52,12 +53,15 @@ public final class EmptyReplicas {
 
   /**
    * @param wanted the new replicas of each partition, the leader first
+   * @param agreed the partitions as they were when the operator agreed
    */
   public EmptyReplicas(
       Cluster cluster,
       Journal journal,
       ExecutionSettings settings,
-      Map<TopicPartition, List<Integer>> wanted) {
+      Map<TopicPartition, List<Integer>> wanted,
+      Map<TopicPartition, PartitionState> agreed) {
+    this.agreed = Map.copyOf(agreed);
     this.cluster = cluster;
     this.journal = journal;
     this.requests = new ControllerRequests(cluster, journal);
@@ -118,7 +122,11 @@ public final class EmptyReplicas {
     for (PartitionState now :
         cluster.snapshot(Targets.of(open), settings.readTimeout()).partitions()) {
       TopicPartition id = now.id();
-      if (oldReplicaIsBack(now)) {
+      Optional<ResultCode> changed = changed(now);
+      if (changed.isPresent()) {
+        note(id, changed.get(), OptionalInt.empty(), "");
+        open.remove(id);
+      } else if (oldReplicaIsBack(now)) {
         note(id, ResultCode.REPLICA_RETURNED, OptionalInt.empty(), "");
         open.remove(id);
         List<Integer> unregistered = now.brokers(one -> one.is(Replica.Restriction.UNREGISTERED));
@@ -177,6 +185,19 @@ public final class EmptyReplicas {
       note(id, ResultCode.ELECTED, OptionalInt.of(Objects.requireNonNull(led.get(id))), "");
       open.remove(id);
     }
+  }
+
+  /**
+   * If it had a leader since the review, it may hold records that were neither counted nor saved.
+   */
+  private Optional<ResultCode> changed(PartitionState now) {
+    PartitionState then = Objects.requireNonNull(agreed.get(now.id()));
+    if (!then.topicId().equals(now.topicId())) {
+      return Optional.of(ResultCode.TOPIC_RECREATED);
+    }
+    boolean untouched = !before.containsKey(now.id()) && !elected.contains(now.id());
+    return Optional.of(ResultCode.LEADER_EPOCH_CHANGED)
+        .filter(any -> untouched && then.leaderEpoch() != now.leaderEpoch());
   }
 
   private boolean oldReplicaIsBack(PartitionState now) {

@@ -89,6 +89,13 @@ public final class JournalReader {
     return findings.unfinished();
   }
 
+  /** Throws a {@link FileException} for a line that a newer release wrote. */
+  public static void checkVersion(Path file, JsonNode line) {
+    if (line.has("version") && !line.path("partitions").isArray()) {
+      FileKind.JOURNAL.checkVersion(file, line.path("version").asText(), VERSION);
+    }
+  }
+
   private FileException notAJournal() {
     return new FileException("%s is not a journal of this tool".formatted(file));
   }
@@ -107,9 +114,7 @@ public final class JournalReader {
         warn(tornLine, "it ends too early");
       }
       tornLine = 0;
-      if (line.has("version") && !line.path("partitions").isArray()) {
-        FileKind.JOURNAL.checkVersion(file, line.path("version").asText(), VERSION);
-      }
+      checkVersion(file, line);
       JournalV1.convert(line).ifPresent(this::take);
     } catch (IllegalArgumentException e) {
       if (!hasEvents && number > 1_000) {

@@ -31,6 +31,7 @@ import com.fasterxml.jackson.databind.cfg.CoercionInputShape;
 import com.fasterxml.jackson.databind.deser.std.StringDeserializer;
 import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
@@ -163,8 +164,8 @@ public final class Json {
 
   private Json() {}
 
-  /** A value as a tree that can be edited before it is written. */
-  public static JsonNode tree(Object value) {
+  /** A record as a tree that can be edited before it is written. */
+  public static ObjectNode tree(Object value) {
     return MAPPER.valueToTree(value);
   }
 

@@ -160,10 +160,13 @@ public final class TextFile {
 
   /** Whether files can be created in this folder, once it and its missing parents are. */
   public static boolean canCreateIn(Path folder) {
-    Path existing = folder.toAbsolutePath();
-    while (existing != null && !Files.exists(existing)) {
-      existing = existing.getParent();
-    }
-    return existing != null && Files.isDirectory(existing) && Files.isWritable(existing);
+    Path existing = nearestExisting(folder);
+    return Files.isDirectory(existing) && Files.isWritable(existing);
+  }
+
+  /** The path if it exists, else the nearest of its parents that does. */
+  public static Path nearestExisting(Path path) {
+    Path parent = path.toAbsolutePath().getParent();
+    return parent == null || Files.exists(path) ? path : nearestExisting(parent);
   }
 }

@@ -18,6 +18,7 @@ import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -35,9 +36,15 @@ final class HistoryReader {
    *
    * @param by {@code user@host}
    * @param sent partitions whose election was sent
+   * @param accepted partitions whose election the controller reported as done
    */
   record Line(
-      Path journal, Instant at, String by, List<IncidentEvent> events, Set<TopicPartition> sent) {}
+      Path journal,
+      Instant at,
+      String by,
+      List<IncidentEvent> events,
+      Set<TopicPartition> sent,
+      Set<TopicPartition> accepted) {}
 
   private static final class Run {
     String clusterId = "";
@@ -74,7 +81,11 @@ final class HistoryReader {
 
   private void takeLine(String text, int number) {
     try {
-      Json.parse(text).ifPresent(this::take);
+      Optional<JsonNode> line = Json.parse(text);
+      if (line.isEmpty()) {
+        throw new IllegalArgumentException("it is incomplete");
+      }
+      take(line.get());
     } catch (IllegalArgumentException | DateTimeException e) {
       fault =
           fault.or(() -> Optional.of("%s, line %d: %s".formatted(journal, number, e.getMessage())));
@@ -82,6 +93,7 @@ final class HistoryReader {
   }
 
   private void take(JsonNode line) {
+    JournalReader.checkVersion(journal, line);
     Run run = runs.computeIfAbsent(line.path("run").asText(), id -> new Run());
     run.clusterId = line.path("clusterId").asText(run.clusterId);
     if (line.has("user")) {
@@ -94,6 +106,7 @@ final class HistoryReader {
     Instant at = Instant.parse(line.path("at").asText());
     List<IncidentEvent> events = new ArrayList<>();
     Set<TopicPartition> sent = Set.of();
+    Set<TopicPartition> accepted = new HashSet<>();
     switch (line.path("event").asText()) {
       case JournalReader.HISTORY -> {
         run.hasEvents = true;
@@ -111,6 +124,14 @@ final class HistoryReader {
                   node -> events.addAll(decided(Json.value(node, PlannedElection.class), run, at)));
         }
       }
+      case "election-answered" ->
+          JournalReader.byPartition(line.path("partitions"))
+              .forEach(
+                  (id, answer) -> {
+                    if (answer.asText().startsWith("NONE")) {
+                      accepted.add(id);
+                    }
+                  });
       case "run-ended" -> {
         if (!run.hasEvents) {
           events.addAll(settled(line, run, at));
@@ -123,8 +144,8 @@ final class HistoryReader {
         // Other requests add nothing to the history.
       }
     }
-    if (!events.isEmpty() || !sent.isEmpty()) {
-      lines.add(new Line(journal, at, run.by, events, sent));
+    if (!events.isEmpty() || !sent.isEmpty() || !accepted.isEmpty()) {
+      lines.add(new Line(journal, at, run.by, events, sent, accepted));
     }
   }
 

@@ -66,7 +66,9 @@ public final class IncidentHistory {
 
   /** Takes in events that were just appended to a journal. */
   public void add(Path journal, Instant at, List<IncidentEvent> events) {
-    take(new HistoryReader.Line(journal.toAbsolutePath().normalize(), at, "", events, Set.of()));
+    take(
+        new HistoryReader.Line(
+            journal.toAbsolutePath().normalize(), at, "", events, Set.of(), Set.of()));
   }
 
   private void take(HistoryReader.Line line) {
@@ -75,6 +77,7 @@ public final class IncidentHistory {
     last = line.at();
     line.events().forEach(event -> take(event, line.by()));
     line.sent().forEach(id -> current(id).ifPresent(OutageTracker::sent));
+    line.accepted().forEach(id -> current(id).ifPresent(OutageTracker::accepted));
   }
 
   private void take(IncidentEvent event, String by) {
@@ -105,8 +108,7 @@ public final class IncidentHistory {
   /** Whether the outage with this leader epoch is recorded. */
   public boolean knows(TopicPartition id, int leaderEpoch) {
     return current(id)
-        .filter(
-            outage -> outage.leaderEpoch() == leaderEpoch && outage.state() != Outage.State.DELETED)
+        .filter(outage -> outage.spans(leaderEpoch) && outage.state() != Outage.State.DELETED)
         .isPresent();
   }
 

@@ -1,10 +1,11 @@
 package dev.kafkarecovery.history;
 
-import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.fasterxml.jackson.databind.util.RawValue;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.files.Json;
+import dev.kafkarecovery.plan.Impact;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -62,21 +63,45 @@ public record IncidentReport(
             .max(Comparator.naturalOrder());
   }
 
-  /**
-   * The report as JSON. A loss with an unread part is unknown, so that no sum over it comes to 0.
-   */
+  /** The report as JSON. */
   public String json() {
-    JsonNode document = Json.tree(this);
-    for (JsonNode topic : document.path("topics")) {
-      for (JsonNode outage : topic.path("outages")) {
-        if (outage.at("/impact/loss") instanceof ObjectNode loss
-            && loss.path("lost").isNumber()
-            && loss.path("unseen").size() + loss.path("gone").size() > 0) {
-          loss.set("counted", loss.path("lost"));
-          loss.put("lost", "unknown");
-        }
-      }
+    ObjectNode document =
+        Json.tree(
+            new IncidentReport(
+                version,
+                clusterId,
+                begunAt,
+                recoveredAt,
+                List.of(),
+                orders,
+                notes,
+                journals,
+                unread));
+    for (Topic topic : topics) {
+      ObjectNode node = Json.tree(new Topic(topic.topic, List.of(), topic.saved, topic.restored));
+      // One tree of 100,000 outages would not fit into the heap.
+      topic.outages.forEach(
+          outage -> node.withArrayProperty("outages").addRawValue(new RawValue(json(outage))));
+      document.withArrayProperty("topics").add(node);
     }
     return Json.text(document);
+  }
+
+  /** A loss with an unread part is unknown, so that no sum over it comes to 0. */
+  private static String json(Outage outage) {
+    ObjectNode node = Json.tree(outage);
+    outage
+        .impact()
+        .map(Impact::loss)
+        .filter(loss -> !loss.unreadBrokers().isEmpty())
+        .ifPresent(
+            loss ->
+                loss.lost()
+                    .ifPresent(
+                        counted ->
+                            node.withObject("/impact/loss")
+                                .put("lost", "unknown")
+                                .put("counted", counted)));
+    return Json.line(node);
   }
 }

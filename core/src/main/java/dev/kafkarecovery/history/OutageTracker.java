@@ -23,6 +23,14 @@ final class OutageTracker {
   /** The decision whose election may have taken effect. */
   private Optional<Decided> sent = Optional.empty();
 
+  /** The one before it, which counts again if that election is refused. */
+  private Optional<Decided> sentBefore = Optional.empty();
+
+  /** Whether the controller reported an election as done. */
+  private boolean accepted;
+
+  private boolean retry;
+
   private Optional<Settled> result = Optional.empty();
   private Optional<Instant> backOnlineAt = Optional.empty();
   private Optional<Impact> impact = Optional.empty();
@@ -37,18 +45,22 @@ final class OutageTracker {
     return state;
   }
 
-  int leaderEpoch() {
-    return leaderEpoch;
+  /**
+   * Whether a partition that is offline at this epoch is in this outage. Gaining and losing a
+   * leader takes two epochs; with ZooKeeper, adding a replica takes one.
+   */
+  boolean spans(int epoch) {
+    return epoch == leaderEpoch || epoch == leaderEpoch + 1;
   }
 
   /** Takes another sighting; false if it belongs to a later outage. */
   boolean continues(Offline seen) {
-    if (seen.leaderEpoch() != leaderEpoch && state != State.OFFLINE) {
+    if (!spans(seen.leaderEpoch()) && state != State.OFFLINE) {
       return false;
     }
     // Its topic was only hidden from whoever called it deleted.
     state = state == State.DELETED ? State.OFFLINE : state;
-    leaderEpoch = seen.leaderEpoch();
+    leaderEpoch = state == State.OFFLINE ? seen.leaderEpoch() : leaderEpoch;
     since = seen.since().isBefore(since) ? seen.since() : since;
     return true;
   }
@@ -57,16 +69,24 @@ final class OutageTracker {
     if (state.open()) {
       decided = Optional.of(decision);
       decidedBy = by;
+      retry = false;
     }
   }
 
   void sent() {
     if (state.open()) {
       state = State.UNVERIFIED;
+      // A retry of the same decision keeps what stood before it.
+      sentBefore = retry ? sentBefore : sent;
+      retry = true;
       sent = decided;
       result = Optional.empty();
       impact = sent.map(Decided::impact);
     }
+  }
+
+  void accepted() {
+    accepted = true;
   }
 
   void settle(Settled settled) {
@@ -85,11 +105,10 @@ final class OutageTracker {
     if (code == ResultCode.UNKNOWN_PARTITION
         || (code == ResultCode.TOPIC_RECREATED && settled.leader().isPresent())) {
       state = State.DELETED;
-    } else if (result.isEmpty()
-        && (code == ResultCode.REFUSED || code == ResultCode.NO_CONTROLLER)) {
-      state = State.OFFLINE;
-      sent = Optional.empty();
-      impact = Optional.empty();
+    } else if (retry && (code == ResultCode.REFUSED || code == ResultCode.NO_CONTROLLER)) {
+      sent = sentBefore;
+      state = sent.isPresent() ? State.UNVERIFIED : State.OFFLINE;
+      impact = sent.map(Decided::impact);
     }
     result = Optional.of(settled);
   }
@@ -108,6 +127,8 @@ final class OutageTracker {
         sent.filter(
             one ->
                 settled.code() == ResultCode.ELECTED
+                    // Leadership may have moved since a run was killed.
+                    || (accepted && settled.impact().isEmpty() && !settled.code().sent())
                     || settled.leader().equals(OptionalInt.of(one.leader())));
     if (own.isPresent()) {
       state = own.get().empty() ? State.RECREATED_EMPTY : State.ELECTED;

@@ -76,7 +76,7 @@ public record Impact(
         losesTail ? from : OptionalLong.empty(),
         truncates && !unread ? OptionalLong.of(newest.endOffset()) : OptionalLong.empty(),
         // The last record of an abandoned history says nothing about when the lost one began.
-        lastWrite(kept).filter(any -> losesTail && loss.revived() == 0),
+        lastWrite(kept).filter(any -> losesTail && loss.revived() == 0 && loss.older() == 0),
         lastWrite(newest).filter(any -> truncates && !unread),
         unread ? proven(partition, kept, groups) : OptionalLong.empty(),
         offloadedAtRisk(partition, leader),

@@ -60,6 +60,9 @@ public final class ProduceTarget {
   /** From which offset a value in a partition is newer than the saved ones. */
   private final Map<TopicPartition, Long> newerFrom = new HashMap<>();
 
+  /** The highest epoch that a target can have in common with the saved log. */
+  private final Map<TopicPartition, Integer> sharedEpochs = new HashMap<>();
+
   private String clusterId = "";
   private Optional<Position> resumeAfter = Optional.empty();
   private final Set<String> compacted;
@@ -124,6 +127,13 @@ public final class ProduceTarget {
         // What came since is behind what the leader had, and what both had in common.
         long start = source ? Math.min(range.from(), range.leaderEnd().orElse(range.from())) : 0;
         target.newerFrom.merge(into, start, Math::min);
+        if (source && range.leaderEnd().isEmpty() && target.compacted.contains(into.topic())) {
+          try (RangeReader records = new RangeReader(salvage, saved)) {
+            if (records.hasNext()) {
+              target.newerAfterEpoch(into, records.next().position().leaderEpoch());
+            }
+          }
+        }
         // If the end of the elected log is unknown, produced records can be at any offset.
         from.merge(into, range.leaderEnd().isPresent() ? start : 0, Math::min);
       }
@@ -252,6 +262,14 @@ public final class ProduceTarget {
     }
   }
 
+  /**
+   * The elected log may have ended before the saved one began. A record at a lower offset is newer
+   * if its epoch is higher than that of the first saved record.
+   */
+  private void newerAfterEpoch(TopicPartition partition, int epoch) {
+    sharedEpochs.merge(partition, epoch, Math::min);
+  }
+
   void add(ConsumerRecord<byte[], byte[]> record) {
     Optional<Position> ours = Optional.empty();
     for (Position position : origins(record.headers())) {
@@ -263,7 +281,9 @@ public final class ProduceTarget {
     TopicPartition partition = new TopicPartition(record.topic(), record.partition());
     if (record.key() != null
         && compacted.contains(record.topic())
-        && record.offset() >= newerFrom.getOrDefault(partition, 0L)) {
+        && (record.offset() >= newerFrom.getOrDefault(partition, 0L)
+            || record.leaderEpoch().orElse(-1)
+                > sharedEpochs.getOrDefault(partition, Integer.MAX_VALUE))) {
       Optional<Position> value = ours;
       keys.computeIfAbsent(partition, any -> new HashMap<>())
           .merge(

@@ -52,7 +52,7 @@ final class RangeSaver {
    */
   List<Offsets> save(TruncatedRange range, ReplicaFiles files)
       throws IOException, InterruptedException {
-    checkSameLog(range, files);
+    checkSameLog(range, files.last());
     List<Offsets> deleted = new ArrayList<>();
     for (Offsets missing : files.missing(range)) {
       copy(range, missing, files, deleted);
@@ -61,10 +61,23 @@ final class RangeSaver {
     return deleted;
   }
 
-  /** Two logs that have one batch in common are the same up to there. */
-  private void checkSameLog(TruncatedRange range, ReplicaFiles files)
+  /**
+   * Makes the checks with which {@link #save} begins, and writes nothing.
+   *
+   * @param last the last file that is saved of this replica
+   */
+  void rehearse(TruncatedRange range, Optional<BatchSummary> last)
       throws IOException, InterruptedException {
-    Optional<BatchSummary> last = files.last();
+    checkSameLog(range, last);
+    if (last.filter(file -> file.file().lastOffset() >= range.to() - 1).isEmpty()) {
+      checkSpace(1);
+    }
+  }
+
+  /** Two logs that have one batch in common are the same up to there. */
+  private void checkSameLog(TruncatedRange range, Optional<BatchSummary> last)
+      throws IOException, InterruptedException {
+
     if (last.isPresent()) {
       long offset = last.get().file().lastOffset();
       LogChunk chunk = read(range, offset, /* maxBytes= */ 1);

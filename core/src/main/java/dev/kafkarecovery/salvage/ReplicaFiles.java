@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -25,6 +26,8 @@ import org.jspecify.annotations.Nullable;
  * a time, which must not be interrupted: that would close the file.
  */
 final class ReplicaFiles implements AutoCloseable {
+  private static final String METADATA = "partition.metadata";
+
   private final Path directory;
   private final long maxFileBytes;
   private final AtomicLong bytesWritten;
@@ -50,23 +53,42 @@ final class ReplicaFiles implements AutoCloseable {
     this.maxFileBytes = maxFileBytes;
     this.bytesWritten = bytesWritten;
     Files.createDirectories(directory);
+    List<Path> files = segments(directory, topicId);
+    if (files.isEmpty()) {
+      Files.writeString(directory.resolve(METADATA), metadata(topicId));
+      Utils.flushFileIfExists(directory.resolve(METADATA));
+    }
+    for (Path segment : files) {
+      recover(segment, listed);
+    }
+  }
+
+  /** What {@link #last} would give after opening this directory, which stays as it is. */
+  static Optional<BatchSummary> peekLast(Path directory, String topicId) throws IOException {
+    List<Path> files = Files.exists(directory) ? segments(directory, topicId) : List.of();
+    return files.isEmpty()
+        ? Optional.empty()
+        : Optional.of(BatchSummary.of(Collections.max(files)))
+            .filter(last -> last.file().bytes() > 0);
+  }
+
+  private static String metadata(String topicId) {
+    return "version: 0\ntopic_id: " + topicId;
+  }
+
+  /** The segment files, which must be of this topic. */
+  private static List<Path> segments(Path directory, String topicId) throws IOException {
     List<Path> files;
     try (Stream<Path> all = Files.list(directory)) {
       files = all.filter(file -> file.toString().endsWith(".log")).toList();
     }
-    Path metadata = directory.resolve("partition.metadata");
-    String content = "version: 0\ntopic_id: " + topicId;
-    if (files.isEmpty()) {
-      Files.writeString(metadata, content);
-      Utils.flushFileIfExists(metadata);
-    } else if (!Files.readString(metadata).equals(content)) {
+    if (!files.isEmpty()
+        && !Files.readString(directory.resolve(METADATA)).equals(metadata(topicId))) {
       throw new SalvageException(
           "%s holds records of another topic of that name: name a new directory"
               .formatted(directory));
     }
-    for (Path file : files) {
-      recover(file, listed);
-    }
+    return files;
   }
 
   private void recover(Path file, List<SavedFile> listed) throws IOException {

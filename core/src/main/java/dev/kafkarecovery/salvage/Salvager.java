@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.RecordSaver;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.execute.RecordSaver.Saved;
+import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.io.IOException;
@@ -84,7 +85,12 @@ public final class Salvager implements RecordSaver, AutoCloseable {
    */
   public Salvager(Path directory, String clusterId, LogSource source) {
     // Kafka's tools read no file of 2 GiB.
-    this(directory, clusterId, source, 1024 * 1024 * 1024, directory.toFile()::getUsableSpace);
+    this(
+        directory,
+        clusterId,
+        source,
+        1024 * 1024 * 1024,
+        () -> TextFile.nearestExisting(directory).toFile().getUsableSpace());
   }
 
   /**
@@ -123,10 +129,17 @@ public final class Salvager implements RecordSaver, AutoCloseable {
         failed, notes.stream().filter(reported::add).toList(), bytesWritten.get() > before);
   }
 
-  /** The partitions for which {@link #save} would fail before reading anything, and why. */
-  public Map<TopicPartition, String> unsavable(List<Removal> removals) {
+  /** The partitions for which {@link #save} would fail before copying anything, and why. */
+  public Map<TopicPartition, String> unsavable(List<Removal> removals) throws InterruptedException {
     Map<TopicPartition, String> failed = new TreeMap<>();
-    var unused = ranges(removals, new ArrayDeque<>(), failed);
+    RangeSaver saver = new RangeSaver(source, freeBytes, () -> false);
+    for (TruncatedRange range : ranges(removals, new ArrayDeque<>(), failed)) {
+      try {
+        saver.rehearse(range, ReplicaFiles.peekLast(range.directory(directory), range.topicId()));
+      } catch (IOException | SalvageException e) {
+        addFailure(failed, range.partition(), range.broker(), SalvageException.reason(e));
+      }
+    }
     return failed;
   }
 

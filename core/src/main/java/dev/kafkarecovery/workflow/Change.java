@@ -12,6 +12,7 @@ import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.salvage.BestEffortSaver;
 import dev.kafkarecovery.salvage.LogSource;
 import dev.kafkarecovery.salvage.RecordSpan;
@@ -24,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
 
 /** A change under way: its open journal and salvage directory, and its results so far. */
 final class Change implements AutoCloseable {
@@ -36,6 +38,10 @@ final class Change implements AutoCloseable {
   private final Set<Note> notes = new LinkedHashSet<>();
   private final List<IncidentEvent> unwritten = new ArrayList<>();
   private Dependents clients = Dependents.UNKNOWN;
+
+  /** The partitions whose groups and transactions were asked for. */
+  private Set<TopicPartition> asked = Set.of();
+
   private boolean saved;
   private boolean stopped;
 
@@ -70,6 +76,11 @@ final class Change implements AutoCloseable {
   /** Records what the operator agreed to. */
   void decide(Proposal proposal) {
     clients = proposal.clients().orElse(Dependents.UNKNOWN);
+    asked =
+        proposal.plan().elections().stream()
+            .filter(one -> !one.losesNothing())
+            .map(PlannedElection::id)
+            .collect(Collectors.toSet());
     Set<TopicPartition> ids = proposal.partitions();
     unwritten.addAll(
         context
@@ -107,7 +118,11 @@ final class Change implements AutoCloseable {
       @Override
       public void onResult(ElectionResult result) {
         results.put(result.id(), result);
-        unwritten.add(IncidentEvent.Settled.of(result, context.log().now(), clients));
+        unwritten.add(
+            IncidentEvent.Settled.of(
+                result,
+                context.log().now(),
+                asked.contains(result.id()) ? clients : Dependents.UNKNOWN));
         listener.onResult(result);
       }
     };

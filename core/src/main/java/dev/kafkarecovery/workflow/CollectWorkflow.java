@@ -31,7 +31,7 @@ public final class CollectWorkflow {
    */
   public record Collected(
       RecordSaver.Saved saved,
-      List<IncidentEvent.Saved> events,
+      List<IncidentEvent> events,
       List<TopicPartition> undecided,
       int alone,
       boolean offloaded) {}
@@ -70,11 +70,23 @@ public final class CollectWorkflow {
     }
     try (Salvager salvager = Salvager.open(directory, snapshot.clusterId(), cluster::readLog)) {
       RecordSaver.Saved saved = salvager.save(removals, stop);
+      List<IncidentEvent> events = new ArrayList<>();
+      // The outages tell which incident the records belong to.
+      snapshot
+          .only(PartitionState::offline)
+          .partitions()
+          .forEach(
+              one ->
+                  events.add(
+                      new IncidentEvent.Offline(one.id(), one.leaderEpoch(), snapshot.takenAt())));
+      salvager
+          .takeSaved()
+          .forEach(
+              span ->
+                  events.add(new IncidentEvent.Saved(span, directory.toAbsolutePath().toString())));
       return new Collected(
           saved,
-          salvager.takeSaved().stream()
-              .map(span -> new IncidentEvent.Saved(span, directory.toAbsolutePath().toString()))
-              .toList(),
+          events,
           undecided,
           alone,
           removals.stream()

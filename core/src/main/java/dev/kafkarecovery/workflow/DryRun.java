@@ -33,7 +33,9 @@ final class DryRun {
       BiConsumer<ResultCode, String> fail =
           (code, detail) ->
               results.add(ElectionResult.unsent(election, code, Optional.of(partition), detail));
-      boolean reorders = ControllerRule.needsReorder(partition, election.leader());
+      boolean reorders =
+          proposal.newReplicas().isEmpty()
+              && ControllerRule.needsReorder(partition, election.leader());
       Optional<Observed.Unknown<Reassignment>> unknown =
           partition
               .reassignment()

@@ -138,7 +138,13 @@ public final class EmptyReplicasWorkflow implements Workflow {
       }
       listener.onStep(ExecutionListener.Step.ELECTING);
       RecoveryReport report =
-          new EmptyReplicas(context.cluster(), change.journal(), context.settings(), replicas)
+          new EmptyReplicas(
+                  context.cluster(),
+                  change.journal(),
+                  context.settings(),
+                  replicas,
+                  elections.values().stream()
+                      .collect(Collectors.toMap(PlannedElection::id, proposal::state)))
               .create(context.log().clusterId(), stop);
       for (ElectionResult result : report.results()) {
         recording.onResult(

@@ -62,13 +62,17 @@ public final class IncidentLog {
     return journals.clock().instant();
   }
 
-  /** Remembers when partitions were first seen offline. Writes nothing. */
-  public void observe(ClusterSnapshot snapshot) {
+  /** Remembers when partitions were first seen offline, and gives the new ones. Writes nothing. */
+  public List<Offline> observe(ClusterSnapshot snapshot) {
+    List<Offline> fresh = new ArrayList<>();
     for (PartitionState partition : snapshot.partitions()) {
-      if (partition.offline()) {
-        var unused = sighting(partition.id(), partition.leaderEpoch(), snapshot.takenAt());
+      Offline known = firstSeen.get(partition.id());
+      if (partition.offline()
+          && (known == null || known.leaderEpoch() != partition.leaderEpoch())) {
+        fresh.add(sighting(partition.id(), partition.leaderEpoch(), snapshot.takenAt()));
       }
     }
+    return fresh;
   }
 
   private Offline sighting(TopicPartition id, int leaderEpoch, Instant at) {
@@ -108,12 +112,12 @@ public final class IncidentLog {
 
   /** The report by the journals alone; empty if they record no incident. */
   public Optional<IncidentReport> report() {
-    return IncidentHistory.read(journals.recent(), clusterId).report();
+    return IncidentHistory.read(journals().recent(), clusterId).report();
   }
 
   /** The same after recording which other partitions are offline now, and which are no longer. */
   synchronized Optional<IncidentReport> catchUp(Cluster cluster, Duration timeLimit) {
-    IncidentHistory history = IncidentHistory.read(journals.recent(), clusterId);
+    IncidentHistory history = IncidentHistory.read(journals().recent(), clusterId);
     try {
       List<IncidentEvent> news = news(history, cluster, timeLimit);
       record(news);

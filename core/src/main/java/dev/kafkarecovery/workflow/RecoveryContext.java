@@ -110,7 +110,7 @@ public final class RecoveryContext {
    *
    * @return the partitions whose records could not be saved, and why
    */
-  Map<TopicPartition, String> rehearse(List<Removal> removals) {
+  Map<TopicPartition, String> rehearse(List<Removal> removals) throws InterruptedException {
     log.journals().check();
     if (salvage.filter(target -> !target.bestEffort()).isEmpty()) {
       return Map.of();

@@ -19,6 +19,7 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalInt;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -120,12 +121,22 @@ final class EmptyReplicasTest {
     assertThat(journal.get("replicas-sent").get("before")).isEqualTo(Map.of("a-0", List.of(7, 8)));
   }
 
+  @Test
+  void partition_that_had_a_leader_since_the_review_is_not_emptied() {
+    cluster.put(partition("a", 0).dead(7).isr(7));
+    cluster.before(Call.SNAPSHOT, () -> cluster.lead(FIRST, OptionalInt.empty()));
+
+    assertThat(create()).isEqualTo(ResultCode.LEADER_EPOCH_CHANGED);
+    assertThat(cluster.orders()).isEmpty();
+  }
+
   private ResultCode create() {
     return new EmptyReplicas(
             cluster,
             journal::put,
             new ExecutionSettings(0, Duration.ofSeconds(1), Duration.ofSeconds(4), 10),
-            Map.of(FIRST, List.of(1)))
+            Map.of(FIRST, List.of(1)),
+            Map.of(FIRST, cluster.state(FIRST)))
         .create(FakeCluster.ID, () -> false)
         .results()
         .get(0)

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ExecutionListener;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.fake.FakeCluster;
@@ -27,6 +28,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.UnaryOperator;
@@ -130,5 +132,14 @@ final class IncidentLogTest {
     assertThatThrownBy(() -> elect("a", Optional.of("read-only"))).hasMessage("read-only");
     assertThat(cluster.orders()).isEmpty();
     assertThat(folder).isEmptyDirectory();
+  }
+
+  @Test
+  void killed_run_keeps_its_loss_although_leadership_moved_on() throws Exception {
+    elect("a", Optional.empty());
+    keep(lines -> lines.takeWhile(line -> !line.contains("settled")));
+    cluster.lead(new TopicPartition("a", 0), OptionalInt.of(2));
+
+    assertElectedWithLossOf30();
   }
 }
