@@ -4,17 +4,17 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.Progress;
 import dev.kafkarecovery.lab.incident.Scenario;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,9 +26,6 @@ import org.junit.jupiter.params.provider.MethodSource;
  * on 4.4.0 run; {@code -Drecovery.long=true} adds the console and 3.9.2.
  */
 final class ProductionIT {
-  private static final Pattern REVIEW_ROW =
-      Pattern.compile("(\\S+)-(\\d+) {2,}\\d+ {2,}(?:none|([\\d,]+) record)");
-
   @TempDir private Path folder;
 
   static List<String> releases() {
@@ -65,12 +62,7 @@ final class ProductionIT {
       }
       assertThat(reported).containsExactlyInAnyOrderEntriesOf(truth.lost());
       assertThat(run.json().get("results")).hasSize(reported.size());
-      for (JsonNode result : run.json().get("results")) {
-        long lost = truth.lost().get(id(result));
-        if (lost > 0) {
-          assertThat(result.get("sentence").asText()).contains(records(lost));
-        }
-      }
+      assertReport(truth);
       truth.assertRecovered();
     }
   }
@@ -83,7 +75,6 @@ final class ProductionIT {
         Lab lab = start(release)) {
       ProductionTruth truth = new ProductionTruth(lab);
       long losing = truth.lost().values().stream().filter(lost -> lost > 0).count();
-      long total = truth.lost().values().stream().mapToLong(Long::longValue).sum();
 
       shell
           .resize(140, 80)
@@ -93,18 +84,11 @@ final class ProductionIT {
       shell.await("PARTITIONS").await(" records  ");
       int groups = (int) shell.screen().lines().filter(line -> line.contains("▸")).count();
       shell.type(" j".repeat(groups)).await(truth.lost().size() + " selected");
-      String review = shell.type("c").await("To elect, type").screen();
+      shell.type("c").await("elect " + losing);
       shell.type("elect " + losing).press("Enter").await("These elections are over");
-      shell.press("Escape").await("led again").type("q").await("status=0");
+      shell.press("Escape").await("PARTITIONS").type("q").await("status=0");
 
-      Map<TopicPartition, Long> reported = new HashMap<>();
-      for (Matcher row = REVIEW_ROW.matcher(review); row.find(); ) {
-        reported.put(
-            new TopicPartition(row.group(1), Integer.parseInt(row.group(2))),
-            row.group(3) == null ? 0 : Long.parseLong(row.group(3).replace(",", "")));
-      }
-      assertThat(reported).as(review).containsExactlyInAnyOrderEntriesOf(truth.lost());
-      assertThat(review).contains(records(total));
+      assertReport(truth);
       truth.assertRecovered();
     }
   }
@@ -125,7 +109,23 @@ final class ProductionIT {
     return new TopicPartition(node.get("topic").asText(), node.get("partition").asInt());
   }
 
-  private static String records(long count) {
-    return String.format(Locale.ROOT, " %,d record", count);
+  private void assertReport(ProductionTruth truth) throws IOException {
+    Map<TopicPartition, Long> reported = new HashMap<>();
+    try (var reports =
+        Files.newDirectoryStream(folder.resolve("kafka-recovery-console"), "report-*.json")) {
+      for (Path report : reports) {
+        for (JsonNode topic : new ObjectMapper().readTree(report.toFile()).get("topics")) {
+          for (JsonNode outage : topic.get("outages")) {
+            JsonNode lost = outage.at("/impact/loss/lost");
+            assertThat(lost.isNumber()).as("%s", outage).isTrue();
+            reported.merge(
+                new TopicPartition(topic.get("topic").asText(), outage.get("partition").asInt()),
+                lost.asLong(),
+                Long::sum);
+          }
+        }
+      }
+    }
+    assertThat(reported).containsExactlyInAnyOrderEntriesOf(truth.lost());
   }
 }
