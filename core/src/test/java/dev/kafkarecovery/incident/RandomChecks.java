@@ -154,7 +154,7 @@ final class RandomChecks {
               .log()
               .asOptional()
               .map(log -> readable && file != null && file.is(log))
-              .orElse(!readable || (file != null && file.phantom()));
+              .orElse(!readable);
       if (!right || replica.state() == State.ON_DISK_DAMAGED) {
         wrong.add(replica + " is " + file);
       }

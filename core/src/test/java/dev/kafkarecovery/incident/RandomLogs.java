@@ -67,9 +67,8 @@ final class RandomLogs {
     }
 
     /**
-     * With those entries of an earlier log that were deleted before the election, which therefore
-     * did not lose them. Remote segments are deleted for all replicas, but a stale one moves its
-     * log start only once it leads.
+     * With these entries of an earlier log put back before its start. Remote segments are deleted
+     * for all replicas, but a stale one moves its log start only once it leads.
      */
     DiskLog withDeleted(DiskLog earlier, Predicate<Entry> deleted) {
       List<Entry> all = new ArrayList<>(earlier.entries);

@@ -27,6 +27,7 @@ import dev.kafkarecovery.incident.RandomLogs.Entry;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
@@ -81,6 +82,7 @@ final class RandomRecovery implements AutoCloseable {
   private final Lab lab;
   private final KafkaCluster cluster;
   private final RandomHistory history;
+  private int warnedDrops;
 
   RandomRecovery(Lab lab, boolean tiered) {
     this.lab = lab;
@@ -110,6 +112,7 @@ final class RandomRecovery implements AutoCloseable {
     Path journal = lab.dir().resolve("journal-" + seed);
     Disturbance what = Disturbance.values()[Math.max(0, random.nextInt(15) - 7)];
     orderReported.clear();
+    warnedDrops = 0;
     String shapes = shapes(before);
     if (what != Disturbance.NONE) {
       check(recover(what, journal, random), wrong);
@@ -133,8 +136,8 @@ final class RandomRecovery implements AutoCloseable {
     var after = checkOrders(before, journal, wrong);
     long left = after.values().stream().filter(PartitionState::offline).count();
     long offline = before.values().stream().filter(PartitionState::offline).count();
-    return "%d partitions, %d offline, %d elected, %s, %s"
-        .formatted(before.size(), offline, offline - left, shapes, what);
+    return "%d partitions, %d offline, %d elected, %s, %d warned drops, %s"
+        .formatted(before.size(), offline, offline - left, shapes, warnedDrops, what);
   }
 
   /** Counts the candidates that lack local records, to show that the settings took effect. */
@@ -216,34 +219,55 @@ final class RandomRecovery implements AutoCloseable {
       history.bringBack(disturbed);
     }
     var after = history.awaitSettled();
-    var logsAfter = files(after.values());
-    for (PartitionState partition : after.values()) {
-      TopicPartition id = partition.id();
-      if (!partition.offline() && deleted.containsKey(id)) {
-        DiskLog elected = logs.get(id).get(partition.leader().getAsInt());
+    Recovery run =
+        new Recovery(
+            live.partitions().stream().collect(toMap(PartitionState::id, one -> one)),
+            logs,
+            full.partitions().stream().collect(toMap(PartitionState::id, one -> one)),
+            dead,
+            up,
+            what,
+            disturbed,
+            byHand,
+            elections.stream().collect(toMap(PlannedElection::id, one -> one)),
+            results,
+            after,
+            files(after.values()));
+    deleted.forEach((id, gone) -> allowForRemoteDeletions(run, id, gone));
+    return run;
+  }
 
-        logsAfter
-            .get(id)
-            .replaceAll(
-                (broker, log) ->
-                    elected != null && history.up.contains(broker)
-                        ? log.withDeleted(elected, deleted.get(id))
-                        : log);
-      }
+  /**
+   * Takes two kinds of the elected log's own records out of the comparison of figures: those
+   * deleted before the election, and offloaded ones that Kafka dropped after the product warned of
+   * it, with and without disks.
+   */
+  private void allowForRemoteDeletions(Recovery run, TopicPartition id, Predicate<Entry> deleted) {
+    int leader = run.after().get(id).leader().orElse(-1);
+    DiskLog elected = run.logsBefore().get(id).get(leader);
+    if (elected == null || !run.before().containsKey(id)) {
+      return;
     }
-    return new Recovery(
-        live.partitions().stream().collect(toMap(PartitionState::id, one -> one)),
-        logs,
-        full.partitions().stream().collect(toMap(PartitionState::id, one -> one)),
-        dead,
-        up,
-        what,
-        disturbed,
-        byHand,
-        elections.stream().collect(toMap(PlannedElection::id, one -> one)),
-        results,
-        after,
-        logsAfter);
+    long atRisk =
+        Math.min(
+            Impact.offloadedAtRisk(run.before().get(id), leader).orElse(0),
+            Impact.offloadedAtRisk(run.withDisks().get(id), leader).orElse(0));
+    Predicate<Entry> warned = entry -> entry.offset() < elected.start() + atRisk;
+    Map<Integer, DiskLog> after = run.logsAfter().get(id);
+    long start = after.get(leader).start();
+    long dropped =
+        elected.entries().stream()
+            .filter(entry -> entry.offset() < start)
+            .filter(warned.and(deleted.negate()))
+            .count();
+    if (dropped > 0) {
+      warnedDrops++;
+      history.say(
+          "", "%s: Kafka dropped %d of %d offloaded records".formatted(id, dropped, atRisk));
+    }
+    after.replaceAll(
+        (broker, log) ->
+            history.up.contains(broker) ? log.withDeleted(elected, deleted.or(warned)) : log);
   }
 
   /** What a user deleted, or an earlier unclean leader removed from remote storage. */
