@@ -169,7 +169,7 @@ final class LiveBrokerIT {
         .extracting(dir -> dir.path() + " " + dir.offline() + " " + dir.logsLeft())
         .containsExactly(lab.logDirs(1).get(0) + " false " + OptionalInt.empty());
     assertThat(Rig.gauges(2, ports.get(1), oncall).why().orElseThrow().detail())
-        .contains("is that of broker 1");
+        .contains("belongs to broker 1");
   }
 
   @Test

@@ -106,8 +106,10 @@ final class SecurityTest {
       assertThat(ask(rig, login("SCRAM-SHA-256", "alice", "salted")).isKnown()).isTrue();
       refuses(rig, login("PLAIN", "bob", "other"), Reason.NOT_AUTHORIZED, "addon.read.principals");
       refuses(rig, login("PLAIN", "alice", "hunter2"), Reason.NOT_AUTHORIZED, "SASL_PLAINTEXT");
-      refuses(rig, login("SCRAM-SHA-256", "alice", "x"), Reason.NOT_AUTHORIZED, "let us in");
-      refuses(rig, login("SCRAM-SHA-512", "alice", "x"), Reason.NOT_AUTHORIZED, "let us in");
+      refuses(
+          rig, login("SCRAM-SHA-256", "alice", "x"), Reason.NOT_AUTHORIZED, "rejected the login");
+      refuses(
+          rig, login("SCRAM-SHA-512", "alice", "x"), Reason.NOT_AUTHORIZED, "rejected the login");
       refuses(rig, "", Reason.FAILED, "security.protocol is PLAINTEXT");
       refuses(rig, tls("client"), Reason.FAILED, "security.protocol is SSL");
     }

@@ -32,7 +32,8 @@ final class ClientProperties {
     } catch (IllegalArgumentException malformed) {
       // The message of the cause could quote the file, so it stays behind.
       throw new UsageException(
-          "%s: %s is not a properties file: it holds a malformed \\uxxxx escape (write \\\\ for a backslash)"
+          ("%s: %s is not a properties file: it contains a malformed \\uxxxx escape"
+                  + " (write \\\\ for a backslash)")
               .formatted(option, file));
     } catch (IOException impossible) {
       throw new UsageException("%s: %s cannot be read".formatted(option, file), impossible);

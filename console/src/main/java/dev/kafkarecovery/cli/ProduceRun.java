@@ -68,7 +68,7 @@ final class ProduceRun {
     // Beside --to-topic, --into-source-topic only lifts this check, as in the first release.
     if (!intoSource && topics(saved).contains(topic)) {
       throw new UsageException(
-          "--to-topic: records come from %s; name another topic, or --into-source-topic"
+          "--to-topic: records come from %s; specify another topic, or --into-source-topic"
               .formatted(topic));
     }
     connection.properties();

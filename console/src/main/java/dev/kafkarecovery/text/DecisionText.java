@@ -301,7 +301,7 @@ public final class DecisionText {
         switch (why.reason()) {
           case NOT_REQUESTED -> "was not asked";
           case NOT_RESPONDING -> "does not respond";
-          case UNREACHABLE -> "cannot be reached";
+          case UNREACHABLE -> "is unreachable";
           case NOT_LIVE -> "is not live";
           case RECOVERING -> "has not loaded this log yet";
           case LOG_DIR_OFFLINE -> "has an offline log directory";

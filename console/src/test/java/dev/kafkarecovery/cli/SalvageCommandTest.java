@@ -99,13 +99,13 @@ final class SalvageCommandTest {
       textBlock =
           """
           print                                        | <dir>
-          list @none                                  | none holds no saved records: name the directory
+          list @none                                  | none contains no salvaged records: name the directory
           list @saved --broker 7                      | to see what it holds: bin/kafka-salvage list saved
           produce @saved --yes                        | either --into-source-topic, to put
           produce @saved --to-topic back              | add --yes
           produce @saved --to-topic back --yes        | --bootstrap-server is required
           produce @saved --to-topic back --yes --read-only | --read-only refuses
-          produce @saved --to-topic payments --yes    | name another topic, or --into-source-topic
+          produce @saved --to-topic payments --yes    | specify another topic, or --into-source-topic
           collect @new --bootstrap-server b:1         | --log-dirs is required
           collect @new --bootstrap-server b:1 --log-dirs @saved | saved cannot be read as a stopped broker's log directory
           """)

@@ -137,7 +137,7 @@ final class SalvageIT {
       awaitInSync(lab, lab.brokerIds());
       Run running = rig().run(SalvageCommand::new, ("collect @x" + disks + cluster).split(" ", -1));
       assertThat(running.status()).isEqualTo(2);
-      assertThat(running.err()).contains("broker 3 runs on it");
+      assertThat(running.err()).contains("broker 3 is running on it");
 
       String produce = "produce @saved --into-source-topic --yes" + cluster;
       assertThat(run(SalvageCommand::new, produce + " --dry-run").out())

@@ -84,9 +84,9 @@ final class SecuredClusterIT {
   @CsvSource(
       delimiter = '|',
       value = {
-        "oncall-lab-password|" + WRONG + "|the password of sasl.jaas.config is wrong",
-        "ssl.truststore|#|not signed by an authority that ssl.truststore.* has",
-        "ssl.key|#|a certificate of ours",
+        "oncall-lab-password|" + WRONG + "|the password in sasl.jaas.config is wrong",
+        "ssl.truststore|#|not signed by a CA in ssl.truststore.*",
+        "ssl.key|#|a trusted client certificate",
         "SASL_SSL|SASL_PLAINTEXT|SASL_PLAINTEXT",
         "security.protocol|#|PLAINTEXT",
       })
@@ -151,7 +151,7 @@ final class SecuredClusterIT {
       assertThat(partition.has("newLeader")).as("%s", partition).isEqualTo(empty);
       assertThat(partition.has("loss")).isEqualTo(empty);
     }
-    assertThat(unread.out()).contains("the right READ on topic orders.events is missing");
+    assertThat(unread.out()).contains("missing READ permission on topic orders.events");
 
     viewerMay(AclPermissionType.ALLOW, AclOperation.READ);
     Tool.Run refused = run(viewer, ALL, "--automated-recovery", "--yes");

@@ -66,7 +66,7 @@ enum Scene {
   ALL_LED(console -> console.look()),
   NO_CONTROLLER(
       console -> {
-        console.gaps.add(new Gap(Gap.Kind.CONTROLLER, "", "no answer within 5 s"));
+        console.gaps.add(new Gap(Gap.Kind.CONTROLLER, "", "no response within 5 s"));
         console.gaps.add(new Gap(Gap.Kind.HIDDEN_TOPICS, "", ""));
         console.look();
       }),

@@ -166,7 +166,7 @@ class SentencesTest {
   @EnumSource
   void gaps(Gap.Kind kind) {
     sentence(GapText.sentence(new Gap(kind, "3", "")));
-    sentence(GapText.sentence(new Gap(kind, "3", "no answer within 5 s")));
+    sentence(GapText.sentence(new Gap(kind, "3", "no response within 5 s")));
   }
 
   @Test

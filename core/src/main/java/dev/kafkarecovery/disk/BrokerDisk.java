@@ -74,13 +74,15 @@ record BrokerDisk(
                   () ->
                       refused(
                           directory,
-                          "its meta.properties is missing or corrupt: name the broker, as in 3="
+                          "its meta.properties is missing or corrupt: specify the"
+                              + " broker ID, as in 3="
                               + directory));
       if (named.orElse(broker) != broker) {
-        throw refused(directory, "it is of broker " + broker);
+        throw refused(directory, "it belongs to broker " + broker);
       }
       if (locked(directory)) {
-        throw refused(directory, "broker %d runs on it: its own answers count".formatted(broker));
+        throw refused(
+            directory, "broker %d is running on it and is queried directly".formatted(broker));
       }
       List<String> ignored = new ArrayList<>(checkpoints.faults().toList());
       if (written.isEmpty()) {
@@ -91,8 +93,7 @@ record BrokerDisk(
       return new BrokerDisk(
           directory, broker, meta.getProperty("cluster.id", ""), logs, checkpoints, ignored);
     } catch (NoSuchFileException e) {
-      throw refused(
-          directory, "it has no meta.properties: name a directory of the broker's log.dirs");
+      throw refused(directory, "it has no meta.properties: specify one of the broker's log.dirs");
     } catch (IOException | UncheckedIOException e) {
       throw refused(directory, reason(e));
     }
@@ -156,7 +157,7 @@ record BrokerDisk(
   static String reason(Exception failure) {
     // The message of many of these is the path alone.
     return failure instanceof AccessDeniedException denied
-        ? "there is no right to read %s".formatted(denied.getFile())
+        ? "no permission to read %s".formatted(denied.getFile())
         : "%s (%s)".formatted(failure.getMessage(), failure.getClass().getSimpleName());
   }
 }

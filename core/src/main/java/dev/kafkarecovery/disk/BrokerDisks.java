@@ -109,7 +109,7 @@ public final class BrokerDisks {
         throw failure;
       }
       throw BrokerDisk.refused(
-          directory, "it does not answer within " + OPENING.toSeconds() + " s");
+          directory, "it did not respond within " + OPENING.toSeconds() + " s");
     }
   }
 
@@ -162,7 +162,7 @@ public final class BrokerDisks {
     if (!disk.clusterId().isEmpty() && !disk.clusterId().equals(clusterId)) {
       throw BrokerDisk.refused(
           disk.directory(),
-          "it is of the cluster %s, and this is the cluster %s"
+          "it belongs to cluster %s, but this is cluster %s"
               .formatted(disk.clusterId(), clusterId));
     }
   }
@@ -187,7 +187,7 @@ public final class BrokerDisks {
         (broker, disks) -> {
           if (live.contains(broker)) {
             disks.outdated = true;
-            gaps.add(gap(broker, "it is live, and answers itself"));
+            gaps.add(gap(broker, "it is live and is queried directly"));
           } else {
             stopped.put(broker, disks);
             disks.read(partitions, hints);
@@ -200,7 +200,7 @@ public final class BrokerDisks {
         one.getValue().reading.get(left, TimeUnit.NANOSECONDS);
       } catch (TimeoutException e) {
         // What was read of it counts.
-        gaps.add(gap(broker, "it hangs"));
+        gaps.add(gap(broker, "it is not responding"));
       } catch (ExecutionException e) {
         gaps.add(
             gap(broker, Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("")));
@@ -274,7 +274,7 @@ public final class BrokerDisks {
               })
           .get(timeLimit.toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      return Observed.unknown(Reason.NOT_RESPONDING, "its disk hangs");
+      return Observed.unknown(Reason.NOT_RESPONDING, "its disk is not responding");
     } catch (ExecutionException e) {
       throw new IllegalStateException("a disk could not be read", e);
     }

@@ -137,7 +137,7 @@ final class DiskLog {
     return new Replica.Storage(
         String.valueOf(folder.getParent()),
         sizeBytes,
-        role == Role.STRAY ? Optional.of(folder + " is a stray folder") : notLoadable);
+        role == Role.STRAY ? Optional.of(folder + " is a stray directory") : notLoadable);
   }
 
   /** The signs so far that it held more than can be read. Each names a file. */

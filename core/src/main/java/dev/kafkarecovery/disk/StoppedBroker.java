@@ -90,7 +90,7 @@ record StoppedBroker(List<BrokerDisk> disks) {
           ? disk.checkpoints().recoveryPoints().offset(id).isPresent()
           : disk.checkpoints().list(id)) {
         return Observed.unknown(
-            Reason.NO_REPLICA, "its folder was deleted from " + disk.directory());
+            Reason.NO_REPLICA, "its partition directory was deleted from " + disk.directory());
       }
     }
     if (disks.size() < hints.logDirsPerBroker()) {
@@ -101,7 +101,8 @@ record StoppedBroker(List<BrokerDisk> disks) {
     return disks.stream().anyMatch(disk -> disk.checkpoints().blank())
         ? Observed.unknown(
             Reason.NO_REPLICA,
-            "no supplied log directory has its folder; if the broker has others, supply them too")
+            "no supplied log directory contains this partition; if the broker has"
+                + " others, supply them too")
         : Observed.unknown(Reason.NOT_SUPPLIED, "");
   }
 

@@ -212,7 +212,7 @@ public final class PlanExecutor {
         }
         if (!ready.isEmpty() && !snapshots.fresh()) {
           throw new ClusterException(
-              ClusterException.Kind.CONNECTION, "changing the orders of replicas takes too long");
+              ClusterException.Kind.CONNECTION, "reordering the replicas timed out");
         }
         send(ready, retry, last);
       } catch (ClusterException e) {

@@ -180,7 +180,7 @@ public final class FileContent {
   static FileException unreadable(Path file, IOException cause) {
     return new FileException(
         cause instanceof CharacterCodingException
-            ? "%s is not text in UTF-8".formatted(file)
+            ? "%s is not UTF-8 text".formatted(file)
             : "%s cannot be read: %s".formatted(file, TextFile.why(cause)),
         cause);
   }

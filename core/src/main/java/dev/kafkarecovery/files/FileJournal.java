@@ -71,10 +71,10 @@ public final class FileJournal implements Journal, AutoCloseable {
   static void check(Path file) {
     try {
       if (waitsForAReader(file)) {
-        throw new IOException("it is a pipe; name a file");
+        throw new IOException("it is a pipe; specify a file");
       }
       if (Files.isRegularFile(file) && !isJournal(file)) {
-        throw new FileException("%s is no journal: name another file".formatted(file));
+        throw new FileException("%s is not a journal: specify another file".formatted(file));
       }
       Path written = Files.exists(file) ? file : file.toAbsolutePath().resolveSibling(".");
       if (Files.isDirectory(file) || !Files.isWritable(written)) {
@@ -166,11 +166,11 @@ public final class FileJournal implements Journal, AutoCloseable {
     Path folder = file.toAbsolutePath().getParent();
     if (folder != null && !Files.isDirectory(folder)) {
       return Files.exists(folder)
-          ? "%s is not a folder".formatted(folder)
-          : "the folder %s does not exist".formatted(folder);
+          ? "%s is not a directory".formatted(folder)
+          : "the directory %s does not exist".formatted(folder);
     }
     return Files.exists(file) && !Files.isWritable(file)
-        ? "no right to write to it"
+        ? "no permission to write to it"
         : TextFile.why(failure);
   }
 }

@@ -111,7 +111,7 @@ public final class JournalReader {
       hasEvents |= line.has("event");
       // Only the first line of another process can follow a line whose writer died.
       if (tornLine > 0 && !line.has("user") && !line.path("event").asText().equals("run-started")) {
-        warn(tornLine, "it ends too early");
+        warn(tornLine, "it is truncated");
       }
       tornLine = 0;
       checkVersion(file, line);

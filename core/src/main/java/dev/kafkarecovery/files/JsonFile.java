@@ -81,10 +81,10 @@ final class JsonFile {
         JsonParser parser = LENIENT.createParser(text)) {
       JsonToken first = parser.nextToken();
       if (first == null) {
-        throw new FileException("%s is empty; it must hold a JSON object".formatted(file));
+        throw new FileException("%s is empty; it must contain a JSON object".formatted(file));
       }
       if (first == JsonToken.VALUE_NULL) {
-        throw new FileException("%s must hold a JSON object, not null".formatted(file));
+        throw new FileException("%s must contain a JSON object, not null".formatted(file));
       }
       return parse.from(parser);
     } catch (JsonProcessingException e) {

@@ -52,7 +52,7 @@ final class JsonMistake {
       return "is missing";
     }
     if (message.startsWith("Trailing token")) {
-      return "holds something after the end of its object";
+      return "has content after the end of its object";
     }
     if (e instanceof InvalidNullException) {
       return "must not be null";
@@ -74,7 +74,7 @@ final class JsonMistake {
 
   private static String syntax(String message) {
     if (message.contains("character escape")) {
-      return "a backslash in a text must be written twice";
+      return "a backslash in a string must be doubled";
     }
     if (message.contains("end-of-input")) {
       return "the file ends too early; a bracket, brace or quote is not closed";
@@ -83,7 +83,8 @@ final class JsonMistake {
       return "text must be in double quotes, and only comments may surround the JSON object";
     }
     if (message.startsWith("Illegal unquoted character")) {
-      return "a string holds a line break or control character: close the quote, or join the lines";
+      return "a string contains a line break or control character: close the quote, or"
+          + " join the lines";
     }
     return "not JSON: " + message.replaceAll("(?s)(\\n| \\(for \\w+ starting at|: enable `).*", "");
   }

@@ -65,7 +65,7 @@ public final class PlanFile {
       String place = "%s, partitions[%d]: ".formatted(file, i);
       TopicPartition id = InputFile.partition(entry.topic(), entry.partition(), place);
       if (entry.designatedLeader() < 0) {
-        throw new FileException(place + "designatedLeader must be a broker's id");
+        throw new FileException(place + "designatedLeader must be a broker ID");
       }
       Integer before = leaders.put(id, entry.designatedLeader());
       if (before != null) {

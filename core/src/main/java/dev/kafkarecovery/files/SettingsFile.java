@@ -28,7 +28,7 @@ public final class SettingsFile {
       throw FileContent.unreadable(file, e);
     } catch (IllegalArgumentException e) {
       throw new FileException(
-          "%s holds a malformed \\uxxxx escape: write \\\\ for a backslash".formatted(file), e);
+          "%s contains a malformed \\uxxxx escape: write \\\\ for a backslash".formatted(file), e);
     }
     Map<String, String> settings = new TreeMap<>();
     properties.forEach(

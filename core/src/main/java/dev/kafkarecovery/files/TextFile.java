@@ -39,16 +39,17 @@ public final class TextFile {
       throw new FileException("%s is not a regular file".formatted(file));
     }
     if (Files.exists(file, LinkOption.NOFOLLOW_LINKS) && !overwrite) {
-      throw new FileException("%s exists already and is left as it is".formatted(file));
+      throw new FileException("%s already exists and was not overwritten".formatted(file));
     }
     Path folder = folder(file);
     if (!Files.isDirectory(folder)) {
       throw new FileException(
-          "%s cannot be written: the folder %s does not exist".formatted(file, folder));
+          "%s cannot be written: the directory %s does not exist".formatted(file, folder));
     }
     if (!Files.isWritable(folder)) {
       throw new FileException(
-          "%s cannot be written: no right to write to the folder %s".formatted(file, folder));
+          "%s cannot be written: no permission to write to the directory %s"
+              .formatted(file, folder));
     }
   }
 
@@ -146,10 +147,10 @@ public final class TextFile {
       return "it does not exist";
     }
     if (failure instanceof AccessDeniedException) {
-      return "no right to do so";
+      return "permission denied";
     }
     if (failure instanceof FileAlreadyExistsException) {
-      return "it exists already";
+      return "it already exists";
     }
     if (failure instanceof FileSystemException system && system.getReason() != null) {
       return system.getReason();

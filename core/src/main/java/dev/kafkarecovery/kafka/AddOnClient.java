@@ -91,13 +91,13 @@ public final class AddOnClient implements RecoverySource {
       throw channel.failed(
           refused ? Reason.NOT_AUTHORIZED : Reason.FAILED,
           refused
-              ? "does not let this user read (addon.read.principals)"
-              : "answers error " + response.errorCode());
+              ? "denies this user read access (addon.read.principals)"
+              : "returned error " + response.errorCode());
     }
     // Several brokers on one host are easily mixed up.
     if (response.brokerId() >= 0 && response.brokerId() != broker.id()) {
       throw channel.failed(
-          Reason.FAILED, "is that of broker %d: correct --addon".formatted(response.brokerId()));
+          Reason.FAILED, "belongs to broker %d: correct --addon".formatted(response.brokerId()));
     }
     return response;
   }
@@ -259,7 +259,7 @@ public final class AddOnClient implements RecoverySource {
     }
     long end = log.logEndOffset();
     if (end < 0 || (end > 0 && log.lastWrittenLeaderEpoch() < 0)) {
-      return Observed.unknown(Reason.FAILED, "the add-on does not know its end");
+      return Observed.unknown(Reason.FAILED, "the add-on does not know its log end offset");
     }
     // The request does not tell the start. The other replicas begin at about the same offset.
     long start =

@@ -161,7 +161,7 @@ final class BrokerClient implements AutoCloseable {
     } catch (RuntimeException | OutOfMemoryError e) {
       // An answer that breaks the protocol is this broker's fault.
       close(peer);
-      return Observed.unknown(Reason.FAILED, "its answer cannot be used: " + e);
+      return Observed.unknown(Reason.FAILED, "invalid response: " + e);
     }
   }
 
@@ -178,9 +178,10 @@ final class BrokerClient implements AutoCloseable {
     try {
       return answer.get(deadline.remainingMs() + GRACE_MS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      return Observed.unknown(Reason.NOT_RESPONDING, "no answer within " + deadline.allowedText());
+      return Observed.unknown(
+          Reason.NOT_RESPONDING, "no response within " + deadline.allowedText());
     } catch (ExecutionException e) {
-      throw new IllegalStateException("a conversation failed unexpectedly", e.getCause());
+      throw new IllegalStateException("a request failed unexpectedly", e.getCause());
     }
   }
 
@@ -233,7 +234,7 @@ final class BrokerClient implements AutoCloseable {
                 failures.put(
                     address,
                     new Observed.Unknown<>(
-                        Reason.NOT_RESPONDING, "no answer within " + deadline.allowedText())));
+                        Reason.NOT_RESPONDING, "no response within " + deadline.allowedText())));
     throw nobody(failures);
   }
 
@@ -249,7 +250,7 @@ final class BrokerClient implements AutoCloseable {
     } catch (TimeoutException e) {
       return Observed.unknown(Reason.NOT_RESPONDING, "");
     } catch (ExecutionException e) {
-      throw new IllegalStateException("a conversation failed unexpectedly", e.getCause());
+      throw new IllegalStateException("a request failed unexpectedly", e.getCause());
     }
     Observed<T> last = Observed.unknown(Reason.NOT_RESPONDING, "");
     for (String address : List.copyOf(asked.keySet())) {

@@ -52,7 +52,7 @@ final class BrokerConnection implements AutoCloseable {
   private static final Duration ADDRESS_LIMIT = Duration.ofSeconds(5);
 
   private static final String STRANGER =
-      " at the first request: it may want a login, or another security protocol";
+      " at the first request: it may require authentication or another security protocol";
 
   private final ClientSettings settings;
   private final Node node;
@@ -77,7 +77,7 @@ final class BrokerConnection implements AutoCloseable {
       return new BrokerConnection(settings, node, metrics);
     } catch (KafkaException e) {
       metrics.close();
-      throw new BrokerException(Reason.FAILED, "no connection can be made: " + e.getMessage());
+      throw new BrokerException(Reason.FAILED, "cannot connect: " + e.getMessage());
     }
   }
 
@@ -203,7 +203,7 @@ final class BrokerConnection implements AutoCloseable {
       // A login without TLS takes the first bytes of a TLS alert as the size of an answer.
       throw failed(
           Reason.FAILED,
-          "what %s answered is no login; a listener with TLS answers so%s"
+          "%s sent an invalid SASL response, as a TLS listener would%s"
               .formatted(address(), hint()));
     } catch (RuntimeException e) {
       throw unreadable(e);
@@ -214,7 +214,7 @@ final class BrokerConnection implements AutoCloseable {
       throw new InterruptedException();
     }
     if (!ready) {
-      throw failed(Reason.NOT_RESPONDING, "no answer within " + deadline.allowedText());
+      throw failed(Reason.NOT_RESPONDING, "no response within " + deadline.allowedText());
     }
   }
 
@@ -224,7 +224,8 @@ final class BrokerConnection implements AutoCloseable {
     return refused == null
         ? failed(
             Reason.UNREACHABLE,
-            "no connection to %s: nobody listens there, or with another security protocol%s"
+            ("no connection to %s: nothing is listening there, or it uses another"
+                    + " security protocol%s")
                 .formatted(address(), hint()))
         : failed(Reason.NOT_AUTHORIZED, LoginFault.clause(refused) + hint());
   }
@@ -263,7 +264,7 @@ final class BrokerConnection implements AutoCloseable {
       throw failed(
           response.wasTimedOut() || deadline.passed() ? Reason.NOT_RESPONDING : Reason.UNREACHABLE,
           response.wasTimedOut() || deadline.passed()
-              ? "no answer within " + deadline.allowedText()
+              ? "no response within " + deadline.allowedText()
               : address() + " closed the connection" + (answered ? "" : STRANGER) + hint());
     }
     answered = true;
@@ -285,14 +286,14 @@ final class BrokerConnection implements AutoCloseable {
         throw new InterruptedException();
       }
     }
-    throw failed(Reason.NOT_RESPONDING, "no answer within " + deadline.allowedText());
+    throw failed(Reason.NOT_RESPONDING, "no response within " + deadline.allowedText());
   }
 
   // Kafka's classes throw exceptions of many kinds at an answer that is none.
   private BrokerException unreadable(RuntimeException e) {
     return failed(
         Reason.FAILED,
-        "what %s answered cannot be read (%s)%s"
+        "the response from %s cannot be parsed (%s)%s"
             .formatted(address(), e.getClass().getSimpleName(), hint()));
   }
 

@@ -123,7 +123,8 @@ final class ClientSettings {
     if (cause.getCause() instanceof LoginException) {
       // The whole stack trace is in its message.
       said =
-          "no login: " + said.lines().findFirst().orElse("").replaceAll("^(\\S+Exception: )+", "");
+          "login failed: "
+              + said.lines().findFirst().orElse("").replaceAll("^(\\S+Exception: )+", "");
     }
     return new ClusterException(
         ClusterException.Kind.CONFIGURATION, "the client properties cannot be used: " + said, e);

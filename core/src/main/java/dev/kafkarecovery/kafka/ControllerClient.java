@@ -104,7 +104,7 @@ final class ControllerClient {
     } catch (ClusterException e) {
       return new Reassignments(
           Optional.empty(),
-          Observed.unknown(Reason.NOT_RESPONDING, "no answer within " + deadline.allowedText()));
+          Observed.unknown(Reason.NOT_RESPONDING, "no response within " + deadline.allowedText()));
     }
   }
 
@@ -133,8 +133,8 @@ final class ControllerClient {
               ? Reason.NOT_AUTHORIZED
               : Reason.NOT_RESPONDING,
           error == Errors.CLUSTER_AUTHORIZATION_FAILED
-              ? "the right DESCRIBE on the cluster is missing"
-              : "the controller answered " + error.name());
+              ? "missing DESCRIBE permission on the cluster"
+              : "the controller returned " + error.name());
     }
     Map<TopicPartition, Reassignment> reassignments = new HashMap<>();
     for (var topic : data.topics()) {

@@ -84,11 +84,11 @@ final class HiddenTopics {
                   // The first question took all its time if a broker is not responding.
                   brokers.askAny(broker -> new MetadataReader(broker, next).refused(named), next));
       if (refused.remove(NO_TOPIC) && refused.isEmpty()) {
-        return gap("the right DESCRIBE on all topics is missing, and not all brokers are up");
+        return gap("missing DESCRIBE permission on all topics, and not all brokers are up");
       }
       if (!refused.isEmpty()) {
         return gap(
-            "the right DESCRIBE is missing on %d topics: %s%s"
+            "missing DESCRIBE permission on %d topics: %s%s"
                 .formatted(
                     refused.size(),
                     String.join(", ", refused.subList(0, Math.min(NAMED, refused.size()))),
@@ -96,7 +96,7 @@ final class HiddenTopics {
       }
       if (answers.isEmpty() || (seen.topics().isEmpty() && !unseen.isEmpty())) {
         // With ZooKeeper a broker answers before the controller has told it anything.
-        return gap("the broker that answered knows nothing of the cluster yet");
+        return gap("the responding broker has no cluster metadata yet");
       }
       return answers.values().stream().anyMatch(Observed::isKnown)
           ? Optional.empty()

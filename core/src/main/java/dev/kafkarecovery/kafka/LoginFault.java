@@ -30,7 +30,7 @@ final class LoginFault {
     String said = String.valueOf(fault.getMessage());
     return said.startsWith(REFUSED + "invalid credentials")
         ? said.substring(REFUSED.length())
-            + ": the user is not known there, or the password of sasl.jaas.config is wrong"
+            + ": the user is unknown, or the password in sasl.jaas.config is wrong"
         : said;
   }
 
@@ -54,21 +54,21 @@ final class LoginFault {
             cause ->
                 cause instanceof CertPathBuilderException
                     || cause instanceof CertPathValidatorException)) {
-      return Optional.of("its certificate is not signed by an authority that ssl.truststore.* has");
+      return Optional.of("its certificate is not signed by a CA in ssl.truststore.*");
     }
     return chain.stream()
         .filter(CertificateException.class::isInstance)
         .findFirst()
         .map(
             cause ->
-                "its certificate is not for that host name (%s)".formatted(cause.getMessage()));
+                "its certificate does not match the host name (%s)".formatted(cause.getMessage()));
   }
 
   /** What else went wrong, by what the TLS of the JDK says. */
   private static String theirs(String said) {
     String lower = said.toLowerCase(Locale.ROOT);
     if (lower.contains("certificate_required") || lower.contains("bad_certificate")) {
-      return "it wants a certificate of ours that it trusts: ssl.keystore.* (%s)".formatted(said);
+      return "it requires a trusted client certificate: ssl.keystore.* (%s)".formatted(said);
     }
     if (lower.contains("unsupported or unrecognized")) {
       return "it does not speak TLS";

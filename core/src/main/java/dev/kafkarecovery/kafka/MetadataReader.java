@@ -335,7 +335,7 @@ final class MetadataReader {
     if (logs.errorCode() == Errors.CLUSTER_AUTHORIZATION_FAILED.code()
         || logs.results().isEmpty()) {
       throw new BrokerException(
-          Reason.NOT_AUTHORIZED, "the right DESCRIBE on the cluster is missing");
+          Reason.NOT_AUTHORIZED, "missing DESCRIBE permission on the cluster");
     }
     return logs.results().stream()
         .flatMap(dir -> dir.topics().stream())

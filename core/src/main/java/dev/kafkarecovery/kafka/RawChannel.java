@@ -71,7 +71,7 @@ final class RawChannel implements AutoCloseable {
       channel = new RawChannel(settings, place, deadline, metrics);
     } catch (KafkaException e) {
       metrics.close();
-      throw new BrokerException(Reason.FAILED, "no connection can be made: " + e.getMessage());
+      throw new BrokerException(Reason.FAILED, "cannot connect: " + e.getMessage());
     }
     boolean ready = false;
     try {
@@ -109,12 +109,12 @@ final class RawChannel implements AutoCloseable {
   private void connect() throws BrokerException, InterruptedException {
     InetSocketAddress address = new InetSocketAddress(place.host(), place.port());
     if (address.isUnresolved()) {
-      throw failed(Reason.UNREACHABLE, "has a host name that is not known");
+      throw failed(Reason.UNREACHABLE, "has a host name that cannot be resolved");
     }
     try {
       selector.connect(PEER, address, BUFFER_BYTES, BUFFER_BYTES);
     } catch (IOException e) {
-      throw failed(Reason.UNREACHABLE, "cannot be reached");
+      throw failed(Reason.UNREACHABLE, "is unreachable");
     }
     // A machine that is gone answers nothing at all: that is not waited for as a slow one is.
     Deadline setup =
@@ -164,7 +164,7 @@ final class RawChannel implements AutoCloseable {
     } catch (RuntimeException e) {
       throw failed(
           Reason.FAILED,
-          "gives an answer that cannot be read (%s)".formatted(e.getClass().getSimpleName()));
+          "sent a response that cannot be parsed (%s)".formatted(e.getClass().getSimpleName()));
     }
   }
 
@@ -179,7 +179,7 @@ final class RawChannel implements AutoCloseable {
     selector.clearCompletedReceives();
     ByteBufferAccessor answer = new ByteBufferAccessor(received.payload());
     if (readable(answer::readInt) != id) {
-      throw failed(Reason.FAILED, "answers another request than was sent");
+      throw failed(Reason.FAILED, "responded to a different request");
     }
     return answer;
   }
@@ -205,14 +205,14 @@ final class RawChannel implements AutoCloseable {
       throw new InterruptedException();
     }
     if (limit.passed()) {
-      throw failed(Reason.NOT_RESPONDING, "gives no answer within " + limit.allowedText());
+      throw failed(Reason.NOT_RESPONDING, "did not respond within " + limit.allowedText());
     }
     try {
       selector.poll(Math.min(SLICE_MS, limit.remainingMs()));
     } catch (IOException | RuntimeException e) {
       throw failed(
           Reason.FAILED,
-          "answers what cannot be read (%s)%s".formatted(e.getClass().getSimpleName(), hint()));
+          "sent data that cannot be parsed (%s)%s".formatted(e.getClass().getSimpleName(), hint()));
     }
     ChannelState gone = selector.disconnected().get(PEER);
     if (gone != null) {
@@ -227,10 +227,11 @@ final class RawChannel implements AutoCloseable {
       case AUTHENTICATION_FAILED ->
           failed(
               Reason.NOT_AUTHORIZED,
-              "does not let us in: %s%s".formatted(LoginFault.clause(state.exception()), hint()));
-      case AUTHENTICATE -> failed(Reason.FAILED, "hangs up while logging in" + hint());
+              "rejected the login: %s%s".formatted(LoginFault.clause(state.exception()), hint()));
+      case AUTHENTICATE ->
+          failed(Reason.FAILED, "closed the connection during authentication" + hint());
       case READY, EXPIRED, FAILED_SEND, LOCAL_CLOSE ->
-          failed(Reason.FAILED, "hangs up instead of answering" + hint());
+          failed(Reason.FAILED, "closed the connection without responding" + hint());
     };
   }
 

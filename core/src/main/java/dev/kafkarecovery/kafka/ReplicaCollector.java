@@ -149,7 +149,8 @@ final class ReplicaCollector {
       PartitionState partition,
       Replica replica,
       Observed<Map<TopicPartition, Observed<ReplicaLog>>> answer) {
-    Observed<ReplicaLog> missing = Observed.unknown(Reason.FAILED, "it is missing in the answer");
+    Observed<ReplicaLog> missing =
+        Observed.unknown(Reason.FAILED, "it is missing from the response");
     return replica.withLog(answer.flatMap(logs -> logs.getOrDefault(partition.id(), missing)));
   }
 

@@ -84,7 +84,7 @@ final class ReplicaLogReader {
     for (PartitionState partition : partitions) {
       Observed<Long> end =
           ends.getOrDefault(
-              partition.id(), Observed.unknown(Reason.FAILED, "it is missing in the answer"));
+              partition.id(), Observed.unknown(Reason.FAILED, "it is missing from the response"));
       long offset = end.asOptional().orElse(-1L);
       if (offset > 0) {
         open.put(partition.id(), new Position(partition, offset - 1, NO_EPOCH));
@@ -352,7 +352,7 @@ final class ReplicaLogReader {
         && response.data().errorCode() == Errors.NONE.code());
     Errors error = Errors.forCode(response.data().errorCode());
     if (error != Errors.NONE) {
-      throw new BrokerException(Reason.FAILED, "the broker answered " + error.name());
+      throw new BrokerException(Reason.FAILED, "the broker returned " + error.name());
     }
     return response;
   }
@@ -372,7 +372,7 @@ final class ReplicaLogReader {
             .flatMap(one -> one.partitions().stream())
             .findFirst();
     if (data.isEmpty()) {
-      return Observed.unknown(Reason.FAILED, "it is missing in the answer");
+      return Observed.unknown(Reason.FAILED, "it is missing from the response");
     }
     Errors error = Errors.forCode(data.get().errorCode());
     boolean offloaded = error == Errors.OFFSET_MOVED_TO_TIERED_STORAGE;
@@ -401,7 +401,7 @@ final class ReplicaLogReader {
   private Observed<Long> offset(TopicPartition id, long timestamp)
       throws BrokerException, InterruptedException {
     return offsets(List.of(id), Requests.DEBUGGING_REPLICA, timestamp)
-        .getOrDefault(id, Observed.unknown(Reason.FAILED, "it is missing in the answer"));
+        .getOrDefault(id, Observed.unknown(Reason.FAILED, "it is missing from the response"));
   }
 
   /**

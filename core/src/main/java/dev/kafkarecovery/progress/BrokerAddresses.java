@@ -69,12 +69,12 @@ public final class BrokerAddresses<T> {
     T unused = parser.apply(fill(address, "host", 1));
     if (single) {
       if (byBroker.put(Integer.parseInt(ofOne.group(1)), address) != null) {
-        throw new IllegalArgumentException("names a broker a second time");
+        throw new IllegalArgumentException("repeats a broker ID");
       }
     } else if (ofOthers.isEmpty()) {
       ofOthers = address;
     } else {
-      throw new IllegalArgumentException("is a second one for all brokers; write ID=ADDRESS");
+      throw new IllegalArgumentException("is a second default address; write ID=ADDRESS");
     }
   }
 
@@ -82,7 +82,7 @@ public final class BrokerAddresses<T> {
   public Observed<T> of(Broker broker) {
     String address = byBroker.getOrDefault(broker.id(), ofOthers);
     if (address.isEmpty()) {
-      return Observed.unknown(Reason.NOT_REQUESTED, "not named in " + option);
+      return Observed.unknown(Reason.NOT_REQUESTED, "not listed in " + option);
     }
     if (address.contains("{host}") && broker.host().isEmpty()) {
       return Observed.unknown(
@@ -116,7 +116,7 @@ public final class BrokerAddresses<T> {
     try {
       URL url = new URL(new URI(text).toString());
       if (url.getUserInfo() != null) {
-        throw new IllegalArgumentException("holds a user; give it by --progress-user");
+        throw new IllegalArgumentException("contains a user name; use --progress-user");
       }
       if (url.getProtocol().startsWith("http") && !url.getHost().isEmpty()) {
         port(url.getPort() < 0 ? url.getDefaultPort() : url.getPort());

@@ -165,17 +165,18 @@ public final class JmxSource implements RecoverySource {
     String port = "JMX port %s:%d".formatted(address.getHostString(), address.getPort());
     if (failure instanceof SecurityException) {
       return Observed.unknown(
-          Reason.NOT_AUTHORIZED, port + " refuses the user and password; check --progress-user");
+          Reason.NOT_AUTHORIZED,
+          port + " rejected the user name and password; check --progress-user");
     }
     if (failure instanceof NotBoundException) {
-      return Observed.unknown(Reason.UNSUPPORTED, port + " is of a JVM without remote JMX");
+      return Observed.unknown(Reason.UNSUPPORTED, port + " belongs to a JVM without remote JMX");
     }
     // The JVM names the host of its second connection itself, often a wrong one.
     Matcher sentOn = SENT_ON_TO.matcher(String.valueOf(failure.getMessage()));
     if (sentOn.find() && !address.getHostString().equals(sentOn.group(1))) {
       return Observed.unknown(
           Reason.UNREACHABLE,
-          "%s sends us on to host %s, which cannot be reached; set java.rmi.server.hostname there"
+          "%s redirects to host %s, which is unreachable; set java.rmi.server.hostname there"
               .formatted(port, sentOn.group(1)));
     }
     return NetworkFailure.unknown(port, failure, "does not speak JMX");

@@ -22,10 +22,11 @@ final class NetworkFailure {
   static <T> Observed<T> unknown(String peer, Exception failure, String otherwise) {
     for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
       if (cause instanceof SocketTimeoutException) {
-        return Observed.unknown(Reason.NOT_RESPONDING, "no answer in time from " + peer);
+        return Observed.unknown(Reason.NOT_RESPONDING, "timed out waiting for " + peer);
       }
       if (cause instanceof UnknownHostException || cause instanceof java.rmi.UnknownHostException) {
-        return Observed.unknown(Reason.UNREACHABLE, peer + " has a host name that is not known");
+        return Observed.unknown(
+            Reason.UNREACHABLE, peer + " has a host name that cannot be resolved");
       }
       if (cause instanceof NoRouteToHostException) {
         return Observed.unknown(Reason.UNREACHABLE, "no route to " + peer);
@@ -33,12 +34,13 @@ final class NetworkFailure {
       if (cause instanceof ConnectException) {
         return Observed.unknown(
             Reason.UNREACHABLE,
-            peer + " refuses connections: the process is down, or nothing listens there");
+            peer + " refuses connections: the process is down, or nothing is listening there");
       }
       if (cause instanceof SSLException || cause instanceof GeneralSecurityException) {
         return Observed.unknown(
             Reason.FAILED,
-            "no TLS with %s; check the trust and key store: %s".formatted(peer, innermost(cause)));
+            "TLS handshake failed with %s; check the truststore and keystore: %s"
+                .formatted(peer, innermost(cause)));
       }
     }
     return Observed.unknown(Reason.FAILED, peer + " " + otherwise);

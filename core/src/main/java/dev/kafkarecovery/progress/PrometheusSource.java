@@ -86,17 +86,17 @@ public final class PrometheusSource implements RecoverySource {
         }
         yield metrics.gauges().isPresent()
             ? Observed.known(metrics.gauges().get())
-            : Observed.unknown(Reason.FAILED, page + " holds no metrics; check its path");
+            : Observed.unknown(Reason.FAILED, page + " contains no metrics; check its path");
       }
       case 401, 403 ->
           Observed.unknown(
               Reason.NOT_AUTHORIZED,
-              "%s refuses the user and password (HTTP %d); check --progress-user"
+              "%s rejected the user name and password (HTTP %d); check --progress-user"
                   .formatted(page, status));
       case 404 ->
           Observed.unknown(Reason.UNSUPPORTED, page + " does not exist (HTTP 404); check its path");
       case -1 -> Observed.unknown(Reason.FAILED, page + " does not speak HTTP");
-      default -> Observed.unknown(Reason.FAILED, "%s answers HTTP %d".formatted(page, status));
+      default -> Observed.unknown(Reason.FAILED, "%s returned HTTP %d".formatted(page, status));
     };
   }
 

@@ -106,7 +106,7 @@ final class RecoveryHistory {
       process = new BrokerProcess();
       restarts = 0;
       String detail =
-          gauges.logsLeft() + gauges.segmentsLeft() > 0 ? "a recovery metric was left behind" : "";
+          gauges.logsLeft() + gauges.segmentsLeft() > 0 ? "a recovery metric is stale" : "";
       return recovery(broker, State.SERVING, Observed.known(Duration.ZERO), detail);
     }
     if (state >= PENDING_CONTROLLED_SHUTDOWN) {
@@ -152,7 +152,8 @@ final class RecoveryHistory {
               : Observed.unknown(Reason.RECOVERING, stuck);
       return recovery(broker, State.LOADED, timeLeft, stuck);
     }
-    String detail = stuck.isEmpty() ? "has not begun to load logs, or has loaded them all" : stuck;
+    String detail =
+        stuck.isEmpty() ? "has not started loading logs, or has loaded them all" : stuck;
     return recovery(broker, State.STARTING, Observed.unknown(Reason.RECOVERING, detail), detail);
   }
 

@@ -151,7 +151,7 @@ public final class RecoveryWatch implements AutoCloseable {
       watched.requestedNanos = now;
       requests.execute(() -> answer(watched, broker));
     } else if (watched.pending && since.compareTo(deadline.plus(GRACE)) > 0) {
-      String detail = "no answer within %d s".formatted(since.toSeconds());
+      String detail = "no response within %d s".formatted(since.toSeconds());
       note(watched, broker, Observed.unknown(Reason.NOT_RESPONDING, detail));
     }
     return watched;
@@ -178,7 +178,7 @@ public final class RecoveryWatch implements AutoCloseable {
     long end = System.nanoTime() + deadline.toNanos();
     Observed<RecoveryGauges> answer =
         Observed.unknown(
-            Reason.NOT_REQUESTED, "give --addon, --jmx or --metrics-url to see its log recovery");
+            Reason.NOT_REQUESTED, "use --addon, --jmx or --metrics-url to see its log recovery");
     for (int i = 0; i < sources.size() && !answer.isKnown(); i++) {
       long share = (end - System.nanoTime()) / (sources.size() - i);
       Observed<RecoveryGauges> next =

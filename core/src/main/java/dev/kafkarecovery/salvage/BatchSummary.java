@@ -53,7 +53,7 @@ final class BatchSummary {
   static Optional<String> fault(Path file, SavedFile expected) {
     try {
       BatchSummary found = of(file);
-      String fault = found.fault.isEmpty() ? "it is not as the manifest says" : found.fault;
+      String fault = found.fault.isEmpty() ? "it does not match the manifest" : found.fault;
       return found.is(expected)
           ? Optional.empty()
           : Optional.of("%s is damaged: %s".formatted(file, fault));

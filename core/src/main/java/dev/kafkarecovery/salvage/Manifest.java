@@ -91,7 +91,7 @@ final class Manifest implements AutoCloseable {
     try {
       if (!TextFile.canCreateIn(directory)) {
         throw new SalvageException(
-            "%s is not a writable directory: name another".formatted(directory));
+            "%s is not a writable directory: specify another".formatted(directory));
       }
       if (Files.exists(directory)) {
         checkContent(directory, clusterId);
@@ -111,7 +111,7 @@ final class Manifest implements AutoCloseable {
       // Without a cluster ID, the topic ID in each replica's directory keeps clusters apart.
       if (!known.isEmpty() && !known.equals(clusterId)) {
         throw new SalvageException(
-            "%s holds records of the cluster %s, and this is the cluster %s: name a new directory"
+            "%s contains records from cluster %s, but this is cluster %s: use a new directory"
                 .formatted(directory, known, clusterId));
       }
       return;
@@ -123,7 +123,7 @@ final class Manifest implements AutoCloseable {
                   && !other.endsWith(Salvage.MANIFEST)
                   && !NEIGHBOUR.matcher(String.valueOf(other.getFileName())).matches())) {
         throw new SalvageException(
-            "%s holds other files: name a new or an empty directory".formatted(directory));
+            "%s contains other files: use a new or empty directory".formatted(directory));
       }
     }
   }
@@ -139,7 +139,7 @@ final class Manifest implements AutoCloseable {
     }
     channel.close();
     throw new SalvageException(
-        "another run writes to %s now: wait for it, or name a new directory".formatted(directory));
+        "another run is writing to %s: wait for it, or use a new directory".formatted(directory));
   }
 
   /** The listed files in the directory of a replica. */

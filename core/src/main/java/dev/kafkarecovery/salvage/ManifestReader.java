@@ -61,7 +61,7 @@ final class ManifestReader {
   private void take(String text, int number) {
     // Version 1 went on after a torn line; later versions overwrite it.
     if (tornLine > 0 && !versionOne) {
-      throw damaged(tornLine, "it ends too early");
+      throw damaged(tornLine, "it is truncated");
     }
     try {
       Optional<JsonNode> line = Json.parse(text);

@@ -105,7 +105,8 @@ public final class ProduceTarget {
           && !salvage.clusterId().isEmpty()
           && !salvage.clusterId().equals(cluster)) {
         throw new SalvageException(
-            "the records are of the cluster %s, and this is %s: name another topic with --to-topic"
+            ("the records are of the cluster %s, and this is %s: specify another topic"
+                    + " with --to-topic")
                 .formatted(salvage.clusterId(), cluster));
       }
       Map<String, TopicDescription> found = describe(admin, topics);
@@ -143,7 +144,7 @@ public final class ProduceTarget {
       return target;
     } catch (ExecutionException | KafkaException e) {
       Throwable cause = e.getCause() == null ? e : e.getCause();
-      throw new SalvageException("the topics to produce to cannot be read", cause);
+      throw new SalvageException("the target topics cannot be read", cause);
     }
   }
 
@@ -156,7 +157,9 @@ public final class ProduceTarget {
     for (SavedRange saved : salvage.ranges()) {
       if (!hasTopic(topics, saved.range())) {
         throw new SalvageException(
-            "the manifest names no cluster, and the topic %s here does not have the saved topic ID %s: check --bootstrap-server, or name another topic with --to-topic"
+            ("the manifest has no cluster ID, and the topic %s here does not have the"
+                    + " saved topic ID %s: check --bootstrap-server, or specify another topic"
+                    + " with --to-topic")
                 .formatted(saved.range().partition().topic(), saved.range().topicId()));
       }
     }
@@ -171,7 +174,8 @@ public final class ProduceTarget {
       } catch (ExecutionException e) {
         if (e.getCause() instanceof UnknownTopicOrPartitionException) {
           throw new SalvageException(
-              "there is no topic '%s', or no right to DESCRIBE it; create it, or choose others with --topic"
+              ("there is no topic '%s', or no DESCRIBE permission on it; create it, or"
+                      + " choose others with --topic")
                   .formatted(topic.getKey()));
         }
         throw e;
@@ -195,7 +199,7 @@ public final class ProduceTarget {
             if (one.leader() == null || one.isr().size() < needed) {
               closed.put(
                   new TopicPartition(name, one.partition()),
-                  "%d of %d in-sync replicas that it needs".formatted(one.isr().size(), needed));
+                  "%d of %d required in-sync replicas".formatted(one.isr().size(), needed));
             }
           }
         });
@@ -257,7 +261,7 @@ public final class ProduceTarget {
         heard = System.nanoTime();
       } else if (System.nanoTime() - heard > SILENCE.toNanos()) {
         throw new SalvageException(
-            "%s does not answer: it must have a leader".formatted(ends.keySet().iterator().next()));
+            "%s is not responding: it needs a leader".formatted(ends.keySet().iterator().next()));
       }
     }
   }

@@ -24,7 +24,7 @@ import org.apache.kafka.common.utils.Utils;
  * with a range of its own.
  */
 final class RangeSaver {
-  static final String STOPPED = "it was stopped; the same command continues from there";
+  static final String STOPPED = "it was stopped; rerun the command to resume";
 
   private static final int CHUNK_BYTES = 8 * 1024 * 1024;
   private static final long RESERVE_BYTES = 256 * 1024 * 1024;
@@ -84,7 +84,7 @@ final class RangeSaver {
       RecordBatch batch = MemoryRecords.readableRecords(chunk.batches()).firstBatch();
       if (chunk.startOffset() <= offset && (batch == null || !last.get().endsWith(batch))) {
         throw new SalvageException(
-            "its log no longer holds what was saved of it before: name a new directory");
+            "its log no longer contains the records saved earlier: use a new directory");
       }
     }
   }
@@ -119,7 +119,8 @@ final class RangeSaver {
     long free = freeBytes.getAsLong();
     if (free - RESERVE_BYTES < bytes) {
       throw new SalvageException(
-          "the disk has %s left, and %s stay free: make room, then the same command continues"
+          ("the disk has %s left, and %s must stay free: free up space, then rerun the"
+                  + " command to resume")
               .formatted(Utils.formatBytes(free), Utils.formatBytes(RESERVE_BYTES)));
     }
   }

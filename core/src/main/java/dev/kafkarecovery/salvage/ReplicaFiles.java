@@ -85,7 +85,7 @@ final class ReplicaFiles implements AutoCloseable {
     if (!files.isEmpty()
         && !Files.readString(directory.resolve(METADATA)).equals(metadata(topicId))) {
       throw new SalvageException(
-          "%s holds records of another topic of that name: name a new directory"
+          "%s contains records from another topic of that name: use a new directory"
               .formatted(directory));
     }
     return files;
@@ -95,7 +95,7 @@ final class ReplicaFiles implements AutoCloseable {
     BatchSummary sound = BatchSummary.of(file);
     if (listed.stream().anyMatch(expected -> file.endsWith(expected.name()))) {
       if (listed.stream().noneMatch(sound::is)) {
-        throw new SalvageException("%s is damaged: name a new directory".formatted(file));
+        throw new SalvageException("%s is damaged: use a new directory".formatted(file));
       }
     } else if (sound.file().bytes() == 0) {
       Files.delete(file);
@@ -157,7 +157,7 @@ final class ReplicaFiles implements AutoCloseable {
    */
   long append(ByteBuffer chunk, long before) throws IOException {
     if (MemoryRecords.readableRecords(chunk).firstBatch() == null) {
-      throw new CorruptRecordException("a batch did not come whole");
+      throw new CorruptRecordException("a fetched batch is incomplete");
     }
     if (current.file().bytes() + chunk.remaining() > maxFileBytes) {
       finish();

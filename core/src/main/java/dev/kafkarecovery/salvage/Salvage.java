@@ -36,7 +36,8 @@ public record Salvage(
         .orElseThrow(
             () ->
                 new SalvageException(
-                    "%s holds no saved records: name the directory of --salvage-dir"
+                    ("%s contains no salvaged records: specify the directory given as"
+                            + " --salvage-dir")
                         .formatted(directory)));
   }
 

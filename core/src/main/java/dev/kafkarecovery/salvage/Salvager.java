@@ -200,9 +200,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
           }
         } else {
           String why =
-              log.isPresent() ? "what it would remove is unknown" : RangeSaver.text(replica.log());
+              log.isPresent() ? "its truncation offset is unknown" : RangeSaver.text(replica.log());
           if (removal.election().acceptsUnknownLoss()) {
-            notes.add("%s: nothing of broker %d was saved: %s".formatted(id, broker, why));
+            notes.add("%s: nothing was salvaged from broker %d: %s".formatted(id, broker, why));
           } else {
             addFailure(failed, id, broker, why);
           }

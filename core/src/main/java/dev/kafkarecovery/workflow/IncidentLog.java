@@ -123,10 +123,10 @@ public final class IncidentLog {
       record(news);
       own.filter(any -> !news.isEmpty()).ifPresent(journal -> history.add(journal, now(), news));
     } catch (ClusterException | FileException e) {
-      history.omits("the present state of the cluster: " + e.getMessage());
+      history.omits("the current state of the cluster: " + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      history.omits("the present state of the cluster");
+      history.omits("the current state of the cluster");
     }
     return history.report();
   }

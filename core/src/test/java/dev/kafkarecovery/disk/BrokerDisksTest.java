@@ -252,7 +252,7 @@ final class BrokerDisksTest {
     BrokerDisks disks = open();
     assertThat(replica(disks, Set.of()).log().isKnown()).isTrue();
     assertThat(replica(disks, Set.of(3)).log().isKnown()).isFalse();
-    assertThat(gaps).extracting(Gap::detail).containsExactly("it is live, and answers itself");
+    assertThat(gaps).extracting(Gap::detail).containsExactly("it is live and is queried directly");
     assertThat(disks.readLog(P, DiskFolder.TOPIC_ID, 3, 0, 100, LIMIT).isKnown()).isFalse();
     // It died once more, with more than before.
     log.fill(3, 120);
@@ -265,16 +265,16 @@ final class BrokerDisksTest {
     BrokerDisks disks = open();
     assertThatThrownBy(() -> disks.check("cluster-2"))
         .isInstanceOf(ClusterException.class)
-        .hasMessageContaining("of the cluster cluster-1, and this is the cluster cluster-2");
+        .hasMessageContaining("belongs to cluster cluster-1, but this is cluster cluster-2");
     assertThatThrownBy(() -> new BrokerDisks(List.of("4=" + disk.directory)))
-        .hasMessageContaining("it is of broker 3");
+        .hasMessageContaining("it belongs to broker 3");
     assertThatThrownBy(() -> new BrokerDisks(List.of(folder.toString())))
         .hasMessageContaining("no meta.properties");
     try (RandomAccessFile file =
             new RandomAccessFile(disk.directory.resolve(".lock").toFile(), "rw");
         FileLock lock = file.getChannel().lock()) {
       assertThat(lock.isValid()).isTrue();
-      assertThatThrownBy(this::open).hasMessageContaining("broker 3 runs on it");
+      assertThatThrownBy(this::open).hasMessageContaining("broker 3 is running on it");
     }
     assertThat(open().brokers()).containsExactly(3);
   }

@@ -231,7 +231,7 @@ public final class FakeCluster implements Cluster {
   }
 
   private static String noAnswer(Duration timeLimit) {
-    return "no answer within %d ms".formatted(timeLimit.toMillis());
+    return "no response within %d ms".formatted(timeLimit.toMillis());
   }
 
   private PartitionState seen(PartitionState state) {

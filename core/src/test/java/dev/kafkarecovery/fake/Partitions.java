@@ -82,7 +82,7 @@ public final class Partitions {
     return replica(
         broker,
         Replica.State.ONLINE,
-        Observed.unknown(Reason.NOT_RESPONDING, "no answer within 30 s"));
+        Observed.unknown(Reason.NOT_RESPONDING, "no response within 30 s"));
   }
 
   /** A replica whose broker is fenced. */

@@ -57,16 +57,16 @@ final class FilesTest {
       quoteCharacter = '`',
       textBlock =
           """
-          {'partitions':[{'topic':'a\\q'}]} | , line 1, column 28: a backslash in a text must be written twice
+          {'partitions':[{'topic':'a\\q'}]} | , line 1, column 28: a backslash in a string must be doubled
           {'partitions':[                 | , line 1, column 16: the file ends too early; a bracket, brace or quote is not closed
-          {'partitions':[]}{}             | , line 1, column 18: the file holds something after the end of its object
+          {'partitions':[]}{}             | , line 1, column 18: the file has content after the end of its object
           [{'topic':'foo','partition':0}] | , line 1, column 1: the file must be an object
           {'partitions':{}}               | , line 1, column 15: partitions must be an array
           {'partitions':[null]}           | , line 1, column 16: partitions[0] must not be null
           {'created':'now'}               | , line 1, column 12: created cannot be now
           {'version':3,'partitions':[]}   | ` is a plan or partition list of version 3, and this release reads versions 1 to 2: use the release that wrote it`
-          null                            | ` must hold a JSON object, not null`
-          ` `                             | ` is empty; it must hold a JSON object`
+          null                            | ` must contain a JSON object, not null`
+          ` `                             | ` is empty; it must contain a JSON object`
           """)
   void broken_file_is_told_with_the_place_of_the_mistake(String text, String expected)
       throws Exception {
@@ -117,7 +117,7 @@ final class FilesTest {
     assertThatThrownBy(() -> PlanFile.read(folder))
         .hasMessage(folder + " is a directory, not a file");
     Files.write(file, new byte[] {'{', (byte) 0xff});
-    assertThatThrownBy(() -> PlanFile.read(file)).hasMessage(file + " is not text in UTF-8");
+    assertThatThrownBy(() -> PlanFile.read(file)).hasMessage(file + " is not UTF-8 text");
   }
 
   @Test
@@ -177,7 +177,7 @@ final class FilesTest {
                     partition("b", 1).alive(2, "0:1").leader(2).leaderHidden())
                 .map(one -> one.build())
                 .toList(),
-            List.of(new Gap(Gap.Kind.BROKER_LOGS, "2", "no answer within 5 s")));
+            List.of(new Gap(Gap.Kind.BROKER_LOGS, "2", "no response within 5 s")));
     Path file = folder.resolve("snapshot.json");
     SnapshotFile.write(file, snapshot, /* overwrite= */ false);
     assertThat(SnapshotFile.read(file)).isEqualTo(snapshot);
@@ -191,7 +191,7 @@ final class FilesTest {
     Path file = file("precious");
     RecoveryPlan plan = new RecoveryPlan(Optional.empty(), Optional.empty(), Set.of(), List.of());
     assertThatThrownBy(() -> PlanFile.write(file, plan, /* overwrite= */ false))
-        .hasMessage(file + " exists already and is left as it is");
+        .hasMessage(file + " already exists and was not overwritten");
     assertThat(file).hasContent("precious");
     Path link = Files.createSymbolicLink(folder.resolve("link.json"), file);
     PlanFile.write(link, plan, /* overwrite= */ true);
@@ -216,7 +216,8 @@ final class FilesTest {
   void folder_that_does_not_exist_is_named() {
     Path file = folder.resolve("none/plan.json");
     assertThatThrownBy(() -> TextFile.write(file, "new", /* overwrite= */ true))
-        .hasMessage("%s cannot be written: the folder %s does not exist", file, file.getParent());
+        .hasMessage(
+            "%s cannot be written: the directory %s does not exist", file, file.getParent());
   }
 
   private List<String> names() throws Exception {
@@ -249,7 +250,7 @@ final class FilesTest {
     Path plan = Files.writeString(folder.resolve("plan.json"), "{\"partitions\":[]}");
     assertThatThrownBy(() -> FileJournal.open(plan, Clock.systemUTC()))
         .isInstanceOf(FileException.class)
-        .hasMessageContaining("is no journal: name another file");
+        .hasMessageContaining("is not a journal: specify another file");
     assertThat(plan).hasContent("{\"partitions\":[]}");
   }
 
@@ -267,7 +268,7 @@ final class FilesTest {
         .hasMessage("the journal %s cannot be opened: it is a directory", folder);
     assertThatThrownBy(() -> FileJournal.open(folder.resolve("none/j"), clock))
         .hasMessage(
-            "the journal %s/none/j cannot be opened: the folder %s/none does not exist",
+            "the journal %s/none/j cannot be opened: the directory %s/none does not exist",
             folder, folder);
     try (FileJournal full = FileJournal.open(Path.of("/dev/full"), clock)) {
       assertThatThrownBy(() -> full.write("run-started", Map.of()))

@@ -105,7 +105,7 @@ final class AddOnClientTest {
       assertThat(gaps)
           .singleElement()
           .satisfies(
-              gap -> assertThat(gap.detail()).endsWith("is that of broker 9: correct --addon"));
+              gap -> assertThat(gap.detail()).endsWith("belongs to broker 9: correct --addon"));
     }
   }
 
@@ -141,10 +141,10 @@ final class AddOnClientTest {
 
   @Test
   void add_on_that_tells_nothing_has_its_reason() throws Exception {
-    assertThat(why(addOn(3, 31, 0, 0))).contains("does not let this user read");
-    assertThat(why(addOn(3, 42, 0, 0))).contains("answers error 42");
+    assertThat(why(addOn(3, 31, 0, 0))).contains("denies this user read access");
+    assertThat(why(addOn(3, 42, 0, 0))).contains("returned error 42");
     assertThat(why(FakePort.HTTP)).contains("(security.protocol is PLAINTEXT)");
-    assertThat(why(FakePort.SILENT)).contains("gives no answer within 3 s");
+    assertThat(why(FakePort.SILENT)).contains("did not respond within 3 s");
     assertThat(client("" + FakePort.refusing()).read(broker(3), LIMIT).why().get().detail())
         .contains("refuses connections");
   }

@@ -311,9 +311,9 @@ final class KafkaClusterTest {
     assertUnreachable(FakePort.HTTP, protocol);
     assertUnreachable(FakePort.TLS, protocol);
     assertUnreachable(FakePort.RESETS, protocol);
-    assertUnreachable(FakePort.SILENT, "no answer within 5 s");
+    assertUnreachable(FakePort.SILENT, "no response within 5 s");
     assertUnreachable(
-        FakePort.says(new byte[] {0, 0, 0, 8, 0x7f, 0, 0, 1, 2, 3, 4, 5}), "cannot be read");
+        FakePort.says(new byte[] {0, 0, 0, 8, 0x7f, 0, 0, 1, 2, 3, 4, 5}), "cannot be parsed");
   }
 
   private void assertUnreachable(Listener listener, String clause) throws Exception {

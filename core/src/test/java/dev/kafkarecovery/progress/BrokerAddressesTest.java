@@ -21,7 +21,7 @@ final class BrokerAddressesTest {
     assertAddress("{host}:9999, 2 = other:1", 2, "b2", "other/<unresolved>:1");
     assertAddress("{host}:9999,2=9998", 2, "b2", "b2/<unresolved>:9998");
     assertAddress("{host}:9999", 1, "fe80::1", "fe80::1/<unresolved>:9999");
-    assertAddress("1=a:9101", 2, "b2", "NOT_REQUESTED, detail=not named in --jmx");
+    assertAddress("1=a:9101", 2, "b2", "NOT_REQUESTED, detail=not listed in --jmx");
     assertAddress("{host}:1", 6, "", "NOT_REQUESTED, detail=its host is not known; add 6=ADDRESS");
     assertAddress("a:999{id}", 10, "", "FAILED, detail=its address in --jmx has port 99910");
   }
@@ -45,12 +45,12 @@ final class BrokerAddressesTest {
   void faults_name_the_option_and_what_to_write_and_show_no_secret() {
     assertInvalidJmx("", "entry 1 is not of the form HOST:PORT");
     assertInvalidJmx("1=a:1,{hots}:1", "entry 2 is not of the form HOST:PORT, {host}:PORT");
-    assertInvalidJmx("1=a:1,1=b:2", "entry 2 names a broker a second time");
-    assertInvalidJmx("a:1,b:2", "entry 2 is a second one for all brokers");
+    assertInvalidJmx("1=a:1,1=b:2", "entry 2 repeats a broker ID");
+    assertInvalidJmx("a:1,b:2", "entry 2 is a second default address");
     assertInvalidJmx("a:70000", "entry 1 has port 70000; ports go from 1 to 65535");
     assertInvalidUrl("{host}:9404", "entry 1 is not of the form http://HOST:PORT/PATH");
     assertInvalidUrl("http:///s3cret", "entry 1 is not of the form http://HOST:PORT/PATH");
-    assertInvalidUrl("http://ops:s3cret@h:1/", "entry 1 holds a user; give it by --progress-user");
+    assertInvalidUrl("http://ops:s3cret@h:1/", "entry 1 contains a user name; use --progress-user");
     assertInvalid(
         () -> new PrometheusSource("http://h/", "logs=x", "", ""),
         "--metrics-names: 'logs=x' is not MEANING=NAME with one of broker-remaining-logs, ");

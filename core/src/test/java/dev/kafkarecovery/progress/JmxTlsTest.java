@@ -31,8 +31,8 @@ final class JmxTlsTest {
     Files.writeString(folder.resolve("access"), "reader readonly\n");
 
     assertThat(read("s3cret", "s3cret")).contains("brokerState=OptionalInt[2]");
-    assertThat(read("wr0ng", "s3cret")).contains("refuses the user").doesNotContain("wr0ng");
-    assertThat(read("s3cret", "wr0ng")).contains("check the trust").doesNotContain("wr0ng");
+    assertThat(read("wr0ng", "s3cret")).contains("rejected the user").doesNotContain("wr0ng");
+    assertThat(read("s3cret", "wr0ng")).contains("check the truststore").doesNotContain("wr0ng");
   }
 
   /** What a JVM of its own reads from itself. */

@@ -101,16 +101,18 @@ final class PrometheusSourceTest {
   @Test
   void sick_ports_keep_their_reasons_and_show_no_secret() throws Exception {
     assertUnknown(read(ports.refusing()), Reason.UNREACHABLE, "/metrics refuses connections");
-    assertUnknown(read(ports.answering("", 0)), Reason.NOT_RESPONDING, "no answer in time");
+    assertUnknown(read(ports.answering("", 0)), Reason.NOT_RESPONDING, "timed out waiting");
     assertUnknown(read(ports.answering("SSH-2.0\r\n", 1)), Reason.FAILED, "does not speak HTTP");
-    assertUnknown(page(200, " <p>1"), Reason.FAILED, "holds no metrics");
-    assertUnknown(page(200, "{\"a\": 1}"), Reason.FAILED, "holds no metrics");
-    assertUnknown(page(401, ""), Reason.NOT_AUTHORIZED, "refuses the user");
+    assertUnknown(page(200, " <p>1"), Reason.FAILED, "contains no metrics");
+    assertUnknown(page(200, "{\"a\": 1}"), Reason.FAILED, "contains no metrics");
+    assertUnknown(page(401, ""), Reason.NOT_AUTHORIZED, "rejected the user");
     assertUnknown(page(404, ""), Reason.UNSUPPORTED, "HTTP 404");
     assertUnknown(page(302, ""), Reason.FAILED, "HTTP 302");
     assertUnknown(read("http://no.such.host.invalid/"), Reason.UNREACHABLE, "host name");
     assertUnknown(
-        read("https://{host}:" + ports.answering("no", 1)), Reason.FAILED, "no TLS with page");
+        read("https://{host}:" + ports.answering("no", 1)),
+        Reason.FAILED,
+        "TLS handshake failed with page");
   }
 
   @Test
@@ -123,6 +125,6 @@ final class PrometheusSourceTest {
     assertThat(ports.requests.get(0)).contains("Authorization: Basic b3BzOnMzY3JldA==");
 
     int endless = ports.answering("HTTP/1.1 200 \r\n\r\n" + longLine, Integer.MAX_VALUE);
-    assertUnknown(read(endless), Reason.NOT_RESPONDING, "no answer in time");
+    assertUnknown(read(endless), Reason.NOT_RESPONDING, "timed out waiting");
   }
 }

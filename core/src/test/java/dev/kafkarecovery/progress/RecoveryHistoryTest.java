@@ -79,7 +79,7 @@ final class RecoveryHistoryTest {
         gauges(3, STARTED, dir("/a", 0, OptionalInt.of(17), OptionalLong.empty()));
     BrokerRecovery seen = first(FENCED, stale);
     assertThat(seen.state()).isEqualTo(State.SERVING);
-    assertThat(seen.detail()).contains("left behind");
+    assertThat(seen.detail()).contains("is stale");
     assertThat(first(LIVE, countsOnly(dir("/a", 17)))).isEqualTo(seen);
   }
 

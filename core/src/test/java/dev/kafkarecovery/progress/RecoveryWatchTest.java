@@ -68,13 +68,13 @@ final class RecoveryWatchTest {
                   noBroker.port);
       try (RecoveryWatch watch = watch(6, new JmxSource(addresses, "", "", false))) {
         Map<Integer, BrokerRecovery> seen =
-            watch.await(one -> one.broker() == 2 || !one.detail().startsWith("no answer"), LIMIT);
+            watch.await(one -> one.broker() == 2 || !one.detail().startsWith("no response"), LIMIT);
         assertThat(seen.get(1).logsLeft()).hasValue(12);
-        assertUnknown(seen.get(2), "no answer");
+        assertUnknown(seen.get(2), "no response");
         assertUnknown(seen.get(3), "does not speak JMX");
         assertUnknown(seen.get(4), "refuses connections");
         assertUnknown(seen.get(5), "Kafka before 3.3");
-        assertUnknown(seen.get(6), "not named in --jmx");
+        assertUnknown(seen.get(6), "not listed in --jmx");
       }
     }
   }
@@ -112,7 +112,7 @@ final class RecoveryWatchTest {
     try (RecoveryWatch watch = watch(4, source)) {
       Map<Integer, BrokerRecovery> seen =
           watch.await(one -> one.broker() != 1 || one.detail().matches(".* [3-9] s"), LIMIT);
-      assertUnknown(seen.get(1), "no answer within ");
+      assertUnknown(seen.get(1), "no response within ");
       assertUnknown(seen.get(2), "unexpected IllegalStateException");
       assertUnknown(seen.get(3), "unexpected OutOfMemoryError");
       assertThat(seen.get(4).state()).isEqualTo(State.RECOVERING);
@@ -128,7 +128,7 @@ final class RecoveryWatchTest {
   @Test
   void the_second_source_is_asked_where_the_first_does_not_tell() throws Exception {
     Observed<RecoveryGauges> known = Observed.known(gauges(dir("/a", 10)));
-    Observed<RecoveryGauges> notNamed = Observed.unknown(Reason.NOT_REQUESTED, "not named");
+    Observed<RecoveryGauges> notNamed = Observed.unknown(Reason.NOT_REQUESTED, "not listed");
     Observed<RecoveryGauges> refuses = Observed.unknown(Reason.UNREACHABLE, "refuses");
     List<Observed<RecoveryGauges>> addOns = List.of(known, notNamed, refuses, refuses);
     List<Observed<RecoveryGauges>> jmxPorts = List.of(refuses, refuses, known, refuses);
@@ -142,7 +142,7 @@ final class RecoveryWatchTest {
       assertThat(seen.get(4).detail()).isEqualTo("refuses; refuses");
     }
     try (RecoveryWatch watch = watch(1)) {
-      assertUnknown(watch.await(any -> true, LIMIT).get(1), "give --addon, --jmx or --metrics-url");
+      assertUnknown(watch.await(any -> true, LIMIT).get(1), "use --addon, --jmx or --metrics-url");
     }
   }
 }

@@ -167,7 +167,7 @@ public final class FakeLogs implements LogSource {
 
     synchronized Observed<LogChunk> read(long offset, int maxBytes) {
       if (silent) {
-        return Observed.unknown(Reason.NOT_RESPONDING, "no answer within 10 s");
+        return Observed.unknown(Reason.NOT_RESPONDING, "no response within 10 s");
       }
       Map<Long, byte[]> rest = offset < start ? Map.of() : from(offset);
       int first = rest.values().stream().findFirst().map(batch -> batch.length).orElse(0);

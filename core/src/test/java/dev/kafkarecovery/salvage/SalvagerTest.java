@@ -161,7 +161,7 @@ final class SalvagerTest {
     Saved saved = salvager.save(List.of(accepted), stop::get);
     assertThat(saved.failed().get(P)).startsWith("broker 4: ");
     assertThat(saved.notes())
-        .containsExactly("payments-3: nothing of broker 2 was saved: no answer");
+        .containsExactly("payments-3: nothing was salvaged from broker 2: no answer");
   }
 
   @Test
@@ -194,7 +194,7 @@ final class SalvagerTest {
     assertThat(saved.failed())
         .hasSize(20)
         .allSatisfy((partition, why) -> assertThat(partition.partition()).isEven())
-        .containsValue("broker 2: no answer within 10 s");
+        .containsValue("broker 2: no response within 10 s");
     assertThat(logs.reads.get()).isBetween(20 + 4, 20 + 4 * 4);
   }
 
@@ -239,7 +239,7 @@ final class SalvagerTest {
             two -> assertThat(two).contains(".log is damaged: "),
             three -> assertThat(three).contains(".log is missing"));
     reopen();
-    assertThat(save(100).failed().get(P)).contains(".log is damaged: name a new directory");
+    assertThat(save(100).failed().get(P)).contains(".log is damaged: use a new directory");
   }
 
   @Test
@@ -252,7 +252,7 @@ final class SalvagerTest {
     salvager.close();
     salvager = new Salvager(temp.resolve("saved"), "cluster-1", other, 20_000, () -> free);
     assertThat(salvager.save(List.of(other.election(P, 100, 2)), stop::get).failed().get(P))
-        .contains("no longer holds what was saved of it before: name a new directory");
+        .contains("no longer contains the records saved earlier: use a new directory");
     assertThat(savedBytes()).isEqualTo(before);
   }
 
@@ -275,11 +275,11 @@ final class SalvagerTest {
   void directory_that_is_not_for_this_run_is_refused() throws Exception {
     var unused = logs.log(P, 2).fill(1, 20);
     save(10);
-    assertRefused(temp.resolve("saved"), "cluster-1", "another run writes to");
-    assertRefused(temp.resolve("saved"), "cluster-2", "holds records of the cluster cluster-1");
+    assertRefused(temp.resolve("saved"), "cluster-1", "another run is writing to");
+    assertRefused(temp.resolve("saved"), "cluster-2", "contains records from cluster cluster-1");
     Path letters = Files.createDirectory(temp.resolve("letters"));
     Path letter = Files.writeString(letters.resolve("letter.txt"), "dear");
-    assertRefused(letters, "cluster-1", "holds other files: name a new or an empty directory");
+    assertRefused(letters, "cluster-1", "contains other files: use a new or empty directory");
     assertRefused(letter, "cluster-1", "cannot be used: FileAlreadyExistsException");
     assertThat(letters).isDirectoryNotContaining("glob:**/lock");
   }

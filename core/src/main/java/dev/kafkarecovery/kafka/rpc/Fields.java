@@ -28,7 +28,7 @@ final class Fields {
 
   static <T> List<T> readList(Readable in, int leastBytes, Function<Readable, T> element) {
     return readNullableList(in, leastBytes, element)
-        .orElseThrow(() -> new MalformedException("a list is null that must not be"));
+        .orElseThrow(() -> new MalformedException("a required list is null"));
   }
 
   /**
@@ -50,7 +50,7 @@ final class Fields {
 
   static String readString(Readable in) {
     return readNullableString(in)
-        .orElseThrow(() -> new MalformedException("a string is null that must not be"));
+        .orElseThrow(() -> new MalformedException("a required string is null"));
   }
 
   static Optional<String> readNullableString(Readable in) {
