@@ -5,7 +5,7 @@ import picocli.CommandLine.Option;
 
 /** Whether a command may change the cluster, and whether it asks first: a picocli mixin. */
 class ChangeOptions {
-  @Option(names = "--yes", description = "Do not ask. Needed where there is no terminal.")
+  @Option(names = "--yes", description = "Skip the confirmation. Required without a terminal.")
   private boolean yes;
 
   @Option(names = "--dry-run", description = "Show what would be done; send and write nothing.")
@@ -15,7 +15,7 @@ class ChangeOptions {
   @Option(
       names = "--read-only",
       fallbackValue = "true",
-      description = "Refuse whatever changes the cluster.")
+      description = "Refuse any change to the cluster.")
   private boolean readOnly;
 
   boolean yes() {
@@ -40,7 +40,8 @@ class ChangeOptions {
     }
     if (!yes && !environment.terminal()) {
       throw new UsageException(
-          "there is no terminal to ask for a yes: add --yes for %s, or --dry-run to look at it"
+          ("there is no terminal for the confirmation: add --yes for %s, or --dry-run to"
+                  + " preview it")
               .formatted(what));
     }
   }

@@ -102,7 +102,7 @@ final class ClientProperties {
       return utf8.newDecoder().decode(ByteBuffer.wrap(bytes, 3, bytes.length - 3)).toString();
     } catch (CharacterCodingException malformed) {
       throw new UsageException(
-          "%s: %s starts with the mark of UTF-8, but is not UTF-8".formatted(option, file));
+          "%s: %s starts with a UTF-8 byte order mark, but is not UTF-8".formatted(option, file));
     }
   }
 

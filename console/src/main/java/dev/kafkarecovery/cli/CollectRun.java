@@ -10,7 +10,7 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.execute.RecordSaver.Saved;
 import dev.kafkarecovery.salvage.Salvage;
-import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.CollectText;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.SalvageText;
 import dev.kafkarecovery.text.Words;
@@ -50,7 +50,7 @@ final class CollectRun {
       ClusterSnapshot snapshot = cluster.snapshot(Targets.of(disks.partitions()), LOOK);
       if (!live(snapshot, brokers).isEmpty()) {
         throw new UsageException(
-            "%s runs: what it had to remove is gone from its disk already"
+            "%s is running and has already truncated its logs"
                 .formatted(Words.brokers(live(snapshot, brokers))));
       }
       snapshot.gaps().stream().map(GapText::sentence).distinct().forEach(output::error);
@@ -63,20 +63,13 @@ final class CollectRun {
               && !replica.readable()
               && !replica.log().isUnknown(Reason.NO_REPLICA)) {
             whole = false;
-            output.error(
-                "%s: broker %d: %s"
-                    .formatted(
-                        partition.id(),
-                        replica.broker(),
-                        replica.log().why().map(DecisionText::unknown).orElse("")));
+            output.error(CollectText.unreadable(partition.id(), replica));
           }
         }
       }
       CollectWorkflow.Collected collected =
           CollectWorkflow.run(cluster, snapshot, directory, environment.stop()::requested);
-      collected
-          .undecided()
-          .forEach(id -> output.error("%s: nobody can say yet who will lead it".formatted(id)));
+      collected.undecided().forEach(id -> output.error(CollectText.undecided(id)));
       whole &= collected.undecided().isEmpty();
       Saved saved = collected.saved();
       int alone = collected.alone();
@@ -87,29 +80,23 @@ final class CollectRun {
           connection,
           output);
       saved.notes().forEach(output::error);
-      saved.failed().forEach((id, why) -> output.error("%s: not saved: %s".formatted(id, why)));
-      output.line("%s holds %s.".formatted(directory, SalvageText.size(Salvage.read(directory))));
+      saved.failed().forEach((id, why) -> output.error(CollectText.notSaved(id, why)));
+      output.line(CollectText.contents(directory, SalvageText.size(Salvage.read(directory))));
       if (alone > 0) {
-        output.line(
-            "%s have no other replica that is up: their records stay on these disks."
-                .formatted(Words.count(alone, "partition")));
+        output.line(CollectText.withoutLiveReplica(alone));
       }
       ClusterSnapshot after = cluster.snapshot(Targets.of(Set.of()), LOOK);
       // Damage is found while records are read.
       whole &= !after.has(Gap.Kind.LOG_DIRS);
       List<Integer> back = live(after, brokers);
       if (!back.isEmpty()) {
-        output.error("%s came up meanwhile.".formatted(Words.brokers(back)));
+        output.error(CollectText.started(back));
       }
       if (!whole || !saved.failed().isEmpty() || !back.isEmpty()) {
-        output.error("Not all that %s would remove is saved.".formatted(Words.brokers(brokers)));
+        output.error(CollectText.incomplete(brokers));
         return ExitStatus.FAILED;
       }
-      output.line(
-          (offloaded
-                  ? "All local records that %s would truncate are saved. Those only in tiered storage are not."
-                  : "All that %s would remove from these directories is saved.")
-              .formatted(Words.brokers(brokers)));
+      output.line(CollectText.complete(brokers, offloaded));
       return ExitStatus.FINE;
     }
   }

@@ -88,7 +88,8 @@ public final class Commands {
     } catch (FileException | UsageException unusable) {
       return failed(unusable, Optional.empty(), verbose, environment);
     } catch (OutOfMemoryError outOfMemory) {
-      return failed("out of memory: give it more with KAFKA_RECOVERY_OPTS=-Xmx2g", environment);
+      return failed(
+          "out of memory: increase the heap with KAFKA_RECOVERY_OPTS=-Xmx2g", environment);
     }
   }
 
@@ -124,7 +125,7 @@ public final class Commands {
     if (failure instanceof ClusterException || failure instanceof UncheckedIOException) {
       return failed(oneLine(failure), environment);
     }
-    String hint = verbose ? "" : "; --verbose shows where";
+    String hint = verbose ? "" : "; --verbose shows the stack trace";
     return failed(
         "unexpected failure, %s: %s%s"
             .formatted(failure.getClass().getSimpleName(), oneLine(failure), hint),

@@ -82,7 +82,9 @@ final class ConfigFile implements IDefaultValueProvider {
               .formatted(
                   file,
                   cluster,
-                  clusters.isEmpty() ? "" : "; there are " + String.join(", ", clusters)));
+                  clusters.isEmpty()
+                      ? ""
+                      : "; configured clusters: " + String.join(", ", clusters)));
     }
   }
 
@@ -98,7 +100,8 @@ final class ConfigFile implements IDefaultValueProvider {
         ? !SETTINGS.contains(setting) && !setting.equals("name")
         : !SETTINGS.contains(key)) {
       throw new UsageException(
-          "%s: there is no setting %s; there are %s, alone or behind cluster.NAME."
+          ("%s: unknown setting %s; valid settings are %s, optionally prefixed with"
+                  + " cluster.NAME.")
               .formatted(file, key, String.join(", ", SETTINGS)));
     }
     if (ofCluster) {

@@ -53,7 +53,7 @@ final class ConnectionOptions {
   @Option(
       names = "--cluster",
       paramLabel = "<name>",
-      description = "A cluster of the configuration file (docs/console.md).")
+      description = "A cluster in the configuration file (docs/console.md).")
   private @Nullable String cluster;
 
   @Option(
@@ -61,7 +61,7 @@ final class ConnectionOptions {
       paramLabel = "<dir,...>",
       split = ",",
       hideParamSyntax = true,
-      description = "Log directories of stopped brokers, mounted here. Only read.")
+      description = "Log directories of stopped brokers, mounted here. Read-only.")
   private List<String> logDirs = List.of();
 
   @Option(names = "--addon", paramLabel = "<addresses>", hidden = true)
@@ -89,7 +89,7 @@ final class ConnectionOptions {
   @Option(names = "--progress-password-file", paramLabel = "<file>", hidden = true)
   private @Nullable Path progressPasswordFile;
 
-  @Option(names = "--verbose", description = "Warnings of the Kafka client, traces of errors.")
+  @Option(names = "--verbose", description = "Show Kafka client warnings and stack traces.")
   @SuppressWarnings("unused") // Needed before the options are parsed: see Commands.logMore.
   private boolean verbose;
 
@@ -178,7 +178,7 @@ final class ConnectionOptions {
     }
     if (addOn == null) {
       if (addOnConfig != null) {
-        throw new UsageException("--addon-config needs --addon: where the add-ons listen");
+        throw new UsageException("--addon-config needs --addon: the addresses of the add-ons");
       }
       return Optional.empty();
     }
@@ -228,7 +228,8 @@ final class ConnectionOptions {
   void checkForSnapshot() {
     if (!logDirs.isEmpty()) {
       throw new UsageException(
-          "--snapshot does not go with --log-dirs: give those when the snapshot is saved");
+          "--snapshot cannot be combined with --log-dirs: specify those when the"
+              + " snapshot is saved");
     }
   }
 

@@ -46,8 +46,8 @@ import picocli.CommandLine.Spec;
       ""
     },
     description =
-        "Shows the partitions without a leader, what to do about them and what it costs, and elects"
-            + " leaders after a question.")
+        "Shows offline partitions with their next step and data loss, and elects"
+            + " leaders after confirmation.")
 public final class ConsoleCommand implements Callable<Integer> {
   private final Environment environment;
 
@@ -57,7 +57,7 @@ public final class ConsoleCommand implements Callable<Integer> {
   @Option(
       names = "--read-only",
       fallbackValue = "true",
-      description = "Look only: nothing can be elected.")
+      description = "Disable elections and other changes.")
   private boolean readOnly;
 
   @Mixin private final LostBrokers lostBrokers = new LostBrokers();
@@ -65,14 +65,13 @@ public final class ConsoleCommand implements Callable<Integer> {
   @Option(
       names = "--snapshot",
       paramLabel = "<file>",
-      description = "Show a saved snapshot, not a cluster.")
+      description = "Show a saved snapshot instead of a cluster.")
   private @Nullable Path snapshotFile;
 
   @Option(
       names = "--salvage-dir",
       paramLabel = "<dir>",
-      description =
-          "Where to save the records that elections remove, in a folder for each run, or none.")
+      description = "Where to salvage truncated records, in a subdirectory per run, or none.")
   private @Nullable Path salvageDir;
 
   @Option(

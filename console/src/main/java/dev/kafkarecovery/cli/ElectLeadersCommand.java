@@ -128,7 +128,7 @@ public final class ElectLeadersCommand implements Callable<Integer> {
               LOOK);
       if (plan.clusterId().filter(id -> !id.equals(snapshot.clusterId())).isPresent()) {
         throw new UsageException(
-            "%s is a plan for the cluster %s, and this is %s"
+            "%s is a plan for cluster %s, but this is %s"
                 .formatted(what.file, plan.clusterId().get(), snapshot.clusterId()));
       }
       RecoveryContext context = options.context(environment, cluster, snapshot);

@@ -5,8 +5,8 @@ import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.files.UnfinishedRun;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.text.OrderText;
 import dev.kafkarecovery.text.ReportText;
-import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.IncidentLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -38,14 +38,11 @@ final class Journals {
     List<String> sentences = new ArrayList<>();
     for (UnfinishedRun run : store(asked, environment).unfinished(clusterId, sentences::add)) {
       sentences.add(
-          "%s left %s with a changed order of replicas. To put it back: bin/kafka-unclean-recovery.sh %s --restore-order %s"
-              .formatted(
-                  run.journal().equals(asked)
-                      ? "An earlier run, or one that still goes on,"
-                      : "An earlier run",
-                  Words.count(run.orders().size(), "partition"),
-                  connection.asTyped(),
-                  Words.path(run.journal())));
+          OrderText.leftChanged(
+              run.journal().equals(asked),
+              run.orders().size(),
+              connection.asTyped(),
+              run.journal()));
     }
     return sentences;
   }
@@ -60,7 +57,7 @@ final class Journals {
     try {
       output.line("report: " + log.write(report, text.markdown()));
     } catch (FileException e) {
-      output.error("The incident report was not written: " + e.getMessage());
+      output.error(ReportText.notWritten(e));
     }
     return text;
   }
@@ -78,7 +75,7 @@ final class Journals {
       log.record(events);
       log.report().ifPresent(report -> writeReport(log, report, connection, output));
     } catch (FileException e) {
-      output.error("This is missing from the incident report: " + e.getMessage());
+      output.error(ReportText.notRecorded(e));
     }
   }
 

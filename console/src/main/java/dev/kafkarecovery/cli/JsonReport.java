@@ -16,7 +16,9 @@ import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.text.ComputedList;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.RunText;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -146,10 +148,7 @@ final class JsonReport {
         planned == null ? one.loss() : DataLoss.of(one.partition(), planned, declaredLost);
     List<String> explanation = new ArrayList<>(DecisionText.sentences(one, recovery));
     if (!leader.equals(one.leader())) {
-      explanation.add(
-          0,
-          "The plan designates broker %d; data loss: %s. The recommendation follows."
-              .formatted(planned, DecisionText.loss(loss)));
+      explanation.add(0, OverrideText.designated(leader.orElseThrow(), loss));
     }
     return new Partition(
         one.id().topic(),
@@ -207,7 +206,7 @@ final class JsonReport {
               ResultCode.NO_LEADER_YET,
               one.leader(),
               OptionalInt.empty(),
-              "the command ended before this was known"));
+              RunText.RESULT_UNKNOWN));
     }
   }
 

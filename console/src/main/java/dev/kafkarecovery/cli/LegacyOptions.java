@@ -109,17 +109,17 @@ final class LegacyOptions {
     /** The value of {@code --wait} under either name. */
     @Nullable WaitLimit waitLimit(@Nullable WaitLimit wait) {
       if (wait != null && waitForClean != null) {
-        throw new UsageException("--wait-for-clean is the old name of --wait: give one of them");
+        throw new UsageException("--wait-for-clean is the old name of --wait: specify only one");
       }
       return wait == null ? waitForClean : wait;
     }
 
     void check(boolean otherTask, boolean savedSnapshot) {
       if (watch && (!showLogRecovery || otherTask)) {
-        throw new UsageException("--watch goes with --show-log-recovery alone");
+        throw new UsageException("--watch requires --show-log-recovery and no other action");
       }
       if (showLogRecovery && savedSnapshot) {
-        throw new UsageException("--show-log-recovery needs the cluster itself, not --snapshot");
+        throw new UsageException("--show-log-recovery needs a live cluster, not --snapshot");
       }
     }
   }

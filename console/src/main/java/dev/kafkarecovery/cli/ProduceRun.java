@@ -9,6 +9,7 @@ import dev.kafkarecovery.salvage.SalvageProducer.Result;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.SalvagedRecords;
 import dev.kafkarecovery.salvage.SalvagedRecords.LeftOut;
+import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.SalvageText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.IncidentLog;
@@ -28,21 +29,21 @@ final class ProduceRun {
 
   @Option(
       names = "--into-source-topic",
-      description = "Put each record back into its own topic and partition.")
+      description = "Restore each record to its source topic and partition.")
   private boolean intoSource;
 
   @Option(
       names = "--to-topic",
       paramLabel = "<topic>",
-      description = "Or into this existing topic. Records keep the number of their partition.")
+      description = "Produce to this existing topic instead, keeping the partition numbers.")
   private @Nullable String topic;
 
   @Option(
       names = "--older-values",
-      description = "Into compacted topics also values of keys that have a newer one.")
+      description = "In compacted topics, include keys that have a newer value.")
   private boolean olderValues;
 
-  @Option(names = "--with-aborted", description = "Also records of aborted transactions.")
+  @Option(names = "--with-aborted", description = "Include records of aborted transactions.")
   private boolean withAborted;
 
   @Mixin private final ChangeOptions change = new ChangeOptions();
@@ -63,7 +64,8 @@ final class ProduceRun {
     change.checkMayChange(environment, "producing records");
     if (!intoSource && topic == null) {
       throw new UsageException(
-          "give either --into-source-topic, to put the records back where they were, or --to-topic");
+          "specify either --into-source-topic, to restore the records to their source"
+              + " partitions, or --to-topic");
     }
     // Beside --to-topic, --into-source-topic only lifts this check, as in the first release.
     if (!intoSource && topics(saved).contains(topic)) {
@@ -74,7 +76,7 @@ final class ProduceRun {
     connection.properties();
     Salvage salvage = topic == null ? withoutInternal(saved, output) : saved;
     Optional<Position> resumeAfter = legacy.resumeAfter(salvage);
-    output.error("Reading what the topics have already ...");
+    output.error("Scanning the topics for records already restored ...");
     ProduceTarget target =
         ProduceTarget.read(
             connection.properties(),
@@ -89,13 +91,14 @@ final class ProduceRun {
       output.error(
           open
               ? "--plain adds no headers: a second run repeats these records, and in a compacted topic they replace newer values."
-              : "Nothing was sent: --plain cannot resume around a partition that takes no records.");
+              : "Nothing was sent: --plain cannot resume around a partition that is"
+                  + " not writable.");
     }
     if (change.dryRun() || count == 0 || (legacy.plain && !open)) {
       return open ? ExitStatus.FINE : ExitStatus.FAILED;
     }
     if (!change.yes() && !output.agreed("Produce them?")) {
-      output.error("Not confirmed; nothing was sent.");
+      output.error(RunText.NOT_CONFIRMED);
       return ExitStatus.FAILED;
     }
     StopSignal stop = environment.stop();
@@ -133,9 +136,7 @@ final class ProduceRun {
 
   /** Names partitions that take no records now; true if there are none. */
   private static boolean allOpen(ProduceTarget target, Output output) {
-    target
-        .closed()
-        .forEach((id, why) -> output.error("%s takes no records now: %s".formatted(id, why)));
+    target.closed().forEach((id, why) -> output.error("%s is not writable: %s".formatted(id, why)));
     return target.closed().isEmpty();
   }
 
@@ -152,7 +153,7 @@ final class ProduceRun {
             all.ranges().stream().filter(saved -> !saved.range().partition().internal()).toList());
     int left = all.ranges().size() - others.ranges().size();
     if (left > 0) {
-      output.line("Left out: %s of Kafka's own topics.".formatted(Words.count(left, "range")));
+      output.line("Skipped: %s of internal topics.".formatted(Words.count(left, "range")));
     }
     return others;
   }
@@ -181,7 +182,7 @@ final class ProduceRun {
               .formatted(
                   Words.count(count, "record"),
                   from.isEmpty() ? "all topics" : Words.few(from),
-                  topic == null ? "their own partitions" : topic));
+                  topic == null ? "their source partitions" : topic));
       if (!records.leftOut().isEmpty()) {
         output.line(SalvageText.leftOut(records.leftOut()));
       }
@@ -207,7 +208,8 @@ final class ProduceRun {
         legacy.plain
             ? "To continue, repeat the command%s. Records that were in flight may be produced twice."
                 .formatted(resume.map(position -> " with --resume-after " + position).orElse(""))
-            : "To continue, repeat the command once all partitions have enough in-sync replicas: what they have already is left out.");
+            : "To continue, repeat the command once all partitions have enough"
+                + " in-sync replicas: records already restored are skipped.");
     return false;
   }
 }

@@ -10,7 +10,7 @@ import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.ResultText;
-import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.workflow.Applied;
 import dev.kafkarecovery.workflow.BrokerWait;
 import dev.kafkarecovery.workflow.Proposal;
@@ -92,21 +92,17 @@ final class ProposalRunner {
         results.forEach(result -> settle(result, proposal));
         printResults();
         int ready = elections.size() + proposal.unsent().size() - results.size();
-        output.line(
-            proposal.newReplicas().isEmpty()
-                ? "Dry run: %s would be elected.".formatted(Words.count(ready, "leader"))
-                : "Dry run: %s would be recreated empty."
-                    .formatted(Words.count(ready, "partition")));
+        output.line(text.dryRun(ready));
       } else if (elections.isEmpty() || options.yes() || confirmed(proposal, text)) {
         apply(workflow, proposal, wait);
       } else {
         report.declined(elections);
-        output.error("Not confirmed; nothing was sent.");
+        output.error(RunText.NOT_CONFIRMED);
         success = false;
       }
     } catch (SalvageException e) {
       success = false;
-      warn(List.of("Nothing was sent: " + e.getMessage()));
+      warn(List.of(RunText.nothingSent(e)));
     }
   }
 
@@ -115,13 +111,7 @@ final class ProposalRunner {
     text.rejected().forEach(output::error);
     return proposal
         .consent()
-        .map(
-            wanted ->
-                output
-                    .ask(
-                        "%s? %s To go on, type  %s  and press enter:"
-                            .formatted(text.action(), text.stake(), wanted))
-                    .equals(wanted))
+        .map(wanted -> output.ask(text.question(wanted)).equals(wanted))
         .orElseGet(() -> output.agreed(text.action() + "?"));
   }
 
@@ -129,11 +119,7 @@ final class ProposalRunner {
       throws InterruptedException {
     environment.stop().sending();
     if (!wait.partitions().isEmpty()) {
-      output.error(
-          "Waiting at most %s for the in-sync replicas of %s."
-              .formatted(
-                  Words.duration(wait.limit()),
-                  Words.count(wait.partitions().size(), "partition")));
+      output.error(RunText.waiting(wait.limit(), wait.partitions().size()));
     }
     Applied applied =
         workflow.apply(
@@ -165,10 +151,7 @@ final class ProposalRunner {
     RecoveryReport done = applied.report();
     Set<TopicPartition> abandoned = new TreeSet<>(wait.partitions());
     done.results().forEach(result -> abandoned.remove(result.id()));
-    warn(
-        abandoned.stream()
-            .map("%s: did not come back, and nobody may be elected"::formatted)
-            .toList());
+    warn(abandoned.stream().map(RunText::stillOffline).toList());
     report.orders(done.orders());
     done.orders().forEach(order -> output.error(ResultText.order(order)));
     for (Note note : done.notes()) {
@@ -177,11 +160,7 @@ final class ProposalRunner {
     }
     success &= done.success() && abandoned.isEmpty();
     output.line(ResultText.totals(done, proposal));
-    applied
-        .salvaged()
-        .ifPresent(
-            directory ->
-                output.line("removed records: bin/kafka-salvage list " + Words.path(directory)));
+    applied.salvaged().ifPresent(directory -> output.line(RunText.salvaged(directory)));
   }
 
   private synchronized void settle(ElectionResult result, Proposal proposal) {

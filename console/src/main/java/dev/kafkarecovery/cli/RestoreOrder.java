@@ -11,8 +11,8 @@ import dev.kafkarecovery.files.JournalReader;
 import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.files.UnfinishedRun;
 import dev.kafkarecovery.jsonv1.OrdersV1;
+import dev.kafkarecovery.text.OrderText;
 import dev.kafkarecovery.text.ResultText;
-import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.OrderRestoreWorkflow;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -52,7 +52,7 @@ final class RestoreOrder {
       run.orders().forEach((id, change) -> changes.merge(id, change, OrderChange::then));
     }
     if (changes.isEmpty()) {
-      output.line("No order of replicas was left changed.");
+      output.line(OrderText.NOTHING_TO_RESTORE);
       return finish(
           new OrdersV1(journalFile, Optional.empty(), changes, options.dryRun()),
           List.of(),
@@ -90,24 +90,18 @@ final class RestoreOrder {
     for (UnfinishedRun run : runs) {
       if (!run.clusterId().isEmpty() && !run.clusterId().equals(clusterId)) {
         throw new UsageException(
-            "%s is a journal of the cluster %s, and this is %s"
+            "%s is a journal of cluster %s, but this is %s"
                 .formatted(run.journal(), run.clusterId(), clusterId));
       }
     }
   }
 
   private boolean confirmed(long count) {
-    return options.yes()
-        || output.agreed(
-            "Put back the order of replicas of %s?".formatted(Words.count(count, "partition")));
+    return options.yes() || output.agreed(OrderText.question(count));
   }
 
   private void print(OrderResult result, boolean planned) {
-    String line =
-        planned
-            ? "%s: the order of its replicas can be put back to %s"
-                .formatted(result.id(), result.before())
-            : ResultText.order(result);
+    String line = planned ? OrderText.restorable(result) : ResultText.order(result);
     if (planned || result.success()) {
       output.line(line);
     } else {

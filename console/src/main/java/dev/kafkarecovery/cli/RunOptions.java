@@ -19,13 +19,13 @@ final class RunOptions extends ChangeOptions {
   @Option(
       names = "--max-loss",
       paramLabel = "<records>",
-      description = "Elect only what loses at most so many records, such as 0.")
+      description = "Maximum records an election may lose, e.g. 0.")
   private @Nullable Long maxLoss;
 
   @Option(
       names = "--salvage-dir",
       paramLabel = "<dir>",
-      description = "First save the records that elections remove.")
+      description = "First save the records that elections truncate.")
   private @Nullable Path salvageDir;
 
   @Option(

@@ -26,7 +26,7 @@ import picocli.CommandLine.ScopeType;
 /** bin/kafka-salvage: saves, shows and puts back the records that elections remove. */
 @Command(
     name = "kafka-salvage",
-    description = "Saves records that elections remove, shows them, and produces them again.",
+    description = "Saves records that elections truncate, shows them, and produces them again.",
     mixinStandardHelpOptions = true,
     footer = {
       "",
@@ -60,12 +60,12 @@ public final class SalvageCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     throw new UsageException(
-        "name what to do: collect, list, print or produce (--help shows more)");
+        "specify a command: collect, list, print or produce (--help shows more)");
   }
 
   /** Which records of which directory. */
   static final class Choice {
-    @Parameters(paramLabel = "<dir>", description = "The directory that --salvage-dir named.")
+    @Parameters(paramLabel = "<dir>", description = "The directory given as --salvage-dir.")
     private Path directory = Path.of("");
 
     @Option(names = "--topic", paramLabel = "<topic>", description = "Only this topic.")
@@ -74,7 +74,7 @@ public final class SalvageCommand implements Callable<Integer> {
     @Option(names = "--partition", paramLabel = "<n>", description = "Only this partition.")
     private @Nullable Integer partition;
 
-    @Option(names = "--broker", paramLabel = "<id>", description = "Only what this broker held.")
+    @Option(names = "--broker", paramLabel = "<id>", description = "Only records from this broker.")
     private @Nullable Integer broker;
 
     Salvage read() {
@@ -88,7 +88,8 @@ public final class SalvageCommand implements Callable<Integer> {
               .toList();
       if (chosen.isEmpty() && !all.ranges().isEmpty()) {
         throw new UsageException(
-            "%1$s holds nothing of this --topic, --partition and --broker; to see what it holds: bin/kafka-salvage list %1$s"
+            ("%1$s has no records for this --topic, --partition and --broker; to list"
+                    + " its contents: bin/kafka-salvage list %1$s")
                 .formatted(Words.path(directory)));
       }
       return all.with(chosen);
@@ -105,10 +106,10 @@ public final class SalvageCommand implements Callable<Integer> {
   record Listing(String clusterId, List<SavedRange> ranges, Optional<List<String>> faults) {}
 
   @Command(
-      description = "Shows each saved range: what an election removed from one replica.",
+      description = "Shows each saved range: the records an election truncated from one replica.",
       customSynopsis = "bin/kafka-salvage list <dir> [options]")
   int list(
-      @Option(names = "--verify", description = "Read all files; name missing and damaged ones.")
+      @Option(names = "--verify", description = "Read all files; report missing and damaged ones.")
           boolean verify,
       @Option(
               names = "--output",
@@ -123,7 +124,7 @@ public final class SalvageCommand implements Callable<Integer> {
     Salvage salvage = choice.read();
     output.lines(SalvageText.table(salvage));
     output.line(
-        "%s, of the cluster %s"
+        "%s, from cluster %s"
             .formatted(
                 SalvageText.size(salvage),
                 salvage.clusterId().isEmpty()
@@ -136,7 +137,7 @@ public final class SalvageCommand implements Callable<Integer> {
             .toList();
     faults.forEach(output::error);
     if (verify && faults.isEmpty()) {
-      output.line("All files are sound.");
+      output.line("All files are intact.");
     }
     output.document(
         () ->
@@ -150,14 +151,17 @@ public final class SalvageCommand implements Callable<Integer> {
   }
 
   @Command(
-      description = "Prints the removed records as JSON, a line each.",
+      description = "Prints the salvaged records as JSON, one per line.",
       customSynopsis = "bin/kafka-salvage print <dir> [options]")
   int print(
-      @Option(names = "--limit", paramLabel = "<n>", description = "The first of each range only.")
+      @Option(
+              names = "--limit",
+              paramLabel = "<n>",
+              description = "Maximum number of records per range.")
           @Nullable Long limit,
       @Option(
               names = "--with-markers",
-              description = "Also the commit and abort markers of transactions.")
+              description = "Include the commit and abort markers of transactions.")
           boolean withMarkers,
       @Mixin JsonVersion version,
       @Mixin LegacyOptions.Verbose unused,
@@ -187,14 +191,14 @@ public final class SalvageCommand implements Callable<Integer> {
 
   @Command(
       description = {
-        "Saves what the disks of stopped brokers hold and the present leaders do not.",
-        "Run it before such a broker starts: it removes these records then."
+        "Salvages records from stopped brokers' disks that the current leaders lack.",
+        "Run it before such a broker starts: it truncates these records on startup."
       },
       customSynopsis =
           "bin/kafka-salvage collect <dir> --log-dirs <dir,...>%n"
               + "         --bootstrap-server <host:port,...> [options]")
   int collect(
-      @Parameters(paramLabel = "<dir>", description = "Where to save them: new, or made before.")
+      @Parameters(paramLabel = "<dir>", description = "A new or existing salvage directory.")
           Path directory,
       @Mixin CollectRun run)
       throws InterruptedException {
@@ -202,7 +206,7 @@ public final class SalvageCommand implements Callable<Integer> {
   }
 
   @Command(
-      description = "Puts the records back where they were, or into another topic, each once.",
+      description = "Restores each record once, to its source partition or to another topic.",
       customSynopsis =
           "bin/kafka-salvage produce <dir> (--into-source-topic | --to-topic <topic>)%n"
               + "         --bootstrap-server <host:port,...> [options]")

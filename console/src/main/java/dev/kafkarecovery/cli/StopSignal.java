@@ -90,11 +90,12 @@ public final class StopSignal {
       leaveNow("stopped by SIG%s; %s".formatted(name, what));
     } else if (first) {
       err.println(
-          "SIG%s: nothing new is sent; waiting for what is in flight (again: leave at once)"
+          ("SIG%s: nothing new is sent; waiting for in-flight requests (repeat to exit"
+                  + " immediately)")
               .formatted(name));
       watch();
     } else {
-      leaveNow("SIG" + name + " again: leaving at once");
+      leaveNow("SIG" + name + " again: exiting immediately");
     }
   }
 
@@ -107,7 +108,7 @@ public final class StopSignal {
               } catch (InterruptedException interrupted) {
                 return;
               }
-              leaveNow("what is in flight got no answer in time");
+              leaveNow("in-flight requests timed out");
             },
             "stop-watch");
     watcher.setDaemon(true);

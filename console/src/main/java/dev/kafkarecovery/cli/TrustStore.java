@@ -44,8 +44,8 @@ final class TrustStore {
       String value = given.getProperty(pair.kafka(), "");
       if (pair.kafka().endsWith(".type") && value.toUpperCase(Locale.ROOT).equals("PEM")) {
         throw new UsageException(
-            ("--command-config: %s=PEM cannot be used for JMX and metrics pages: turn it into a"
-                    + " PKCS12 store, or name one by the JVM's property %s")
+            ("--command-config: %s=PEM cannot be used for JMX and metrics pages:"
+                    + " convert it to a PKCS12 store, or set the JVM property %s")
                 .formatted(pair.kafka(), location.jvm()));
       }
       if (!value.isBlank()) {

@@ -16,14 +16,14 @@ import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.progress.RecoveryWatch;
-import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LogRecoveryTable;
 import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.PartitionReport;
+import dev.kafkarecovery.text.PlanFileText;
 import dev.kafkarecovery.text.ProposalText;
+import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.WarningText;
-import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.BrokerWait;
 import dev.kafkarecovery.workflow.ElectionWorkflow;
 import dev.kafkarecovery.workflow.EmptyReplicasWorkflow;
@@ -52,7 +52,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = UncleanRecoveryCommand.NAME,
     description =
-        "Finds the newest log of each partition without a leader. Shows it, writes a plan, or elects it.",
+        "Finds the newest log of each offline partition. Shows it, writes a plan, or elects it.",
     mixinStandardHelpOptions = true,
     footer = {
       "Example:",
@@ -86,7 +86,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
         names = "--path-to-json-file",
         paramLabel = "<file>",
         converter = StandardInput.class,
-        description = "These: {\"partitions\":[{\"topic\":\"foo\",\"partitions\":[0,3]}]}.")
+        description = "Format: {\"partitions\":[{\"topic\":\"foo\",\"partitions\":[0,3]}]}.")
     private @Nullable Path input;
 
     @ArgGroup(exclusive = false)
@@ -101,10 +101,12 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     }
   }
 
-  @Option(names = "--show-replica-info", description = "Show what each replica's log holds.")
+  @Option(
+      names = "--show-replica-info",
+      description = "Show each replica's log end offset and epoch.")
   private boolean showReplicaInfo;
 
-  @Option(names = "--details", description = "The same, and the reasons for each new leader.")
+  @Option(names = "--details", description = "Also explain the choice of each new leader.")
   private boolean details;
 
   @Option(
@@ -127,32 +129,32 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
 
   @Option(
       names = "--create-empty-replicas",
-      description = "Begin anew, empty, where all replicas are on lost brokers.")
+      description = "Recreate partitions empty if all their brokers are lost.")
   private boolean createEmpty;
 
   @Option(
       names = "--wait",
       paramLabel = "<duration>",
       converter = WaitLimit.Converter.class,
-      description = "Wait so long (10m) for in-sync replicas that are starting.")
+      description = "Maximum time to wait for starting ISR replicas, e.g. 10m.")
   private @Nullable WaitLimit wait;
 
   @Option(
       names = "--restore-order",
       paramLabel = "<journal>",
-      description = "Put back the order of replicas after a killed run.")
+      description = "Restore the replica order after a killed run.")
   private @Nullable Path restoreOrder;
 
   @Option(
       names = "--save-snapshot",
       paramLabel = "<file>",
-      description = "Save what was seen, for --snapshot.")
+      description = "Save the cluster state, for --snapshot.")
   private @Nullable Path saveSnapshot;
 
   @Option(
       names = "--snapshot",
       paramLabel = "<file>",
-      description = "Look at a saved snapshot, not at a cluster.")
+      description = "Read a saved snapshot instead of a cluster.")
   private @Nullable Path snapshotFile;
 
   @Mixin private final RunOptions options = new RunOptions();
@@ -191,7 +193,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     }
     Targets targets = target == null ? Targets.ALL_OFFLINE : target.targets();
     if (targets.listed().filter(Set::isEmpty).isPresent()) {
-      output.line("The list of partitions is empty: nothing to do.");
+      output.line(StatusText.EMPTY_LIST);
       return runner.finish();
     }
     if (snapshotFile != null) {
@@ -277,10 +279,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
           && !(createEmpty && decision.allLost())
           && !awaited.contains(decision.id())) {
         runner.failed();
-        output.error(
-            "%s: nobody can be elected. %s"
-                .formatted(
-                    decision.id(), String.join(" ", DecisionText.sentences(decision, recovery))));
+        output.error(StatusText.notElectable(decision, recovery));
       }
     }
     runner.warn(LostBrokerText.warnings(lostBrokers.ids(), snapshot));
@@ -313,11 +312,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     snapshot.partitions().forEach(one -> missing.remove(one.id()));
     for (TopicPartition id : missing) {
       runner.failed();
-      String sentence =
-          (snapshotFile == null
-                  ? "%s does not exist, or the right DESCRIBE on its topic is missing."
-                  : "%s is not in this snapshot.")
-              .formatted(id);
+      String sentence = StatusText.missing(id, snapshotFile == null);
       report.missing(id, sentence);
       output.error(sentence);
     }
@@ -328,9 +323,9 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
   }
 
   private void writePlan(RecoveryPlan plan, Output output, JsonReport report) {
-    String size = Words.count(plan.elections().size(), "partition");
+    int size = plan.elections().size();
     if (options.dryRun() || planFile == null) {
-      output.line("Dry run: the plan of %s is not written.".formatted(size));
+      output.line(PlanFileText.dryRun(size));
       return;
     }
     if (planToStandardOutput()) {
@@ -339,10 +334,8 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     }
     PlanFile.write(planFile, plan, overwrite);
     report.planFile(planFile.toString());
-    output.line("plan of %s: %s".formatted(size, planFile));
-    output.line(
-        "Review it, then: bin/kafka-elect-leaders.sh %s --path-to-json-file %s"
-            .formatted(connection.asTyped(), Words.path(planFile)));
+    output.line(PlanFileText.written(size, planFile));
+    output.line(PlanFileText.nextStep(connection.asTyped(), planFile));
   }
 
   private void change(
@@ -369,7 +362,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       Proposal proposal =
           empty.propose(snapshot, decisions, lostBrokers.ids(), Map.of()).withClients(context);
       if (proposal.partitions().isEmpty()) {
-        output.line("No partition has lost all its replicas (--lost-brokers names lost brokers).");
+        output.line(StatusText.NOTHING_TO_RECREATE);
       } else {
         output.table(new ProposalText(proposal).table());
       }
@@ -403,31 +396,33 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     boolean looks = looksAtPartitions() || legacy.showLogRecovery;
     if (planFile != null && automated) {
       throw new UsageException(
-          "--manual-recovery-output-file and --automated-recovery exclude each other");
+          "--manual-recovery-output-file and --automated-recovery are mutually exclusive");
     }
     if (restoreOrder != null && (looks || target != null || snapshotFile != null)) {
-      throw new UsageException("--restore-order is a task of its own, without partitions");
+      throw new UsageException(
+          "--restore-order cannot be combined with other actions or a partition selection");
     }
     if (restoreOrder == null && !looks) {
       throw new UsageException(
-          "give at least one of --show-replica-info, --manual-recovery-output-file and"
-              + " --automated-recovery");
+          "specify at least one of --show-replica-info, --manual-recovery-output-file"
+              + " and --automated-recovery");
     }
     if ((automated || planFile != null || createEmpty) && target == null) {
       throw new UsageException(
-          "name the partitions: --all-offline-partitions, --path-to-json-file <file>, or --topic"
-              + " <topic> --partition <n>");
+          "specify the partitions: --all-offline-partitions, --path-to-json-file"
+              + " <file>, or --topic <topic> --partition <n>");
     }
     if (durationMs < 1) {
       throw new UsageException("--recovery-duration-ms must be at least 1: " + durationMs);
     }
     if (createEmpty && options.maxLoss().isPresent()) {
       throw new UsageException(
-          "--create-empty-replicas loses all records of a partition: it does not go with --max-loss");
+          "--create-empty-replicas loses all records of a partition: it cannot be"
+              + " combined with --max-loss");
     }
     if (snapshotFile != null) {
       if (automated || createEmpty) {
-        throw new UsageException("--snapshot is only looked at: elections need the cluster itself");
+        throw new UsageException("--snapshot is read-only: elections need a live cluster");
       }
       connection.checkForSnapshot();
     } else {
@@ -438,7 +433,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     }
     if (wait != null && !connection.tellsOfRecovery()) {
       throw new UsageException(
-          "--wait needs --jmx, --metrics-url or --addon: who tells that a broker is starting");
+          "--wait needs --jmx, --metrics-url or --addon to detect that a broker is starting");
     }
     if (automated || createEmpty || restoreOrder != null) {
       options.checkMayChange(

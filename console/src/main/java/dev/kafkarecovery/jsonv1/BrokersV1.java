@@ -13,7 +13,7 @@ import java.util.OptionalInt;
 
 /** Brokers and their log recovery. */
 public final class BrokersV1 {
-  private static final String NOT_COUNTED = "the broker does not count its logs now";
+  private static final String NOT_COUNTED = "the broker currently reports no log count";
 
   private BrokersV1() {}
 

@@ -54,7 +54,7 @@ public record OrdersV1(
       return fields
           .put("outcome", dryRun ? "READY" : "LEFT")
           .put("code", dryRun ? "READY" : "NOT_CONFIRMED")
-          .put("sentence", "can be put back; nothing was sent");
+          .put("sentence", "can be restored; nothing was sent");
     }
     String code =
         switch (result.code()) {

@@ -17,7 +17,7 @@ public final class SalvageJsonV1 {
   private SalvageJsonV1() {}
 
   public static Object listing(Salvage salvage, boolean verified, List<String> faults) {
-    String absent = "the manifest does not say";
+    String absent = "not recorded in the manifest";
     return new Fields()
         .observed(
             "clusterId",

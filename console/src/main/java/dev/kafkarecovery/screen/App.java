@@ -116,7 +116,7 @@ final class App {
   void suspend() {
     suspend = !electing.getAsBoolean();
     if (!suspend) {
-      say("Not stopped: elections run, and would stop, too.");
+      say("Cannot suspend while elections are running.");
     }
   }
 
@@ -154,7 +154,7 @@ final class App {
       Thread.sleep(10);
     }
     if (!continued) {
-      say("Not stopped: no shell waits for this process.");
+      say("Cannot suspend: no shell with job control could resume this process.");
     }
     repaint = true;
   }
@@ -244,7 +244,7 @@ final class App {
     }
     boolean blind = top.guarded() && (seen != top || atNanos - seenNanos < 0);
     if (blind) {
-      say("Keys that were typed before this was shown do not count.");
+      say("Keys typed before this screen appeared were ignored.");
     } else if (input instanceof Input.Paste paste) {
       top.paste(paste.text());
     } else if (input instanceof Key key && !top.type(key)) {

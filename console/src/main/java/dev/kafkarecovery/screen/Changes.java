@@ -7,7 +7,7 @@ import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.ReportText;
-import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.workflow.BrokerWait;
 import dev.kafkarecovery.workflow.ElectionWorkflow;
 import dev.kafkarecovery.workflow.EmptyReplicasWorkflow;
@@ -93,7 +93,7 @@ final class Changes {
               current.returned(returned, snapshot.takenAt());
               writeReport(current, name);
             } catch (FileException e) {
-              app.post(() -> incident.event("Missing from the incident report: " + e.getMessage()));
+              app.post(() -> incident.event(ReportText.notRecorded(e)));
             }
           });
     }
@@ -131,7 +131,8 @@ final class Changes {
   private void review(Workflow workflow, Proposal proposal) {
     if (proposal.plan().elections().isEmpty()) {
       if (!proposal.unsent().isEmpty()) {
-        app.open(TextScreen.of(app, "Nothing can be sent", new ProposalText(proposal).rejected()));
+        app.open(
+            TextScreen.of(app, RunText.NOTHING_TO_SEND, new ProposalText(proposal).rejected()));
       }
       return;
     }
@@ -174,7 +175,7 @@ final class Changes {
                 .filter(id -> !run.results().containsKey(id))
                 .toList());
         if (!app.isOpen(Objects.requireNonNull(going.remove(run)))) {
-          app.say("The elections are over: l shows the report.");
+          app.say(RunText.FINISHED);
         }
       }
     }
@@ -194,10 +195,9 @@ final class Changes {
               ReportText text = new ReportText(found, name);
               List<String> lines = new ArrayList<>(text.summary());
               try {
-                lines.add(
-                    3, "Full report: " + Words.path(current.log().write(found, text.markdown())));
+                lines.add(3, ReportText.location(current.log().write(found, text.markdown())));
               } catch (FileException e) {
-                lines.add(3, "The report could not be written: " + e.getMessage());
+                lines.add(3, ReportText.notWritten(e));
               }
               report = lines;
             });

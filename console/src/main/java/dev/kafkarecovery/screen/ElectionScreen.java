@@ -1,6 +1,7 @@
 package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,38 +18,22 @@ final class ElectionScreen extends TextScreen {
   }
 
   private static String title(Session session, RunningChange run) {
-    if (run.running()) {
-      return "Electing " + Words.count(run.proposal().plan().elections().size(), "leader");
-    }
-    int left = session.incident().decisions().size();
-    return left == 0
-        ? "These elections are over"
-        : "These elections are over; %s left without a leader"
-            .formatted(Words.count(left, "partition"));
+    return run.running()
+        ? RunText.running(run.proposal())
+        : RunText.finished(session.incident().decisions().size());
   }
 
   private static List<Line> lines(Session session, RunningChange run, int width) {
     if (!run.running()) {
       return wrap(session.changes().report(run), width);
     }
-    String step =
-        switch (run.step()) {
-          case CHECKING -> "Looking at the partitions once more ...";
-          case SAVING_RECORDS -> "Saving the records that will be removed ...";
-          case WAITING -> "Waiting for brokers that are starting ...";
-          case ELECTING -> "Electing ...";
-          case VERIFYING -> "Waiting until the new leaders answer ...";
-        };
-    String done =
-        "Done: %s of %s."
-            .formatted(
-                Words.number(run.results().size()),
-                Words.number(run.proposal().partitions().size()));
+    String step = RunText.step(run.step());
+    String done = RunText.progress(run.results().size(), run.proposal().partitions().size());
     return List.of(
         new Line(step, Role.WAITING),
         Line.of(done),
         Line.of(""),
-        new Line("The elections go on if you go back. Then l shows their report.", Role.DIM));
+        new Line(RunText.CONTINUES, Role.DIM));
   }
 
   @Override
@@ -61,7 +46,7 @@ final class ElectionScreen extends TextScreen {
           Binding.of(
               'c',
               "elect the rest (%s)".formatted(Words.number(left)),
-              "review what has no leader yet",
+              "review the partitions that are still offline",
               () -> session.reviewInstead(this, session.electable())));
     }
     return bindings;

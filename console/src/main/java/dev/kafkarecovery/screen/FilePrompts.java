@@ -19,7 +19,7 @@ import java.util.function.Function;
 
 /** Exports and imports plans, and saves snapshots. */
 final class FilePrompts {
-  private static final String NEW_FILE = "The name of the file. Nothing is overwritten.";
+  private static final String NEW_FILE = "File name. Nothing is overwritten.";
 
   private final App app;
   private final Incident incident;
@@ -37,7 +37,7 @@ final class FilePrompts {
 
   void export(RecoveryPlan plan) {
     if (plan.elections().isEmpty()) {
-      app.say("Nobody can be elected here, so there is no plan.");
+      app.say("No replica can be elected here, so there is no plan.");
       return;
     }
     askFile(
@@ -53,7 +53,7 @@ final class FilePrompts {
 
   void saveSnapshot() {
     askFile(
-        "Save what is seen",
+        "Save a snapshot",
         NEW_FILE,
         snapshotFolder.resolve("snapshot.json").toString(),
         file -> {
@@ -64,8 +64,8 @@ final class FilePrompts {
 
   void importPlan(PartitionTable table) {
     askFile(
-        "Take leaders and notes from a plan",
-        "The name of the file.",
+        "Import leaders and notes from a plan",
+        "File name.",
         "plan.json",
         file -> {
           if (Files.exists(file) && !Files.isRegularFile(file)) {
@@ -90,7 +90,7 @@ final class FilePrompts {
           }
           table.select(taken);
           incident.saved(plan);
-          return "Took %d of %s from %s."
+          return "Imported %d of %s from %s."
                   .formatted(taken.size(), Words.count(plan.elections().size(), "election"), file)
               + (plan.declaredLost().isEmpty()
                   ? ""

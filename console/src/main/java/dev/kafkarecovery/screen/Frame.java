@@ -3,6 +3,7 @@ package dev.kafkarecovery.screen;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.text.Words;
 
 /** Draws boxes with titles. */
 final class Frame {
@@ -35,5 +36,17 @@ final class Frame {
         canvas.part((canvas.width() - w) / 2, Math.max(0, (canvas.height() - h) / 2), w, h);
     box.clear();
     return draw(box, Role.BORDER_ACTIVE, title, "");
+  }
+
+  /** Says in the bottom border of a box how many of its lines do not fit, and how to see them. */
+  static void markOverflow(Canvas box, int lines, String hint) {
+    int hidden = lines - (box.height() - 2);
+    if (hidden > 0) {
+      box.putRight(
+          box.width() - 2,
+          box.height() - 1,
+          " … %s: %s ".formatted(Words.count(hidden, "more line"), hint),
+          Role.NOTICE);
+    }
   }
 }

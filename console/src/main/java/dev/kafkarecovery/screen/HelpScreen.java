@@ -11,8 +11,8 @@ final class HelpScreen {
   private static final int KEYS = 16;
   private static final List<String> WORDS =
       List.of(
-          "ISR: replicas in sync. ELR: not in sync, but have all committed records.",
-          "Epoch: counts leaders. The log with the highest last epoch is the newest.",
+          "ISR: in-sync replicas. ELR: not in sync, but have all committed records.",
+          "Epoch: the leader epoch. The log with the highest last epoch is the newest.",
           "Abandoned records: an earlier election removed them from the partition.");
 
   private HelpScreen() {}

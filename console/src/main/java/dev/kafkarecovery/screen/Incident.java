@@ -13,9 +13,9 @@ import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.text.BrokerOutlook;
-import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ResultText;
-import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.workflow.ElectionWorkflow;
 import dev.kafkarecovery.workflow.Proposal;
 import java.util.ArrayList;
@@ -75,12 +75,7 @@ final class Incident {
     decide(next.partitions().stream().filter(one -> !outdated(one)).toList());
     if (!nowLed.isEmpty()) {
       changes++;
-      event(
-          "%s  %s %s a leader again."
-              .formatted(
-                  Words.moment(next.takenAt()),
-                  Words.count(nowLed.size(), "partition"),
-                  nowLed.size() == 1 ? "has" : "have"));
+      event(StatusText.backOnline(next.takenAt(), nowLed.size()));
     }
     nowLed.forEach(
         (id, state) -> {
@@ -238,10 +233,7 @@ final class Incident {
   /** The operator's choice in words, if it is not the recommended leader. */
   Optional<String> choice(Decision decision) {
     return Optional.ofNullable(chosenLeaders.get(decision.id()))
-        .map(
-            leader ->
-                "You chose broker %d. It loses: %s."
-                    .formatted(leader, DecisionText.loss(loss(decision))));
+        .map(leader -> OverrideText.chosen(leader, loss(decision)));
   }
 
   void choose(TopicPartition id, int leader) {

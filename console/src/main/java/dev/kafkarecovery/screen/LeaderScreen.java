@@ -12,6 +12,7 @@ import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.Words;
 import java.util.ArrayList;
@@ -96,18 +97,13 @@ final class LeaderScreen extends Screen {
     int broker = brokers.get(cursor);
     List<Decision> possible = possible(broker);
     if (possible.isEmpty()) {
-      app.say("Broker %d cannot lead any of these now.".formatted(broker));
+      app.say(OverrideText.cannotLead(broker));
       return;
     }
     possible.forEach(decision -> incident.choose(decision.id(), broker));
     app.close(this);
     if (possible.size() < decisions.size()) {
-      app.say(
-          "Broker %d is chosen for %s of %s. Nothing is elected yet."
-              .formatted(
-                  broker,
-                  Words.number(possible.size()),
-                  Words.count(decisions.size(), "partition")));
+      app.say(OverrideText.partlyChosen(broker, possible.size(), decisions.size()));
     }
   }
 
@@ -132,7 +128,7 @@ final class LeaderScreen extends Screen {
       inside.put(2, i + 1, "" + broker, Role.STRONG);
       String words = costs.computeIfAbsent(broker, this::cost);
       Role role = possible(broker).isEmpty() ? Role.DISABLED : Role.TEXT;
-      inside.put(11, i + 1, Text.cut(words, inside.width() - 11), role);
+      inside.put(11, i + 1, Text.cutWords(words, inside.width() - 11), role);
     }
     int y = height + 2;
     if (one && !possible(brokers.get(cursor)).isEmpty()) {
@@ -146,15 +142,13 @@ final class LeaderScreen extends Screen {
     boolean one = decisions.size() == 1;
     List<Decision> possible = possible(broker);
     if (possible.isEmpty()) {
-      return one ? obstacle(decisions.get(0).partition(), broker) : "can lead none of these now";
+      return one ? obstacle(decisions.get(0).partition(), broker) : OverrideText.NOT_ELECTABLE;
     }
     String loss =
         DecisionText.loss(
             DataLoss.sum(
                 possible.parallelStream().map(decision -> loss(decision, broker)).toList()));
-    return one
-        ? loss
-        : "%s, as leader of %s".formatted(loss, Words.count(possible.size(), "partition"));
+    return one ? loss : OverrideText.groupLoss(loss, possible.size());
   }
 
   private DataLoss loss(Decision decision, int broker) {
@@ -164,15 +158,6 @@ final class LeaderScreen extends Screen {
   /** What choosing an older log means, in plain words. */
   private String warning(Decision decision) {
     DataLoss loss = loss(decision, brokers.get(cursor));
-    if (loss.lost().orElse(0) == 0) {
-      return "";
-    }
-    return loss.revived() > 0
-        ? "You replace %s by %s that an earlier election had abandoned."
-            .formatted(
-                DecisionText.records(loss, loss.lost().getAsLong(), "current record"),
-                Words.number(loss.revived()))
-        : "Lost: %s that another replica has."
-            .formatted(DecisionText.records(loss, loss.lost().getAsLong(), "current record"));
+    return OverrideText.warning(loss);
   }
 }

@@ -5,6 +5,7 @@ import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.RunText;
 
 /**
  * A partition that got a leader while the console was open.
@@ -29,17 +30,13 @@ record LedAgain(Decision decision, String how, boolean alarm) {
   /** Seen with a leader while it is being elected from here. */
   static LedAgain unverified(PartitionState now) {
     return new LedAgain(
-        RecoveryPlanner.SNAPSHOT_ONLY.decide(now),
-        "has a leader; being verified",
-        /* alarm= */ false);
+        RecoveryPlanner.SNAPSHOT_ONLY.decide(now), RunText.VERIFYING, /* alarm= */ false);
   }
 
   /** Was elected from here, but nobody saw it answer in time. */
   static LedAgain notVerified(PartitionState now) {
     return new LedAgain(
-        RecoveryPlanner.SNAPSHOT_ONLY.decide(now),
-        "leads since the election, but did not answer in time",
-        /* alarm= */ true);
+        RecoveryPlanner.SNAPSHOT_ONLY.decide(now), RunText.NOT_VERIFIED, /* alarm= */ true);
   }
 
   /** The same with a newer look at the partition. */

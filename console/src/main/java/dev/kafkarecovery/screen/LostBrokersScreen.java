@@ -12,8 +12,8 @@ import java.util.Optional;
 final class LostBrokersScreen extends Screen {
   private static final int WIDTH = 76;
   private static final String MEANING =
-      "A lost broker will not come back with its data. Nobody waits for it any more, and what only"
-          + " it had is counted as lost. Nothing is sent to the cluster.";
+      "A lost broker will not come back with its data. It is no longer waited for, and"
+          + " records that only it had count as lost. Nothing is sent to the cluster.";
 
   private final App app;
   private final Session session;
@@ -43,15 +43,15 @@ final class LostBrokersScreen extends Screen {
   @Override
   List<Binding> bindings() {
     return List.of(
-        Binding.of(' ', "lost or not", "say that it is lost, or that it is not", this::toggle),
-        Binding.of('d', "its disk is here", "read its log directory, mounted here", this::disk)
+        Binding.of(' ', "toggle lost", "declare it lost, or undo that", this::toggle),
+        Binding.of('d', "read its disk", "read its log directory, mounted here", this::disk)
             .unless(session::noDisks),
         Binding.move(Key.Kind.DOWN, () -> move(1)).or(Key.of('j')),
         Binding.move(Key.Kind.UP, () -> move(-1)).or(Key.of('k')),
         Binding.of(
             Key.Kind.ENTER,
             marks() ? "lost, done" : "done",
-            "say that it is lost, and go back",
+            "declare it lost and go back",
             this::done),
         Binding.of(Key.Kind.ESCAPE, "back", "go back", () -> app.close(this)).or(Key.of('q')));
   }
@@ -78,8 +78,9 @@ final class LostBrokersScreen extends Screen {
         new PromptScreen(
             app,
             "The disk of a stopped broker",
-            "One of its log directories, mounted here: the folder with meta.properties. It is only"
-                + " read. What only this disk holds is then a number, and can be saved.",
+            "One of its log directories, mounted here: the directory with"
+                + " meta.properties. It is never modified. Records that exist only on this"
+                + " disk can then be counted and salvaged.",
             "/",
             folder -> {
               session.addDisk(folder);

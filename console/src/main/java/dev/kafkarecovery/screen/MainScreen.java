@@ -59,11 +59,14 @@ final class MainScreen extends Screen {
     int count = table.electable();
     List<Binding> bindings = new ArrayList<>();
     bindings.add(
-        Binding.of(' ', "select", "select the partition, or all of the group", this::select)
+        Binding.of(' ', "select", "select the partition, or the whole group", this::select)
             .unless(this::nothingHere));
     bindings.add(
         Binding.of(
-                Key.Kind.ENTER, "open", "open the group, or all about the partition", this::enter)
+                Key.Kind.ENTER,
+                "open",
+                "expand the group, or show the partition's details",
+                this::enter)
             .unless(this::noRow));
     bindings.add(
         Binding.of('o', "other leader", "choose another leader", this::chooseLeader)
@@ -72,7 +75,7 @@ final class MainScreen extends Screen {
         Binding.of(
                 'b',
                 "broker is lost",
-                "say that a broker will not come back with its data",
+                "declare that a broker will not return with its data",
                 this::lostBrokers)
             .unless(this::noSnapshot));
     bindings.add(
@@ -81,46 +84,45 @@ final class MainScreen extends Screen {
                 count > 0
                     ? "elect (%s)".formatted(Words.number(count))
                     : table.anyAllLost() ? "create empty replicas" : "elect",
-                "review the elections of what is selected, then elect",
+                "review the selected elections, then elect",
                 this::review)
             .unless(this::notElectable));
     bindings.add(
         Binding.of(
             '/',
             "filter",
-            "show only what has these words",
+            "filter the partitions",
             () -> filter = Optional.of(new LineInput(table.filter()))));
     bindings.add(Binding.of('?', "help", "this help", () -> app.open(HelpScreen.of(app, this))));
-    bindings.add(Binding.of('q', "quit", "leave", session::quit));
+    bindings.add(Binding.of('q', "quit", "quit", session::quit));
     bindings.add(
-        Binding.of(
-                'n', "", "write a note to the election; it goes into plan and journal", this::note)
+        Binding.of('n', "", "add a note to the election, for the plan and the journal", this::note)
             .unless(this::nothingHere));
     bindings.add(
         Binding.of(
                 'e',
                 "",
-                "write the elections of what is selected to a plan file",
+                "export the selected elections to a plan file",
                 () -> session.files().exportPlan(table.targets()))
             .unless(this::nothingHere));
     bindings.add(
         Binding.of(
                 'i',
                 "",
-                "take leaders and notes from a plan file",
+                "import leaders and notes from a plan file",
                 () -> session.files().importPlan(table))
             .unless(this::noSnapshot));
     bindings.add(
         Binding.of(
                 's',
                 "",
-                "save what is seen to a file, to look at it later",
+                "save a snapshot of the cluster state to a file",
                 session.files()::saveSnapshot)
             .unless(this::noSnapshot));
     bindings.add(
-        Binding.of(
-            'l', "", "what happened, what cannot be seen, and the last report", this::events));
-    bindings.add(Binding.of(Key.Kind.ESCAPE, "", "show all, select nothing", this::clear));
+        Binding.of('l', "", "show events, warnings and the incident report", this::events));
+    bindings.add(
+        Binding.of(Key.Kind.ESCAPE, "", "clear the filter and the selection", this::clear));
     bindings.add(Binding.move(Key.Kind.DOWN, () -> table.move(1)).or(Key.of('j')));
     bindings.add(Binding.move(Key.Kind.UP, () -> table.move(-1)).or(Key.of('k')));
     bindings.add(Binding.move(Key.Kind.PAGE_DOWN, () -> table.move(10)));
@@ -157,7 +159,7 @@ final class MainScreen extends Screen {
   private Optional<String> noSnapshot() {
     return incident.snapshot().isPresent()
         ? Optional.empty()
-        : Optional.of("Nothing was seen of the cluster yet.");
+        : Optional.of("No cluster metadata has been received yet.");
   }
 
   private Optional<String> noRow() {
@@ -165,9 +167,7 @@ final class MainScreen extends Screen {
   }
 
   private Optional<String> nothingHere() {
-    return table.hasTargets()
-        ? Optional.empty()
-        : Optional.of("There is no partition to do this with.");
+    return table.hasTargets() ? Optional.empty() : Optional.of("No offline partition is selected.");
   }
 
   private Optional<String> notElectable() {
@@ -180,7 +180,7 @@ final class MainScreen extends Screen {
                     ? Optional.of(
                         table.targets().stream().anyMatch(incident::isBeingElected)
                             ? "A leader is being elected: wait for the result."
-                            : "Nobody can be elected here yet: see the next step.")
+                            : "No replica can be elected here yet: see the next step.")
                     : Optional.empty());
   }
 
@@ -236,8 +236,7 @@ final class MainScreen extends Screen {
     lines.addAll(session.changes().report());
     if (lines.isEmpty()) {
       lines.add(
-          noSnapshot()
-              .orElse("Nothing happened since the console was opened, and all brokers answered."));
+          noSnapshot().orElse("No events since the console started, and all brokers responded."));
     }
     app.open(TextScreen.of(app, "Events", lines));
   }
@@ -314,7 +313,7 @@ final class MainScreen extends Screen {
   private void drawConnecting(Canvas canvas) {
     List<String> lines = new ArrayList<>();
     lines.add("Connecting to %s ...".formatted(session.address()));
-    session.trouble().ifPresent(why -> lines.add(why + " Trying again ..."));
+    session.trouble().ifPresent(why -> lines.add(why + " Retrying ..."));
     int y = 3;
     for (String sentence : lines) {
       for (String line : Text.wrap(sentence, canvas.width() - 4)) {
@@ -343,7 +342,8 @@ final class MainScreen extends Screen {
               Role.BORDER,
               shown.id().toString(),
               PartitionPane.metadata(shown.partition()));
-      new PartitionPane(incident, app.clock().instant()).draw(inside, shown);
+      int lines = new PartitionPane(incident, app.clock().instant()).draw(inside, shown);
+      Frame.markOverflow(canvas, lines, "press enter");
       return;
     }
     Canvas inside =
@@ -360,5 +360,6 @@ final class MainScreen extends Screen {
         inside.put(0, y++, line, Role.TEXT);
       }
     }
+    Frame.markOverflow(canvas, y, "open a partition");
   }
 }

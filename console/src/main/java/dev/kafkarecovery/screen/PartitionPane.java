@@ -13,14 +13,18 @@ import dev.kafkarecovery.text.ReplicaText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.Words;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
 /** A partition: what each replica's log holds, and what becomes of it if the chosen one leads. */
 final class PartitionPane {
-  private static final int[] WIDTHS = {18, 18, 13, 7, 13};
-  private static final int[] NARROW = {12, 16, 11, 7, 12};
+  private static final List<String> TITLES =
+      List.of("  REPLICA", "STATE", "LOG END", "EPOCH", "LAST RECORD", "AFTER ELECTION");
+  private static final int LAST = TITLES.size() - 1;
+
+  private record Row(List<String> cells, Role role, Role state) {}
 
   private final Incident incident;
   private final Instant now;
@@ -39,32 +43,25 @@ final class PartitionPane {
             partition.elr().asOptional().map(elr -> " · ELR " + Words.set(elr)).orElse(""));
   }
 
-  /** Draws a line for each replica and, where there is room, what it means. */
-  void draw(Canvas canvas, Decision decision) {
+  /**
+   * Draws a line for each replica and, where there is room, what it means. Returns the number of
+   * lines needed.
+   */
+  int draw(Canvas canvas, Decision decision) {
     PartitionState partition = decision.partition();
-    OptionalInt leader = incident.leader(decision);
-    String ifLeads = leader.isPresent() ? "IF %d LEADS".formatted(leader.getAsInt()) : "";
-    row(
-        canvas,
-        0,
-        List.of("  REPLICA", "STATE", "LOG END", "EPOCH", "LAST RECORD", ifLeads),
-        Role.COLUMN_HEAD,
-        Role.COLUMN_HEAD);
-    int y = 1;
-    for (Replica replica : partition.replicas()) {
-      if (y < canvas.height()) {
-        draw(canvas, y++, decision, replica);
-      }
+    List<Row> rows = rows(decision, /* racks= */ true);
+    if (gap(rows, canvas.width()) < 1) {
+      rows = rows(decision, /* racks= */ false);
     }
+    int y = drawTable(canvas, rows);
     TopicPartition id = decision.id();
     Optional<LedAgain> led = incident.ledAgain(id);
     if (led.isPresent()) {
-      draw(
+      return draw(
           canvas,
           y,
           DecisionText.capital(led.get().how()) + ".",
           led.get().alarm() ? Role.LOSS : Role.DONE);
-      return;
     }
     Optional<String> failure = incident.failure(id).map(ResultText::clause);
     if (failure.isPresent()) {
@@ -92,6 +89,7 @@ final class PartitionPane {
                 Role.DIM);
       }
     }
+    return y;
   }
 
   /** Gives the row after the sentence. */
@@ -103,7 +101,17 @@ final class PartitionPane {
     return y;
   }
 
-  private void draw(Canvas canvas, int y, Decision decision, Replica replica) {
+  private List<Row> rows(Decision decision, boolean racks) {
+    List<String> titles = new ArrayList<>(TITLES);
+    if (incident.leader(decision).isEmpty()) {
+      titles.set(LAST, "");
+    }
+    List<Row> rows = new ArrayList<>(List.of(new Row(titles, Role.COLUMN_HEAD, Role.COLUMN_HEAD)));
+    decision.partition().replicas().forEach(replica -> rows.add(row(decision, replica, racks)));
+    return rows;
+  }
+
+  private Row row(Decision decision, Replica replica, boolean racks) {
     OptionalInt leader = incident.leader(decision);
     boolean leads = leader.equals(OptionalInt.of(replica.broker()));
     Optional<BrokerRecovery> recovery =
@@ -115,11 +123,9 @@ final class PartitionPane {
             .flatMap(snapshot -> snapshot.broker(replica.broker()))
             .map(broker -> " " + broker.rack())
             .orElse("");
-    row(
-        canvas,
-        y,
+    return new Row(
         List.of(
-            (leads ? "● " : "  ") + replica.broker() + rack,
+            (leads ? "● " : "  ") + replica.broker() + (racks ? rack : ""),
             ReplicaText.state(replica, recovery),
             ReplicaText.endOffset(replica),
             ReplicaText.epoch(replica),
@@ -132,19 +138,40 @@ final class PartitionPane {
         replica.online() ? Role.DONE : coming ? Role.WAITING : Role.OFFLINE);
   }
 
-  private static void row(Canvas canvas, int y, List<String> cells, Role role, Role state) {
-    int x = 0;
-    int[] widths = canvas.width() < 86 ? NARROW : WIDTHS;
-    for (int i = 0; i < cells.size(); i++) {
-      boolean number = i == 2 || i == 3;
-      int width = i < widths.length ? widths[i] : Math.max(0, canvas.width() - x);
-      String cell = cells.get(i);
-      canvas.put(
-          x,
-          y,
-          number ? Text.right(cell, width - 2) : Text.left(cell, Math.max(0, width - 1)),
-          i == 1 ? state : role);
-      x += width;
+  private static int width(List<Row> rows, int column) {
+    return Text.widest(rows, row -> row.cells().get(column));
+  }
+
+  private static int gap(List<Row> rows, int width) {
+    int spare = width;
+    for (int column = 0; column <= LAST; column++) {
+      spare -= width(rows, column);
     }
+    return Math.min(3, spare / LAST);
+  }
+
+  /** A value that does not fit moves to the next line. Returns the line after the table. */
+  private static int drawTable(Canvas canvas, List<Row> rows) {
+    int gap = Math.max(1, gap(rows, canvas.width()));
+    int y = 0;
+    for (Row row : rows) {
+      int x = 0;
+      for (int column = 0; column <= LAST; column++) {
+        String text = row.cells().get(column);
+        int width = width(rows, column);
+        String cell = column == 2 || column == 3 ? Text.right(text, width) : text;
+        Role role = column == 1 ? row.state() : row.role();
+        if (cell.isEmpty() || x + Text.width(cell) <= canvas.width()) {
+          canvas.put(x, y, cell, role);
+        } else if (role != Role.COLUMN_HEAD) {
+          for (String line : Text.wrap(text, canvas.width())) {
+            canvas.putRight(canvas.width(), ++y, line, role);
+          }
+        }
+        x += width + gap;
+      }
+      y++;
+    }
+    return y;
   }
 }

@@ -48,7 +48,7 @@ final class PartitionScreen extends Screen {
   void draw(Canvas canvas) {
     Optional<Decision> decision = incident.shown(id);
     if (decision.isEmpty()) {
-      Frame.draw(canvas, Role.BORDER_ACTIVE, id.toString(), "not offline any more");
+      Frame.draw(canvas, Role.BORDER_ACTIVE, id.toString(), "no longer offline");
       return;
     }
     Canvas inside =
@@ -57,6 +57,7 @@ final class PartitionScreen extends Screen {
             Role.BORDER_ACTIVE,
             id.toString(),
             PartitionPane.metadata(decision.get().partition()));
-    new PartitionPane(incident, app.clock().instant()).draw(inside, decision.get());
+    int lines = new PartitionPane(incident, app.clock().instant()).draw(inside, decision.get());
+    Frame.markOverflow(canvas, lines, "enlarge the window");
   }
 }

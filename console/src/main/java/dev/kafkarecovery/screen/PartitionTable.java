@@ -343,4 +343,9 @@ final class PartitionTable {
                     .orElseGet(() -> group(row.cause()).electable()))
         .orElse(0);
   }
+
+  /** The row of each group that the filter leaves, in no order. */
+  Stream<Row> groupRows() {
+    return groups.keySet().stream().map(cause -> new Row(cause, Optional.empty()));
+  }
 }

@@ -46,7 +46,7 @@ final class PromptScreen extends Screen {
   @Override
   List<Binding> bindings() {
     return List.of(
-        Binding.of(Key.Kind.ENTER, "ok", "take the text", this::finish),
+        Binding.of(Key.Kind.ENTER, "ok", "confirm", this::finish),
         Binding.of(Key.Kind.ESCAPE, "cancel", "go back", () -> app.close(this)));
   }
 

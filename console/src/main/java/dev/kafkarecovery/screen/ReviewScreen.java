@@ -8,8 +8,10 @@ import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.ProposalText;
+import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.Proposal;
 import java.time.Duration;
@@ -81,7 +83,7 @@ final class ReviewScreen extends Screen {
     warnings = new ArrayList<>(text.rejected());
     warnings.addAll(text.warnings());
     if (latest.clients().isEmpty() && latest.lossy() > 0) {
-      warnings.add("Checking consumer groups and transactions ...");
+      warnings.add(RunText.CHECKING_CLIENTS);
     }
     remarks = text.remarks();
   }
@@ -101,10 +103,15 @@ final class ReviewScreen extends Screen {
       bindings.add(Binding.of('y', "elect", "elect these leaders", this::elect));
     } else {
       bindings.add(
-          Binding.of(Key.Kind.ENTER, "elect", "elect, once the answer is typed", this::confirm));
+          Binding.of(
+              Key.Kind.ENTER, text.verb(), "proceed after typing the confirmation", this::confirm));
       if (partlySafe) {
         bindings.add(
-            Binding.of(Key.ctrl('d'), "only without loss", "leave the others out", this::safe));
+            Binding.of(
+                Key.ctrl('d'),
+                "only without loss",
+                "skip elections that may lose data",
+                this::safe));
       }
     }
     if (!offsetsFirst.isEmpty()) {
@@ -127,7 +134,7 @@ final class ReviewScreen extends Screen {
     bindings.add(Binding.move(Key.Kind.UP, () -> first--));
     bindings.add(Binding.move(Key.Kind.PAGE_DOWN, () -> first += 10));
     bindings.add(Binding.move(Key.Kind.PAGE_UP, () -> first -= 10));
-    bindings.add(Binding.of(Key.Kind.ESCAPE, "cancel", "elect nothing", () -> app.close(this)));
+    bindings.add(Binding.of(Key.Kind.ESCAPE, "cancel", "change nothing", () -> app.close(this)));
     return bindings;
   }
 
@@ -157,7 +164,7 @@ final class ReviewScreen extends Screen {
     if (answer.text().strip().equals(wanted())) {
       elect();
     } else {
-      app.say("Type  %s  to elect, or esc to cancel.".formatted(wanted()));
+      app.say(text.reminder(wanted()));
     }
   }
 
@@ -232,14 +239,20 @@ final class ReviewScreen extends Screen {
   }
 
   private void drawTable(Canvas canvas) {
-    int name = Math.max(26, canvas.width() / 3);
-    int loss = name + 15;
+    int height = canvas.height() - 1;
+    int top = Math.max(0, Math.min(first, rows.size() - height));
+    List<PlannedElection> shown = rows.stream().skip(top).limit(Math.max(0, height)).toList();
+    int leaders = Math.max(10, Text.widest(shown, text::leader)) + 2;
+    int names = Math.max(26, Text.widest(shown, one -> one.id().toString()) + 2);
+    // The partition name gives way to the loss.
+    int name =
+        Math.max(12, Math.min(names, canvas.width() - leaders - Text.widest(shown, text::loss)));
+    int loss = name + leaders;
     canvas.put(0, 0, "PARTITION", Role.COLUMN_HEAD);
     canvas.put(
         name, 0, proposal.newReplicas().isEmpty() ? "NEW LEADER" : "REPLICAS", Role.COLUMN_HEAD);
     canvas.put(loss, 0, "DATA LOSS", Role.COLUMN_HEAD);
-    int height = canvas.height() - 1;
-    int top = Math.max(0, Math.min(first, rows.size() - height));
+
     for (int y = 0; y < height && top + y < rows.size(); y++) {
       PlannedElection election = rows.get(top + y);
       canvas.put(0, y + 1, Text.cutMiddle(election.id().toString(), name - 1), Role.TEXT);
@@ -248,7 +261,9 @@ final class ReviewScreen extends Screen {
       canvas.put(
           loss,
           y + 1,
-          Text.cut(words, canvas.width() - loss),
+          Text.width(words) <= canvas.width() - loss
+              ? words
+              : DecisionText.briefLoss(election.loss()),
           election.loss().none() ? Role.DONE : Role.LOSS);
     }
     int more = rows.size() - top - height;

@@ -10,6 +10,7 @@ import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.workflow.Proposal;
 import dev.kafkarecovery.workflow.Workflow;
 import java.util.List;
@@ -52,17 +53,17 @@ final class RunningChange implements ExecutionListener {
       // The report cannot tell of a journal that failed.
       outcome =
           Stream.concat(
-                  Stream.of("This run: %s.".formatted(ResultText.totals(report, proposal))),
+                  Stream.of(RunText.totals(report, proposal)),
                   report.notes().stream()
                       .filter(note -> note.kind() == Note.Kind.JOURNAL)
                       .map(ResultText::note))
               .toList();
       afterwards.run();
     } catch (FileException | SalvageException | ClusterException e) {
-      outcome = List.of("Nothing was sent: " + e.getMessage());
+      outcome = List.of(RunText.nothingSent(e));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      outcome = List.of("The run was interrupted. Check these partitions again.");
+      outcome = List.of(RunText.INTERRUPTED);
     } catch (RuntimeException e) {
       outcome = List.of(ResultText.note(new Note(Note.Kind.FAULT, e.toString())));
     } finally {

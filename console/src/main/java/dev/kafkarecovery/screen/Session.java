@@ -141,7 +141,7 @@ final class Session {
   Optional<String> noDisks() {
     return setup.cluster().isPresent()
         ? Optional.empty()
-        : Optional.of("A saved snapshot stays as it is: no disk is read.");
+        : Optional.of("Disks cannot be added to a saved snapshot.");
   }
 
   /** Reads a log directory of a stopped broker from now on. */
@@ -152,7 +152,7 @@ final class Session {
           String said;
           try {
             int broker = setup.disks().add(Words.withHome(directory), clusterId);
-            said = "What the disk of broker %d holds is counted from now on.".formatted(broker);
+            said = "The records on the disk of broker %d are now counted.".formatted(broker);
           } catch (ClusterException | InvalidPathException | UncheckedIOException e) {
             said = DecisionText.capital(String.valueOf(e.getMessage())) + ".";
           }
@@ -183,10 +183,10 @@ final class Session {
     Optional<String> question =
         changes.running()
             ? Optional.of(
-                "Elections are running. No new one starts if you leave; those that were sent are"
-                    + " verified first. Leave?")
+                "Elections are running. If you quit, no new ones start, and those"
+                    + " already sent are verified first. Quit?")
             : incident.hasUnsavedChoices()
-                ? Optional.of("Your leaders and notes are in no file. Leave?")
+                ? Optional.of("Quit without saving your overrides and notes?")
                 : Optional.empty();
     // Who presses Ctrl-C again at the question means it.
     if (question.isEmpty() || leaving.filter(app::isOpen).isPresent()) {

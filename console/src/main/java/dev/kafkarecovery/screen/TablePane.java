@@ -1,36 +1,26 @@
 package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.Gap;
-import dev.kafkarecovery.cluster.Replica;
-import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.execute.ElectionResult;
-import dev.kafkarecovery.plan.DataLoss;
-import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Decision.Kind;
-import dev.kafkarecovery.plan.Situation;
-import dev.kafkarecovery.screen.PartitionTable.Group;
 import dev.kafkarecovery.screen.PartitionTable.Row;
+import dev.kafkarecovery.screen.TableCells.Cell;
+import dev.kafkarecovery.screen.TableCells.Cells;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
-import dev.kafkarecovery.text.DecisionText;
-import dev.kafkarecovery.text.ResultText;
-import dev.kafkarecovery.text.SituationText;
+import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.Words;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Draws the table of the main screen: what is wrong, who would lead, the loss, the next step. */
 final class TablePane {
-  private static final int NAME = 6;
+  private static final int NAME = TableColumns.NAME;
 
   private final Incident incident;
   private final PartitionTable table;
   private int firstRow;
-  private int leader;
-  private int loss;
-  private int step;
 
   TablePane(Incident incident, PartitionTable table) {
     this.incident = incident;
@@ -42,28 +32,46 @@ final class TablePane {
    * @param live whether what is shown is true now
    */
   void draw(Canvas canvas, Optional<LineInput> filter, boolean live) {
-    boolean narrow = canvas.width() < 90;
-    // 80 columns hold a cause with its brokers, what only one has, and how long to wait.
-    leader = narrow ? 32 : Math.min(60, canvas.width() * 34 / 100);
-    loss = leader + (narrow ? 7 : 12);
-    step = loss + (narrow ? 21 : Math.max(24, canvas.width() * 22 / 100));
-    drawHead(canvas, filter, narrow);
-    int height = canvas.height() - 1;
-    int position = table.position();
-    firstRow = Frame.firstRow(firstRow, position, table.rows().size(), height);
-    for (int y = 0; y < height && firstRow + y < table.rows().size(); y++) {
-      Row row = table.rows().get(firstRow + y);
-      if (firstRow + y == position) {
-        canvas.select(y + 1);
-        canvas.put(0, y + 1, "▶", Role.STRONG);
-      }
-      Canvas line = canvas.part(0, y + 1, canvas.width(), 1);
-      row.partition().ifPresentOrElse(id -> drawPartition(line, id), () -> drawGroup(line, row));
+    int height = Math.max(0, canvas.height() - 1);
+    firstRow = Frame.firstRow(firstRow, table.position(), table.rows().size(), height);
+    int end = Math.min(table.rows().size(), firstRow + height);
+    List<Row> window = table.rows().subList(Math.min(firstRow, end), end);
+    TableCells full = new TableCells(incident, table, /* brief= */ false);
+    TableCells cells =
+        columns(full, window, canvas.width()).fits()
+            ? full
+            : new TableCells(incident, table, /* brief= */ true);
+    TableColumns columns = columns(cells, window, canvas.width());
+    drawHead(canvas, filter, columns);
+    List<List<Block>> rows =
+        window.stream().map(row -> blocks(cells.of(row), columns, canvas.width())).toList();
+    int cursor = Math.min(table.position() - firstRow, rows.size() - 1);
+    // Wrapped rows above the cursor must not push it out of the window.
+    int top = 0;
+    while (top < cursor
+        && rows.subList(top, cursor + 1).stream().mapToInt(TablePane::height).sum() > height) {
+      top++;
     }
-    drawNothing(canvas, table.rows().size() + 2, live);
+    int y = 1;
+    for (int i = top;
+        i < rows.size() && (i == top || y + height(rows.get(i)) <= canvas.height());
+        i++) {
+      drawRow(canvas, y, rows.get(i), i == cursor);
+      y += height(rows.get(i));
+    }
+    drawNothing(canvas, y + 1, live);
   }
 
-  private void drawHead(Canvas canvas, Optional<LineInput> filter, boolean narrow) {
+  /** Groups outside the window count too, so that scrolling seldom moves the columns. */
+  private TableColumns columns(TableCells cells, List<Row> window, int width) {
+    return TableColumns.of(
+        Stream.concat(table.groupRows(), window.stream()).distinct().map(cells::of).toList(),
+        table.countWidth() + 1,
+        width);
+  }
+
+  private void drawHead(Canvas canvas, Optional<LineInput> filter, TableColumns columns) {
+    int leader = columns.leader();
     String selected = table.selected() == 0 ? "" : Words.number(table.selected()) + " selected";
     canvas.putRight(leader - 1, 0, selected, Role.SELECTED);
     int room = leader - 2 - Text.width(selected);
@@ -75,9 +83,9 @@ final class TablePane {
     } else {
       canvas.put(2, 0, "PARTITIONS", Role.COLUMN_HEAD);
     }
-    canvas.put(leader, 0, narrow ? "LEADER" : "NEW LEADER", Role.COLUMN_HEAD);
-    canvas.put(loss, 0, "DATA LOSS", Role.COLUMN_HEAD);
-    canvas.put(step, 0, "NEXT STEP", Role.COLUMN_HEAD);
+    canvas.put(leader, 0, TableColumns.leaderTitle(canvas.width()), Role.COLUMN_HEAD);
+    canvas.put(columns.loss(), 0, "DATA LOSS", Role.COLUMN_HEAD);
+    canvas.put(columns.step(), 0, "NEXT STEP", Role.COLUMN_HEAD);
   }
 
   private void drawNothing(Canvas canvas, int y, boolean live) {
@@ -88,15 +96,9 @@ final class TablePane {
             || !live
             || incident.snapshot().filter(seen -> seen.has(Gap.Kind.HIDDEN_TOPICS)).isPresent();
     String words =
-        !table.filter().isEmpty()
-            ? "No partition has these words."
-            : headless
-                ? "No controller responds: partitions may have lost their leaders unseen."
-                : !live
-                    ? "Every partition that was seen had a leader then."
-                    : uncertain
-                        ? "No offline partition is seen, but there may be some that this user is not shown."
-                        : "Every partition has a leader.";
+        table.filter().isEmpty()
+            ? StatusText.noneOffline(headless, live, uncertain)
+            : StatusText.NO_MATCH;
     boolean nothing =
         table.filter().isEmpty() ? incident.decisions().isEmpty() : table.rows().isEmpty();
     if (nothing && y < canvas.height()) {
@@ -104,92 +106,62 @@ final class TablePane {
     }
   }
 
-  private void drawGroup(Canvas line, Row row) {
-    Group group = table.group(row.cause());
-    line.put(2, 0, table.isOpen(row.cause()) ? "▾" : "▸", Role.KEY);
-    line.put(4, 0, table.isSelected(row.cause()) ? "✔" : " ", Role.SELECTED);
-    String count = Text.right(Words.number(group.decisions().size()), table.countWidth());
-    line.put(
-        NAME,
-        0,
-        Text.cut(count + " " + SituationText.cause(row.cause()), leader - NAME - 1),
-        Role.STRONG);
-    Decision first = table.example(row.cause());
-    String leaders =
-        group.leaders().stream().map(String::valueOf).collect(Collectors.joining(", "));
-    line.put(leader, 0, Text.cut(leaders.isEmpty() ? "-" : leaders, loss - leader - 1), Role.TEXT);
-    if (group.kind() != Kind.HAS_LEADER) {
-      drawLoss(line, leaders.isEmpty(), group.loss());
-      boolean overridden =
-          row.cause().step() == Situation.Step.ELECT_WITHOUT_LOSS && !group.loss().none();
-      String next =
-          overridden
-              ? "check your overrides"
-              : SituationText.nextStep(row.cause(), first.timeLeft());
-      line.put(step, 0, Text.cut(next, line.width() - step), overridden ? Role.LOSS : role(first));
-    } else if (group.alarms() > 0) {
-      line.put(loss, 0, "▲ %s to look at".formatted(Words.number(group.alarms())), Role.LOSS);
+  /** Text at a column, wrapped where cutting it could hide a number or a condition. */
+  private record Block(int x, List<String> lines, Role role) {
+    static Block wrapped(Cell cell, int from, int to) {
+      return new Block(from, Text.wrap(cell.text(), to - from), cell.role());
+    }
+
+    static Block line(int x, String text, Role role) {
+      return new Block(x, List.of(text), role);
     }
   }
 
-  private void drawLoss(Canvas line, boolean nobody, DataLoss cost) {
-    line.put(
-        loss,
-        0,
-        nobody ? "-" : Text.cut(DecisionText.loss(cost), step - loss - 1),
-        nobody ? Role.DIM : cost.none() ? Role.DONE : Role.LOSS);
+  private List<Block> blocks(Cells cells, TableColumns columns, int width) {
+    Row row = cells.row();
+    List<Block> blocks = new ArrayList<>();
+    boolean selected =
+        row.partition().map(table::isSelected).orElseGet(() -> table.isSelected(row.cause()));
+    blocks.add(Block.line(4, selected ? "✔" : " ", Role.SELECTED));
+    if (cells.group()) {
+      String count = Words.number(table.group(row.cause()).decisions().size());
+      blocks.add(Block.line(2, table.isOpen(row.cause()) ? "▾" : "▸", Role.KEY));
+      blocks.add(Block.line(NAME, Text.right(count, table.countWidth()), Role.STRONG));
+      blocks.add(Block.wrapped(cells.name(), NAME + table.countWidth() + 1, columns.leader() - 1));
+      blocks.add(Block.wrapped(cells.step(), columns.step(), width));
+    } else {
+      blocks.add(
+          Block.line(
+              NAME,
+              Text.cutMiddle(cells.name().text(), columns.leader() - NAME - 1),
+              cells.name().role()));
+      blocks.add(
+          Block.line(
+              columns.step(),
+              Text.cutWords(cells.step().text(), width - columns.step()),
+              cells.step().role()));
+    }
+    blocks.add(Block.line(columns.leader(), cells.leader().text(), cells.leader().role()));
+    blocks.add(Block.wrapped(cells.loss(), columns.loss(), columns.step() - 1));
+    blocks.add(Block.wrapped(cells.outcome(), columns.loss(), width));
+    return blocks;
   }
 
-  private static Role role(Decision decision) {
-    return switch (decision.kind()) {
-      case ELECT_IN_SYNC, HAS_LEADER -> Role.DONE;
-      case AWAIT_BROKER -> Role.WAITING;
-      case ELECT_NEWEST -> Role.TEXT;
-      case UNDECIDED, NO_REPLICA -> Role.OFFLINE;
-    };
+  private static int height(List<Block> row) {
+    return row.stream().mapToInt(block -> block.lines().size()).max().orElse(1);
   }
 
-  private void drawPartition(Canvas line, TopicPartition id) {
-    line.put(4, 0, table.isSelected(id) ? "✔" : " ", Role.SELECTED);
-    line.put(NAME, 0, Text.cutMiddle(id.toString(), leader - NAME - 1), Role.TEXT);
-    incident.ledAgain(id).ifPresent(led -> drawLed(line, led));
-    incident.decision(id).ifPresent(decision -> drawOffline(line, decision));
-  }
-
-  private void drawLed(Canvas line, LedAgain led) {
-    line.put(
-        leader,
-        0,
-        led.decision().partition().leader().stream()
-            .mapToObj(String::valueOf)
-            .findFirst()
-            .orElse("?"),
-        Role.TEXT);
-    String how = (led.alarm() ? "▲ " : "") + led.how();
-    line.put(loss, 0, Text.cut(how, line.width() - loss), led.alarm() ? Role.LOSS : Role.DONE);
-  }
-
-  private void drawOffline(Canvas line, Decision decision) {
-    TopicPartition id = decision.id();
-    OptionalInt chosen = incident.leader(decision);
-    boolean own = incident.isChosen(id);
-    boolean up =
-        decision.partition().replica(chosen.orElse(-1)).filter(Replica::online).isPresent();
-    line.put(
-        leader,
-        0,
-        chosen.isEmpty() ? "-" : chosen.getAsInt() + (own ? up ? " (yours)" : " (down)" : ""),
-        own ? up ? Role.OVERRIDE : Role.LOSS : Role.TEXT);
-    drawLoss(line, chosen.isEmpty(), incident.loss(decision));
-    Optional<ElectionResult> failure = incident.failure(id);
-    String note = incident.note(id);
-    if (incident.isBeingElected(id)) {
-      line.put(step, 0, "being elected", Role.WAITING);
-    } else if (failure.isPresent()) {
-      String words = "✖ " + ResultText.clause(failure.get());
-      line.put(step, 0, Text.cut(words, line.width() - step), Role.LOSS);
-    } else if (!note.isEmpty()) {
-      line.put(step, 0, Text.cut("note: " + note, line.width() - step), Role.DIM);
+  private static void drawRow(Canvas canvas, int y, List<Block> row, boolean underCursor) {
+    if (underCursor) {
+      for (int line = y; line < Math.min(canvas.height(), y + height(row)); line++) {
+        canvas.select(line);
+      }
+      canvas.put(0, y, "▶", Role.STRONG);
+    }
+    for (Block block : row) {
+      for (int line = 0; line < block.lines().size(); line++) {
+        canvas.put(block.x(), y + line, block.lines().get(line), block.role());
+      }
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.terminal;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 
 /** Text cut and filled to a number of columns. A column is a code point, as on the canvas. */
 public final class Text {
@@ -74,5 +75,23 @@ public final class Text {
 
   private static String head(String text, int columns) {
     return text.substring(0, text.offsetByCodePoints(0, columns));
+  }
+
+  /** Like {@link #cut}, but between words, so that no number loses digits. */
+  public static String cutWords(String text, int columns) {
+    if (width(text) <= columns || columns < 2) {
+      return cut(text, columns);
+    }
+    int space = head(text, columns).lastIndexOf(' ');
+    // Half of a sum would read as the total.
+    while (space > 0 && text.startsWith(" + ", space)) {
+      space = text.lastIndexOf(' ', text.lastIndexOf(' ', space - 1) - 1);
+    }
+    return space < 1 ? cut(text, columns) : text.substring(0, space) + ELLIPSIS;
+  }
+
+  /** The width of a column that holds this cell of every row. */
+  public static <T> int widest(List<T> rows, Function<T, String> cell) {
+    return rows.stream().map(cell).mapToInt(Text::width).max().orElse(0);
   }
 }

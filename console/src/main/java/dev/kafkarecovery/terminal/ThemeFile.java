@@ -59,7 +59,7 @@ public final class ThemeFile {
     }
     for (String key : properties.stringPropertyNames()) {
       if (!known.contains(key) && !key.startsWith("palette.")) {
-        throw new FileException("%s, a theme has no '%s'".formatted(file, key));
+        throw new FileException("%s, unknown theme key '%s'".formatted(file, key));
       }
     }
     return new Theme(roles, grounds);
@@ -79,7 +79,7 @@ public final class ThemeFile {
     String colour = properties.getProperty("palette." + value, value).strip();
     if (!colour.matches("#[0-9a-fA-F]{6}")) {
       throw new FileException(
-          "%s, %s: '%s' is no colour: #rrggbb, a name of the palette, or terminal"
+          "%s, %s: '%s' is not a colour: #rrggbb, a palette name, or terminal"
               .formatted(file, key, value));
     }
     return OptionalInt.of(Integer.parseInt(colour.substring(1), 16));
@@ -93,7 +93,8 @@ public final class ThemeFile {
           marks.add(Style.Mark.valueOf(word.toUpperCase(Locale.ROOT)));
         } catch (IllegalArgumentException e) {
           throw new FileException(
-              "%s, %s: '%s' is no style: bold, underline or reverse".formatted(file, key, word), e);
+              "%s, %s: '%s' is not a style: bold, underline or reverse".formatted(file, key, word),
+              e);
         }
       }
     }

@@ -24,7 +24,7 @@ public record Traits(Depth depth, boolean ascii) {
   public static Optional<String> unusable(Map<String, String> environment) {
     String term = environment.getOrDefault("TERM", "");
     if (term.isEmpty()) {
-      return Optional.of("TERM is not set: a full-screen console needs a terminal that is known");
+      return Optional.of("TERM is not set: a full-screen console needs a known terminal type");
     }
     return term.equals("dumb")
         ? Optional.of("TERM is dumb: this terminal cannot show a full-screen console")

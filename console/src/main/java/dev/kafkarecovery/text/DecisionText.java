@@ -44,6 +44,15 @@ public final class DecisionText {
     return loss.lost().isEmpty() ? "unknown" : String.join(" + ", parts);
   }
 
+  /** The loss without the brokers that could not be read: {@code 20 records + unknown}. */
+  public static String briefLoss(DataLoss loss) {
+    if (loss.unreadBrokers().isEmpty()) {
+      return loss(loss);
+    }
+    long counted = loss.lost().orElse(0);
+    return counted == 0 ? "unknown" : records(loss, counted, "record") + " + unknown";
+  }
+
   /** One of a loss's counts; with {@code up to} where offsets may outnumber records. */
   public static String records(DataLoss loss, long count, String noun) {
     return (loss.upperBound().isPresent() ? "up to " : "") + Words.count(count, noun);
@@ -85,11 +94,13 @@ public final class DecisionText {
           sentences.add(
               decision.partition().leader().isPresent()
                   ? "Broker %d leads.".formatted(decision.partition().leader().getAsInt())
-                  : "It has a leader that this listener does not show.");
+                  : "It has a leader that is not visible on this listener.");
     }
     if (diskOffline(decision)) {
       sentences.add(
-          "A log directory is offline: repair it, then restart the broker with it. Without it the broker would lead with an empty log, and the others would remove theirs.");
+          "A log directory is offline: repair it, then restart the broker with it."
+              + " Without it the broker would lead with an empty log, and the other replicas"
+              + " would truncate theirs.");
     }
     int leader = decision.leader().orElse(-1);
     sentences.addAll(WarningText.limits(decision.partition(), leader));
@@ -101,13 +112,14 @@ public final class DecisionText {
         .asOptional()
         .filter(r -> r.inFlight())
         .isPresent()) {
-      sentences.add("A reassignment is in flight, and goes on once the partition has a leader.");
+      sentences.add("A reassignment is in progress and continues once the partition has a leader.");
     }
     return sentences;
   }
 
   static String removedNext(int leader) {
-    return "a reassignment in flight removes broker %d and its log with any election: reassign the partition to those of its old replicas that are up first"
+    return ("a reassignment in progress removes broker %d and its log on any election:"
+            + " first reassign the partition to its original replicas that are live")
         .formatted(leader);
   }
 
@@ -118,18 +130,18 @@ public final class DecisionText {
           "Broker %d is up and was in sync: electing it loses nothing.".formatted(leader));
       return;
     }
-    sentences.add("Broker %d was in sync, but came back with less than it had.".formatted(leader));
+    sentences.add("Broker %d was in sync, but restarted with records missing.".formatted(leader));
     sentences.add(
-        "If it leads, %s that other replicas still have are removed there, too."
+        "If it becomes leader, other replicas truncate the records it lacks. Data loss: %s."
             .formatted(loss(decision.loss())));
-    sentences.add("Stop broker %d to keep them, and elect another.".formatted(leader));
+    sentences.add("Stop broker %d to keep them, and elect another replica.".formatted(leader));
   }
 
   private static void awaited(
       Decision decision, Map<Integer, BrokerRecovery> recovery, List<String> sentences) {
     boolean one = decision.brokers().size() == 1;
     sentences.add(
-        "%s %s in sync last and %s starting%s."
+        "%s %s last in sync and %s starting%s."
             .formatted(
                 capital(Words.brokers(decision.brokers())),
                 one ? "was" : "were",
@@ -140,7 +152,8 @@ public final class DecisionText {
                     .map(time -> ", ready in " + Words.about(time))
                     .orElse("")));
     sentences.add(
-        "Then the partition has a leader by itself, and nothing is lost if the data is intact.");
+        "The partition then comes back online automatically, and nothing is lost if the"
+            + " data is intact.");
     for (int broker : decision.brokers()) {
       Optional.ofNullable(recovery.get(broker))
           .filter(known -> known.restarts() > 0)
@@ -166,13 +179,13 @@ public final class DecisionText {
   private static void newest(Decision decision, List<String> sentences) {
     DataLoss loss = decision.loss();
     sentences.add(
-        "Broker %d has the newest log of those that can lead."
+        "Broker %d has the newest log of the electable replicas."
             .formatted(decision.leader().orElseThrow()));
     if (loss.lost().isEmpty()) {
-      sentences.add("How many records are lost is unknown: not all logs could be compared.");
+      sentences.add("The data loss is unknown: not all logs could be compared.");
     } else if (loss.lost().getAsLong() > 0) {
       sentences.add(
-          "%s of other replicas %s lost."
+          "%s on other replicas %s lost."
               .formatted(
                   capital(records(loss, loss.lost().getAsLong(), "record")),
                   Words.are(loss.lost().getAsLong())));
@@ -180,12 +193,13 @@ public final class DecisionText {
     List<Integer> disks = disksWithMore(decision.partition(), decision.leader().orElseThrow());
     if (!disks.isEmpty()) {
       sentences.add(
-          "The disk of %s has records that the new leader has not: a salvage directory saves them first."
+          ("The disk of %s has records that the new leader lacks: use a salvage"
+                  + " directory to save them first.")
               .formatted(Words.brokers(disks)));
     }
     if (loss.older() > 0) {
       sentences.add(
-          "%s of them %s older, and deleted by the new leader already."
+          "%s of them %s older and already deleted on the new leader."
               .formatted(Words.number(loss.older()), Words.are(loss.older())));
     }
     List<Integer> emptied = lostRecords(decision.partition());
@@ -208,27 +222,26 @@ public final class DecisionText {
                       .orElse("")));
     }
     if (loss.none()) {
-      sentences.add("Electing it loses nothing: no other log has more.");
+      sentences.add("Electing it loses nothing: no other replica has more records.");
     } else if (!decision.brokers().isEmpty()) {
       sentences.add(RestartAdvice.comesBack(decision));
     }
     List<Integer> partly = decision.partly();
     if (!partly.isEmpty()) {
       sentences.add(
-          "%s may have a part of what is lost, and %s it if another leads."
+          "%s may have some of the lost records, and %s them if another replica is elected."
               .formatted(
-                  capital(Words.brokers(partly)), partly.size() == 1 ? "removes" : "remove"));
+                  capital(Words.brokers(partly)), partly.size() == 1 ? "truncates" : "truncate"));
     }
     if (!loss.gone().isEmpty()) {
       sentences.add(
-          "%s declared lost: what only %s had is lost."
-              .formatted(
-                  capital(Words.brokers(loss.gone())) + (loss.gone().size() == 1 ? " is" : " are"),
-                  loss.gone().size() == 1 ? "it" : "they"));
+          "%s %s declared lost: records that existed only there are lost."
+              .formatted(capital(Words.brokers(loss.gone())), Words.are(loss.gone().size())));
     }
     if (loss.abandoned() > 0) {
       sentences.add(
-          "%s of other replicas %s removed. Such records are older, even where that log is longer: an earlier election went on without them."
+          ("%s on other replicas %s truncated. They are older, even if that log is"
+                  + " longer: an earlier election dropped them.")
               .formatted(
                   capital(records(loss, loss.abandoned(), "abandoned record")),
                   Words.are(loss.abandoned())));
@@ -253,7 +266,8 @@ public final class DecisionText {
   private static void whyUndecided(PartitionState partition, List<String> sentences) {
     if (!ControllerRule.known(partition)) {
       sentences.add(
-          "The ISR is empty and the ELR is unknown: nobody can say whom the controller would elect.");
+          "The ISR is empty and the ELR is unknown: the controller's choice of leader"
+              + " cannot be predicted.");
     }
     for (Replica replica : partition.replicas()) {
       replica
@@ -282,8 +296,10 @@ public final class DecisionText {
     if (decision.brokers().isEmpty()) {
       sentences.add(
           decision.partition().replicas().stream().anyMatch(Replica::readable)
-              ? "All its brokers are declared lost. Their records are on the disks that are read here: create empty replicas, then put the records back."
-              : "All its brokers are declared lost, and with them all its records. It can get new, empty replicas.");
+              ? "All its brokers are declared lost. Their records are on the supplied"
+                  + " disks: create empty replicas, then restore the records."
+              : "All its brokers are declared lost, and with them all its records. It"
+                  + " can be recreated with empty replicas.");
     } else if (inSync.containsAll(decision.brokers()) && !emptied.containsAll(decision.brokers())) {
       sentences.add(RestartAdvice.comesBack(decision));
     } else if (decision.heldBack().isEmpty()) {
@@ -299,16 +315,16 @@ public final class DecisionText {
   public static String unknown(Observed.Unknown<?> why) {
     String reason =
         switch (why.reason()) {
-          case NOT_REQUESTED -> "was not asked";
-          case NOT_RESPONDING -> "does not respond";
+          case NOT_REQUESTED -> "was not queried";
+          case NOT_RESPONDING -> "is not responding";
           case UNREACHABLE -> "is unreachable";
           case NOT_LIVE -> "is not live";
           case RECOVERING -> "has not loaded this log yet";
           case LOG_DIR_OFFLINE -> "has an offline log directory";
-          case NO_REPLICA -> "has no replica of it";
-          case NOT_SUPPLIED -> "has no log of it in the supplied directories";
-          case NOT_AUTHORIZED -> "may not be read";
-          case UNSUPPORTED -> "cannot tell";
+          case NO_REPLICA -> "has no replica of this partition";
+          case NOT_SUPPLIED -> "has no log for this partition in the supplied directories";
+          case NOT_AUTHORIZED -> "denied access";
+          case UNSUPPORTED -> "cannot report this";
           case FAILED -> "failed";
         };
     return why.detail().isEmpty() ? reason : "%s (%s)".formatted(reason, why.detail());

@@ -26,18 +26,19 @@ public final class GapText {
     return switch (gap.kind()) {
       case OTHER -> "The snapshot notes a problem with %s%s.".formatted(gap.subject(), detail);
       case BROKER_LOGS ->
-          "Broker %s does not say what its logs hold%s.".formatted(gap.subject(), detail);
+          "Broker %s did not report its log offsets%s.".formatted(gap.subject(), detail);
       case TOPIC ->
-          "The right DESCRIBE on topic %s is missing: its partitions are not shown."
+          "Missing DESCRIBE permission on topic %s: its partitions are not shown."
               .formatted(gap.subject());
       case HIDDEN_TOPICS ->
-          "There may be offline partitions that this user is not shown%s.".formatted(detail);
+          "There may be offline partitions hidden from this user%s.".formatted(detail);
       case CONTROLLER ->
-          "No controller responds%s. Nothing can be elected, and this picture may be old: bring the"
+          ("No controller is responding%s. Nothing can be elected, and this view may be"
+                      + " stale: bring the")
                   .formatted(detail)
               + " controllers back first.";
       case LOG_DIRS ->
-          "The disk of broker %s is not read, or not all of it%s.".formatted(gap.subject(), detail);
+          "The disk of broker %s could not be read in full%s.".formatted(gap.subject(), detail);
       case LOG_FILE ->
           "The disk of broker %s has a bad file%s. Its records can be read here, but repair the file before you start the broker (docs/disks.md)."
               .formatted(gap.subject(), detail);

@@ -33,7 +33,7 @@ public final class PartitionReport {
         .formatted(
             Words.number(offline),
             Words.count(all, "partition"),
-            targets.listed().isPresent() ? " asked for" : "",
+            targets.listed().isPresent() ? " requested" : "",
             Words.are(all == 1 ? all : offline),
             snapshot.clusterId(),
             Words.moment(snapshot.takenAt()));
@@ -103,7 +103,7 @@ public final class PartitionReport {
             .column("EPOCH", Align.RIGHT)
             .column("LAST RECORD", Align.LEFT)
             .column("NEW LEADER", Align.RIGHT)
-            .column("IF IT LEADS", Align.LEFT)
+            .column("AFTER ELECTION", Align.LEFT)
             .column("SIZE", Align.RIGHT)
             .column("LOG DIR", Align.LEFT);
     for (Decision decision : decisions) {

@@ -58,7 +58,7 @@ public final class PlanSummary {
     return partitions.isEmpty()
         ? Optional.empty()
         : Optional.of(
-            "%s %s removed from other replicas of %s: an earlier election went on without them."
+            "%s %s truncated from other replicas of %s: an earlier election dropped them."
                 .formatted(
                     DecisionText.capital(
                         DecisionText.records(total, abandoned, "abandoned record")),
@@ -76,21 +76,21 @@ public final class PlanSummary {
     if (removed == 0) {
       return unknown == 0
           ? Optional.empty()
-          : Optional.of("Nothing is saved first: what is removed is unknown.");
+          : Optional.of("Nothing is salvaged: the records to be truncated are unknown.");
     }
     List<String> not = unread();
     if (offloaded > 0) {
       not.add(DecisionText.records(total, offloaded, "record") + " in tiered storage");
     }
     if (unknown > 0) {
-      not.add("unknown records of " + Words.count(unknown, "partition"));
+      not.add("an unknown number of records in " + Words.count(unknown, "partition"));
     }
     return Optional.of(
-        "Saved first, in %s: %s of other replicas, where readable.%s"
+        "Salvaged first to %s: %s on other replicas, where readable.%s"
             .formatted(
                 Words.path(directory),
                 DecisionText.records(total, Math.max(0, removed - offloaded), "record"),
-                not.isEmpty() ? "" : " Cannot be saved: %s.".formatted(String.join(", ", not))));
+                not.isEmpty() ? "" : " Cannot be salvaged: %s.".formatted(String.join(", ", not))));
   }
 
   /** The part that only brokers hold whose logs are unknown. */
@@ -118,7 +118,7 @@ public final class PlanSummary {
       what.add(DecisionText.records(total, lost, "record"));
     }
     if (unknown > 0) {
-      what.add("an unknown number of records of " + Words.count(unknown, "partition"));
+      what.add("an unknown number of records in " + Words.count(unknown, "partition"));
     }
     what.addAll(unread());
     sentences.add(
@@ -188,11 +188,11 @@ public final class PlanSummary {
     partly.removeAll(startable);
     if (!partly.isEmpty()) {
       sentences.add(
-          "%s: what is lost may be less then."
+          "%s: that may reduce the loss."
               .formatted(
                   (startable.isEmpty()
                           ? "Bring %s back first if you can"
-                          : "Else bring %s back first")
+                          : "Otherwise bring %s back first")
                       .formatted(Words.brokers(partly))));
     }
   }

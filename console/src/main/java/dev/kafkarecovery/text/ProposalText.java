@@ -52,7 +52,7 @@ public final class ProposalText {
       return summary.sentences(proposal.decisions().values());
     }
     return List.of(
-        "ALL REPLICAS ARE LOST of %s: %s."
+        "ALL REPLICAS ARE LOST for %s: %s."
             .formatted(
                 Words.count(elections.size(), "partition"),
                 Words.few(elections.stream().map(one -> one.id().toString()).toList())),
@@ -137,7 +137,7 @@ public final class ProposalText {
         .ifPresent(remarks::add);
     if (proposal.salvageDirectory().isEmpty() && summary.salvageable()) {
       remarks.add(
-          "Nothing is saved first. --salvage-dir would save the records that can still be read.");
+          "Nothing is salvaged. --salvage-dir would save the records that can still be read.");
     }
     return remarks;
   }
@@ -164,5 +164,25 @@ public final class ProposalText {
             .column("NOTE", Align.LEFT);
     elections.forEach(one -> table.row(one.id().toString(), leader(one), loss(one), one.note()));
     return table;
+  }
+
+  /** The action in a word or two, for key labels and prompts. */
+  public String verb() {
+    return proposal.newReplicas().isEmpty() ? "elect" : "recreate empty";
+  }
+
+  public String question(String confirmation) {
+    return "%s? %s To continue, type  %s  and press enter:"
+        .formatted(action(), stake(), confirmation);
+  }
+
+  public String reminder(String confirmation) {
+    return "Type  %s  to %s, or esc to cancel.".formatted(confirmation, verb());
+  }
+
+  public String dryRun(int ready) {
+    return proposal.newReplicas().isEmpty()
+        ? "Dry run: %s would be elected.".formatted(Words.count(ready, "leader"))
+        : "Dry run: %s would be recreated empty.".formatted(Words.count(ready, "partition"));
   }
 }

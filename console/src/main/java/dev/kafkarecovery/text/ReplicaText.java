@@ -112,7 +112,7 @@ public final class ReplicaText {
       }
       return replica.online()
           ? DecisionText.unknown(why)
-          : loss.none() ? "follows once it is back" : "may have a part of it";
+          : loss.none() ? "follows on restart" : "may have some records";
     }
     ReplicaLog log = partition.log(replica.broker()).orElseThrow();
     OptionalLong from =
@@ -125,11 +125,12 @@ public final class ReplicaText {
     }
     long removed = log.endOffset() - from.getAsLong();
     if (removed == 0) {
-      return "keeps all it has";
+      return "no truncation";
     }
     return newest
-        ? "truncates %s abandoned"
-            .formatted((log.sparse().isPresent() ? "up to " : "") + Words.number(removed))
+        ? "truncates "
+            + (log.sparse().isPresent() ? "up to " : "")
+            + Words.count(removed, "abandoned record")
         : "truncates " + DecisionText.records(loss, removed, "record");
   }
 }

@@ -315,7 +315,7 @@ public record ReportText(IncidentReport report, String cluster) {
       case RECREATED_EMPTY -> "recreated empty on " + leader;
       case RETURNED ->
           leader
-              + " leads without an election from here"
+              + " became leader without an election by this tool"
               + (failed(outage) ? ", and may lack records" : "");
       case DELETED -> "topic deleted, or no longer visible";
       case UNVERIFIED -> "election sent, leader not verified";
@@ -398,5 +398,17 @@ public record ReportText(IncidentReport report, String cluster) {
 
   private String time(Instant moment) {
     return Words.time(moment, report.begunAt());
+  }
+
+  public static String notWritten(Exception cause) {
+    return "The incident report was not written: " + cause.getMessage();
+  }
+
+  public static String notRecorded(Exception cause) {
+    return "Missing from the incident report: " + cause.getMessage();
+  }
+
+  public static String location(Path file) {
+    return "Full report: " + Words.path(file);
   }
 }

@@ -69,7 +69,9 @@ final class RestartAdvice {
   }
 
   static String stopFirst(int broker) {
-    return "Broker %d led last and is back without its records. Stop it before you start another replica: Kafka may elect it then, and the others would truncate to its log."
+    return ("Broker %d was the last leader and restarted without its records. Stop it"
+            + " before you start another replica: Kafka may elect it then, and the others"
+            + " would truncate to its log.")
         .formatted(broker);
   }
 

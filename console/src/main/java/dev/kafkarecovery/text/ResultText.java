@@ -36,49 +36,53 @@ public final class ResultText {
               : "%s took over with all records of broker %d%s"
                   .formatted(leader, designated, cost(result));
       case HAS_LEADER ->
-          "%s leads already%s".formatted(leader, result.asPlanned() ? cost(result) : "");
+          "%s is already the leader%s".formatted(leader, result.asPlanned() ? cost(result) : "");
       case CAME_BACK, CAME_BACK_WITH_LOSS ->
           result.leader().isPresent() && result.seen().isPresent()
               ? byItself(result.leader().getAsInt(), result.seen().get(), result.code())
-              : "%s leads again by itself".formatted(leader);
-      case OTHER_CLUSTER -> "the plan is for another cluster than %s".formatted(result.detail());
-      case UNKNOWN_PARTITION -> "does not exist, or the right DESCRIBE on its topic is missing";
+              : "%s became leader automatically".formatted(leader);
+      case OTHER_CLUSTER -> "the plan is for a cluster other than %s".formatted(result.detail());
+      case UNKNOWN_PARTITION -> "does not exist, or DESCRIBE permission on its topic is missing";
       case TOPIC_RECREATED ->
           result.leader().isPresent()
-              ? "its topic was deleted and made anew"
-              : "its topic was deleted and made anew, or has another ID than in the plan; look again";
-      case REPLICAS_CHANGED -> "has other replicas than in the plan; look again";
-      case LEADER_EPOCH_CHANGED -> "may have had a leader since the plan; look again";
+              ? "its topic was deleted and recreated"
+              : "its topic was deleted and recreated, or its ID differs from the"
+                  + " plan; review it again";
+      case REPLICAS_CHANGED -> "its replicas differ from the plan; review it again";
+      case LEADER_EPOCH_CHANGED -> "may have had a leader since the plan; review it again";
       case NOT_A_REPLICA -> "broker %d is not one of its replicas".formatted(designated);
       case NOT_ONLINE -> "broker %d is down, or its log directory is offline".formatted(designated);
       case LOG_UNKNOWN -> logUnknown(result);
       case LOG_SHORTER ->
-          "the log of broker %d holds less than in the plan; look again".formatted(designated);
+          "the log of broker %d has fewer records than in the plan; review it again"
+              .formatted(designated);
       case LOSS_GREW -> lossGrew(result);
       case IN_SYNC_ONLINE ->
-          "broker %s was in sync and is up: the controller elects it; look again"
+          "broker %s was in sync and is up: the controller elects it; review it again"
               .formatted(result.seen().map(ControllerRule::preferred).map(Words::ids).orElse("?"));
-      case ELR_UNKNOWN -> "the ELR is unknown, so the controller could elect another";
+      case ELR_UNKNOWN -> "the ELR is unknown, so the controller could elect another replica";
       case REASSIGNMENT ->
           result.seen().filter(seen -> ControllerRule.removes(seen, designated)).isPresent()
               ? DecisionText.removedNext(designated)
-              : "a reassignment is in flight, and broker %d needs another order of replicas: try again when it is done"
+              : ("a reassignment is in progress, and electing broker %d needs a"
+                      + " replica reorder: retry when it completes")
                   .formatted(designated);
       case REASSIGNMENT_UNKNOWN ->
-          "whether a reassignment is in flight is unknown%s".formatted(detail);
+          "whether a reassignment is in progress is unknown%s".formatted(detail);
       case NO_BROKER -> "no live broker can take a new replica";
       case REPLICA_RETURNED ->
           "one of its replicas is back online, so it was not recreated"
               + (detail.isEmpty() ? "" : "; reassign it to its old replicas" + detail);
       case CORDONED -> cordoned(result);
-      case SALVAGE_FAILED -> "records could not be saved first%s".formatted(detail);
+      case SALVAGE_FAILED -> "records could not be salvaged%s".formatted(detail);
       case REFUSED -> "the cluster refused it%s".formatted(refusal(result));
-      case NO_CONTROLLER -> "no controller took the request%s".formatted(detail);
+      case NO_CONTROLLER -> "no controller accepted the request%s".formatted(detail);
       case OTHER_LEADER -> otherLeader(result, leader);
       case LEADER_NOT_RESPONDING, NOT_SERVING ->
-          "%s is named as leader and does not answer: restart or stop it".formatted(leader);
-      case NO_LEADER_YET -> "was sent, but no leader shows yet%s: look again".formatted(detail);
-      case NOT_STARTED -> "was not sent: the run was stopped before";
+          "%s is the leader but is not responding: restart or stop it".formatted(leader);
+      case NO_LEADER_YET ->
+          "election sent, but no leader is visible yet%s: check it again".formatted(detail);
+      case NOT_STARTED -> "not sent: the run was stopped";
     };
   }
 
@@ -106,7 +110,7 @@ public final class ResultText {
 
   /** Why an election is left out by {@code --max-loss}. */
   public static String overLimit(PlannedElection election, long limit) {
-    return "%s: left out, it may lose more than %s: %s"
+    return "%s: skipped, it may lose more than %s: %s"
         .formatted(election.id(), Words.count(limit, "record"), DecisionText.loss(election.loss()));
   }
 
@@ -118,7 +122,7 @@ public final class ResultText {
     return loss.filter(one -> one.abandoned() > 0)
         .map(
             one ->
-                "%s; %s removed from other replicas"
+                "%s; %s truncated from other replicas"
                     .formatted(
                         lost, DecisionText.records(one, one.abandoned(), "abandoned record")))
         .orElse(lost);
@@ -133,17 +137,17 @@ public final class ResultText {
     }
     if (seen.log(leader).filter(log -> log.endOffset() == 0).isPresent()) {
       // Perhaps its disk is new: nobody can tell while the others in sync are down.
-      return "broker %d leads again, with an empty log".formatted(leader);
+      return "broker %d is leader again, with an empty log".formatted(leader);
     }
     if (code == ResultCode.CAME_BACK_WITH_LOSS) {
-      String lost = loss.none() ? "" : "lost %s: ".formatted(DecisionText.loss(loss));
-      return lost + "broker %d came back with less than it had".formatted(leader);
+      String lost = loss.none() ? "" : "lost: %s; ".formatted(DecisionText.loss(loss));
+      return lost + "broker %d restarted with records missing".formatted(leader);
     }
     boolean compared =
         seen.replicas().stream().anyMatch(one -> one.broker() != leader && one.log().isKnown());
     return compared && loss.none()
-        ? "broker %d leads again with all records".formatted(leader)
-        : "broker %d leads again, which was in sync".formatted(leader);
+        ? "broker %d is leader again with all records".formatted(leader)
+        : "broker %d was in sync and is leader again".formatted(leader);
   }
 
   private static String cordoned(ElectionResult result) {
@@ -170,7 +174,7 @@ public final class ResultText {
 
   private static String refusal(ElectionResult result) {
     return result.detail().startsWith("CLUSTER_AUTHORIZATION_FAILED")
-        ? ": the right ALTER on the cluster is missing"
+        ? ": missing ALTER permission on the cluster"
         : ": " + result.detail();
   }
 
@@ -194,7 +198,8 @@ public final class ResultText {
             .map(partition -> DataLoss.of(partition, result.election().leader(), gone))
             .map(DecisionText::loss)
             .orElse("unknown");
-    return "the loss is not the one that was accepted: now %s, before %s; look again, with the same --log-dirs if there were any"
+    return ("the data loss differs from the accepted one; now: %s; accepted: %s; review it"
+            + " again, with the same --log-dirs if there were any")
         .formatted(now, accepted);
   }
 
@@ -213,20 +218,20 @@ public final class ResultText {
   public static String order(OrderResult result) {
     String reason =
         switch (result.code()) {
-          case RESTORED -> "its order of replicas is as before";
-          case UNCHANGED -> "its order of replicas stands as before already";
-          case CHANGED_SINCE -> "somebody changed its replicas since; they are left as they are";
-          case REASSIGNMENT -> "a reassignment is in flight; try again when it is done";
-          case NO_LEADER -> "it has no leader, and the order decides who becomes one";
-          case UNKNOWN_PARTITION -> "it does not exist any more";
+          case RESTORED -> "replica order restored";
+          case UNCHANGED -> "replica order is already the original one";
+          case CHANGED_SINCE -> "its replicas were reassigned since, and are left unchanged";
+          case REASSIGNMENT -> "a reassignment is in progress; retry when it completes";
+          case NO_LEADER -> "it has no leader, and the order decides which replica is elected";
+          case UNKNOWN_PARTITION -> "it no longer exists";
           case REFUSED -> "the cluster refused it: " + result.detail();
-          case NOT_VERIFIED -> "the cluster does not confirm the old order yet; try again";
+          case NOT_VERIFIED -> "the cluster has not confirmed the original order yet; try again";
           case NOT_SENT ->
               "nothing was sent" + (result.detail().isEmpty() ? "" : ": " + result.detail());
         };
     return result.success() || result.code() == OrderResult.Code.CHANGED_SINCE
         ? "%s: %s".formatted(result.id(), reason)
-        : "%s keeps a changed order of replicas (was %s): %s"
+        : "%s still has a changed replica order (was %s): %s"
             .formatted(result.id(), result.before(), reason);
   }
 
@@ -237,7 +242,7 @@ public final class ResultText {
       case UNREGISTERED ->
           "A reassignment removes the unregistered %s. Add replicas to restore the replication factor."
               .formatted(note.detail());
-      case FAULT -> "The run ended by a fault of this tool: %s.".formatted(note.detail());
+      case FAULT -> "The run ended with an internal error: %s.".formatted(note.detail());
     };
   }
 }

@@ -71,16 +71,16 @@ public final class SalvageText {
                 reason ->
                     Words.number(reason.getValue())
                         + switch (reason.getKey()) {
-                          case DUPLICATE -> " that another replica held too";
+                          case DUPLICATE -> " duplicated on another replica";
                           case CLOSED -> " of partitions without enough in-sync replicas";
                           case PRODUCED -> " that are there already";
                           case BEFORE_RESUME -> " up to --resume-after";
                           case NEWER_VALUE -> " of keys with a newer value";
-                          case MARKER -> " that Kafka wrote for itself";
+                          case MARKER -> " in control batches";
                           case NOT_TRUNCATED -> " before the truncation offset";
                           case ABORTED -> " of aborted transactions";
                         })
-            .collect(joining(", ", "Left out: ", "."));
+            .collect(joining(", ", "Skipped: ", "."));
   }
 
   /** A record as fields of JSON. */

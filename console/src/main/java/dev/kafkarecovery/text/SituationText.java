@@ -15,7 +15,7 @@ public final class SituationText {
     String cause =
         switch (situation.cause()) {
           case IN_SYNC_UP -> "in-sync replica is up";
-          case IN_SYNC_WITH_LESS -> "in-sync replica came back with less";
+          case IN_SYNC_WITH_LESS -> "in-sync replica lost records";
           case LAST_IN_SYNC -> "last in sync on " + Words.ids(brokers);
           case LIVE_HAVE_ALL -> "live replicas have all records";
           case RECORDS_LOST -> "records lost on " + Words.ids(brokers);
@@ -24,21 +24,28 @@ public final class SituationText {
               "%s %s lost".formatted(Words.brokers(brokers), Words.are(brokers.size()));
           case NO_IN_SYNC -> "no in-sync replica is up";
           case ELR_UNKNOWN -> "the ELR is unknown";
-          case NOT_AUTHORIZED -> "no right to read logs";
-          case SILENT -> "replicas do not answer";
+          case NOT_AUTHORIZED -> "no READ permission";
+          case SILENT -> "replicas not responding";
           case LOGS_UNREADABLE -> "logs cannot be read";
           case NEEDS_BROKER -> "no replica up, needs " + Words.ids(brokers);
           case ALL_LOST -> "no replica up, all lost";
-          case ONLINE -> "led again";
+          case ONLINE -> "back online";
         };
-    return cause
-        + switch (situation.evidence()) {
+    String log =
+        switch (situation.evidence()) {
           case NOT_NEEDED, NOT_READ -> "";
-          case READ -> ", log read";
-          case DAMAGED -> ", log damaged";
-          case NOT_SUPPLIED -> ", log not found";
-          case NOT_LOADABLE -> ", log not loadable";
+          case READ -> "log read";
+          case DAMAGED -> "log damaged";
+          case NOT_SUPPLIED -> "log not found";
+          case NOT_LOADABLE -> "log not loadable";
         };
+    if (log.isEmpty()) {
+      return cause;
+    }
+    // With several brokers, the evidence may hold for only one of them.
+    return situation.cause() == Situation.Cause.LAST_IN_SYNC && brokers.size() == 1
+        ? log + " on " + Words.ids(brokers)
+        : log + ", " + cause;
   }
 
   /**
@@ -53,7 +60,9 @@ public final class SituationText {
       case ELECT_WITHOUT_LOSS -> "elect now";
       case ELECT -> "elect";
       case INSPECT ->
-          situation.kind() == Decision.Kind.UNDECIDED ? "enter shows why" : "look before you elect";
+          situation.kind() == Decision.Kind.UNDECIDED
+              ? "enter shows why"
+              : "inspect before electing";
       case WAIT ->
           situation.kind() == Decision.Kind.NO_REPLICA
               ? "wait for " + brokers

@@ -58,7 +58,7 @@ public final class WarningText {
           "Broker %d, the new leader of %s, has an offline log directory (%s). Let other replicas catch up before you restart it."
               .formatted(broker, partitions, dir);
       case LEADER_LEAVES ->
-          "A reassignment in flight removes broker %d from %s, so it cannot stay leader."
+          "A reassignment in progress removes broker %d from %s, so it cannot stay leader."
               .formatted(broker, partitions);
       case LEADER_CORDONED ->
           "Broker %d holds %s in the cordoned log directory %s, which may be due for removal."

@@ -31,13 +31,16 @@ final class ArgumentsTest {
       delimiter = '|',
       value = {
         "--all-offline-partitions|at least one of --show-replica-info",
-        "--automated-recovery --yes|name the partitions: --all-offline-partitions",
+        "--automated-recovery --yes|specify the partitions: --all-offline-partitions",
         "--all-offline-partitions --path-to-json-file x --show-replica-info|mutually exclusive",
-        "--all-offline-partitions --automated-recovery --manual-recovery-output-file @x|exclude each other",
-        "--all-offline-partitions --automated-recovery|no terminal to ask for a yes: add --yes",
+        "--all-offline-partitions --automated-recovery --manual-recovery-output-file"
+            + " @x|are mutually exclusive",
+        "--all-offline-partitions --automated-recovery|no terminal for the"
+            + " confirmation: add --yes",
         "--all-offline-partitions --automated-recovery --yes --read-only|--read-only refuses",
         "--restore-order @j --yes --read-only|--read-only refuses",
-        "--restore-order @j --show-replica-info|--restore-order is a task of its own",
+        "--restore-order @j --show-replica-info|--restore-order cannot be combined with"
+            + " other actions",
         "--restore-order @none --yes|none cannot be read: it does not exist",
         "--restore-order @broken.json --yes|broken.json is not a journal",
         "--show-replica-info --recovery-duration-ms 0|--recovery-duration-ms must be at least 1",
@@ -48,17 +51,20 @@ final class ArgumentsTest {
         "--all-offline-partitions --automated-recovery --yes --wait 10m|--wait needs --jmx, --metrics-url or --addon",
         "--all-offline-partitions --automated-recovery --yes --wait soon|write 90s, 10m",
         "--all-offline-partitions --automated-recovery --yes --jmx nonsense:|--jmx",
-        "--all-offline-partitions --automated-recovery --yes --journal @no/j|the folder no does not exist",
+        "--all-offline-partitions --automated-recovery --yes --journal @no/j|the"
+            + " directory no does not exist",
         "--show-replica-info --wait 10m|--wait needs --automated-recovery",
         "--show-replica-info --output xml|--output",
         "--show-replica-info --frobnicate|--frobnicate",
         "--show-replica-info extra|extra",
-        "--snapshot @s --automated-recovery --all-offline-partitions|elections need the cluster itself",
+        "--snapshot @s --automated-recovery --all-offline-partitions|elections need a"
+            + " live cluster",
         "--snapshot @s --show-replica-info|s cannot be read: it does not exist",
         "--show-replica-info --path-to-json-file @none.json|none.json cannot be read",
         "--show-replica-info --path-to-json-file @broken.json|broken.json, line 2, column 1: not JSON",
         "--all-offline-partitions --manual-recovery-output-file @broken.json|--overwrite replaces it",
-        "--all-offline-partitions --manual-recovery-output-file @no/plan|the folder no does not exist",
+        "--all-offline-partitions --manual-recovery-output-file @no/plan|the directory"
+            + " no does not exist",
         "--show-replica-info --bootstrap-server host|must be host:port",
         "--show-replica-info --bootstrap-server a:1,,b:2|must be host:port",
         "--show-replica-info --bootstrap-server a:65536|not between 1 and 65535",
@@ -169,9 +175,9 @@ final class ArgumentsTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "colour=red||there is no setting colour; there are addon,",
-        "cluster.prod.colour=red||there is no setting cluster.prod.colour",
-        "cluster.prod.theme=dark|--cluster test|has no cluster test; there are prod",
+        "colour=red||unknown setting colour; valid settings are addon,",
+        "cluster.prod.colour=red||unknown setting cluster.prod.colour",
+        "cluster.prod.theme=dark|--cluster test|has no cluster test; configured clusters: prod",
         "theme=\\u00zz||malformed",
       })
   void mistake_in_the_configuration_is_named_with_its_file(

@@ -51,8 +51,8 @@ final class ParityTest {
         question
             .err()
             .lines()
-            .takeWhile(line -> !line.contains("To go on"))
-            .filter(line -> !line.contains("nobody can be elected"))
+            .takeWhile(line -> !line.contains("To continue"))
+            .filter(line -> !line.contains("no replica can be elected"))
             .toList();
     assertThat(said)
         .hasSizeGreaterThan(2)

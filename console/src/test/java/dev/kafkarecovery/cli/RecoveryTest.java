@@ -118,7 +118,7 @@ final class RecoveryTest {
   void partitions_that_were_asked_for_are_counted_alone() {
     rig.fake.lead(SAFE, OptionalInt.of(2));
     assertThat(rig.recovery("--details", "--topic", "safe", "--partition", "0").out())
-        .startsWith("0 of 1 partition asked for is offline on fake-cluster, ");
+        .startsWith("0 of 1 partition requested is offline on fake-cluster, ");
   }
 
   @Test
@@ -133,7 +133,7 @@ final class RecoveryTest {
   void a_next_step_names_no_key_of_the_console() {
     rig.fake.put(partition("silent", 0).frozen(1).isr(1));
     assertThat(rig.recovery("--show-replica-info").out())
-        .containsPattern("replicas do not answer .* --details shows why\n");
+        .containsPattern("replicas not responding .* --details shows why\n");
   }
 
   @Test
@@ -190,7 +190,8 @@ final class RecoveryTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "{\"clusterId\":\"other\",\"partitions\":[{\"topic\":\"lossy\",\"partition\":0,\"designatedLeader\":3}]}|2|plan for the cluster other",
+        "{\"clusterId\":\"other\",\"partitions\":[{\"topic\":\"lossy\",\"partition\":0,\"designatedLeader\":3}]}|2|plan"
+            + " for cluster other",
         "{\"partitions\":[{\"topic\":\"lossy\",\"partition\":0}]}|2|partitions[0].designatedLeader is missing",
         "{\"partitions\":[{\"topic\":\"lossy\",\"partition\":0,\"designatedLeader\":1}]}|1|broker 1 is down",
         "{\"partitions\":[{\"topic\":\"lossy\",\"partition\":0,\"designatedLeader\":7}]}|1|broker 7 is not one of its replicas",
@@ -226,7 +227,7 @@ final class RecoveryTest {
   void max_loss_0_elects_only_what_loses_nothing() {
     Rig.Run run = rig.recovery(and(ELECT, "--max-loss 0"));
     assertThat(run.status()).isEqualTo(1);
-    assertThat(run.err()).contains("lossy-0: left out, it may lose more than 0 records");
+    assertThat(run.err()).contains("lossy-0: skipped, it may lose more than 0 records");
     assertThat(rig.fake.elections()).containsExactly(Set.of(SAFE));
   }
 
@@ -245,10 +246,11 @@ final class RecoveryTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "--wait 30s|true|0|lossy-0: broker 1 leads again",
-        "--wait 30s --max-loss 0|true|0|lossy-0: broker 1 leads again",
+        "--wait 30s|true|0|lossy-0: broker 1 was in sync and is leader again",
+        "--wait 30s --max-loss 0|true|0|lossy-0: broker 1 was in sync and is leader again",
         "--wait 1s|false|1|lossy-0: broker 3 leads",
-        "--wait 1s --max-loss 0|false|1|lossy-0: did not come back, and nobody may be elected",
+        "--wait 1s --max-loss 0|false|1|lossy-0: did not come back online, and no"
+            + " replica can be elected",
       })
   void wait_elects_what_did_not_come_back(String line, boolean back, int status, String said)
       throws Exception {
@@ -269,7 +271,8 @@ final class RecoveryTest {
     assertThat(run.status()).as(run.err()).isEqualTo(status);
     assertThat(run.out()).contains("safe-0: broker 2 leads");
     assertThat(run.out() + run.err()).contains(said);
-    assertThat(run.out().contains("alone-0: broker 1 leads again")).isEqualTo(back);
+    assertThat(run.out().contains("alone-0: broker 1 was in sync and is leader again"))
+        .isEqualTo(back);
     assertThat(rig.fake.elections().get(0)).containsExactly(SAFE);
   }
 
@@ -290,7 +293,7 @@ final class RecoveryTest {
     rig.terminal = true;
     Rig.Run run = recovering("--wait 30s");
     assertThat(run.err()).doesNotContain("Elect 0 leaders?");
-    assertThat(run.out()).contains("alone-0: broker 1 leads again");
+    assertThat(run.out()).contains("alone-0: broker 1 was in sync and is leader again");
   }
 
   @Test
@@ -350,8 +353,7 @@ final class RecoveryTest {
   void order_that_a_killed_run_left_is_put_back_once() {
     killed("fake-cluster");
     Rig.Run dry = rig.recovery("--restore-order", "@killed", "--dry-run");
-    assertThat(dry.out())
-        .isEqualTo("lossy-0: the order of its replicas can be put back to [1, 2, 3]\n");
+    assertThat(dry.out()).isEqualTo("lossy-0: its replica order can be restored to [1, 2, 3]\n");
     assertThat(order()).containsExactly(3, 2, 1);
     Rig.Run run = rig.recovery("--restore-order", "@killed", "--yes");
     assertThat(run.status()).as(run.err()).isZero();
@@ -368,10 +370,10 @@ final class RecoveryTest {
     var unused = rig.fake.assign(Map.of(LOSSY, List.of(2, 3, 1)));
     Rig.Run run = rig.recovery("--restore-order", "@killed", "--yes");
     assertThat(run.status()).isEqualTo(1);
-    assertThat(run.err()).contains("somebody changed its replicas since");
+    assertThat(run.err()).contains("its replicas were reassigned since");
     assertThat(order()).containsExactly(2, 3, 1);
     assertThat(rig.recovery("--restore-order", "@killed", "--yes").out())
-        .isEqualTo("No order of replicas was left changed.\n");
+        .isEqualTo("No replica order was left changed.\n");
   }
 
   @Test
@@ -379,7 +381,7 @@ final class RecoveryTest {
     killed("other");
     Rig.Run run = rig.recovery("--restore-order", "@killed", "--yes");
     assertThat(run.status()).isEqualTo(2);
-    assertThat(run.err()).contains("killed is a journal of the cluster other");
+    assertThat(run.err()).contains("killed is a journal of cluster other");
     assertThat(order()).containsExactly(3, 2, 1);
   }
 
@@ -461,7 +463,7 @@ final class RecoveryTest {
     rig.fake.freeze(3);
     Rig.Run run = rig.elect("--path-to-json-file", "@plan.json", "--yes");
     assertThat(run.status()).isEqualTo(1);
-    assertThat(run.err()).contains("Broker 3 does not say what its logs hold", "lossy-0: ");
+    assertThat(run.err()).contains("Broker 3 did not report its log offsets", "lossy-0: ");
     assertThat(run.out()).contains("safe-0: broker 2 leads", "1 elected, 0 had a leader, 1 failed");
     assertThat(leader(LOSSY)).isEmpty();
   }

@@ -66,7 +66,7 @@ final class SalvageCommandTest {
     assertThat(sound.out())
         .containsPattern("payments-3 +2 +1 +3 +3 +\\d+ B +1 +20")
         .contains("1 range with 3 records, ")
-        .endsWith("All files are sound.\n");
+        .endsWith("All files are intact.\n");
 
     Path file = directory.resolve("saved").resolve(FILE);
     byte[] content = Files.readAllBytes(file);
@@ -99,9 +99,9 @@ final class SalvageCommandTest {
       textBlock =
           """
           print                                        | <dir>
-          list @none                                  | none contains no salvaged records: name the directory
-          list @saved --broker 7                      | to see what it holds: bin/kafka-salvage list saved
-          produce @saved --yes                        | either --into-source-topic, to put
+          list @none                                  | none contains no salvaged records: specify the directory
+          list @saved --broker 7                      | to list its contents: bin/kafka-salvage list saved
+          produce @saved --yes                        | either --into-source-topic, to restore
           produce @saved --to-topic back              | add --yes
           produce @saved --to-topic back --yes        | --bootstrap-server is required
           produce @saved --to-topic back --yes --read-only | --read-only refuses

@@ -75,7 +75,7 @@ final class SalvageIT {
       assertThat(removed).hasSizeGreaterThan(500);
 
       assertThat(run(SalvageCommand::new, "list @saved --verify").out())
-          .endsWith("All files are sound.\n");
+          .endsWith("All files are intact.\n");
       assertThat(run(SalvageCommand::new, "print @saved").out().lines())
           .hasSizeGreaterThanOrEqualTo(removed.size());
       lab.admin()
@@ -130,8 +130,10 @@ final class SalvageIT {
                       .split(" ", -1));
       assertThat(elected.out()).contains("43 elected, 0 had a leader, 0 failed");
       assertThat(run(SalvageCommand::new, "collect @saved" + disks + cluster).out())
-          .contains("5 partitions have no other replica that is up")
-          .endsWith("All that brokers 3 and 4 would remove from these directories is saved.\n");
+          .contains("5 partitions have no other live replica")
+          .endsWith(
+              "All records that brokers 3 and 4 would truncate from these directories"
+                  + " are saved.\n");
       lab.startBroker(3);
       lab.startBroker(4);
       awaitInSync(lab, lab.brokerIds());
@@ -142,7 +144,7 @@ final class SalvageIT {
       String produce = "produce @saved --into-source-topic --yes" + cluster;
       assertThat(run(SalvageCommand::new, produce + " --dry-run").out())
           .startsWith("Dry run: 1,805 records of clickstream.raw, ")
-          .contains("to their own partitions.\nLeft out: 20 that another replica held too.");
+          .contains("to their source partitions.\nSkipped: 20 duplicated on another replica.");
       run(SalvageCommand::new, produce);
       assertThat(run(SalvageCommand::new, produce).out()).startsWith("0 records of ");
       Set<String> there = new TreeSet<>();
@@ -168,9 +170,9 @@ final class SalvageIT {
       asked.input = "y\n";
       Run refused = asked.run(UncleanRecoveryCommand::new, create.split(" ", -1));
       assertThat(refused.err())
-          .contains("ALL REPLICAS ARE LOST of 5 partitions", "type  empty 5 ", "nothing was sent");
+          .contains("ALL REPLICAS ARE LOST for 5 partitions", "type  empty 5 ", "nothing was sent");
       assertThat(run(UncleanRecoveryCommand::new, create + " --yes").out())
-          .contains("shipping.labels-0: begins anew on broker 1\n");
+          .contains("shipping.labels-0: recreated empty on broker 2; lost: unknown (broker 3)\n");
       assertThat(partitions(lab).filter(one -> one.leader() == null))
           .as("the others, but for the internal ones, still wait")
           .hasSize(39);

@@ -185,7 +185,7 @@ final class UserInputTest {
             + "{\"event\":\"reorder-sent\",\"from\":{\"a-b-0\":[2,3,1]},\"to\":{\"a-b-0\":[1,2,3]}}\n");
     rig.elect("--topic=a-b", "--partition=0", "--designated-leader=3", "--yes", "--journal=@j");
     assertThat(rig.fake.orders()).hasSize(2);
-    assertThat(recovery("--restore-order @j --dry-run").out()).contains("put back to [2, 3, 1]");
+    assertThat(recovery("--restore-order @j --dry-run").out()).contains("restored to [2, 3, 1]");
   }
 
   @ParameterizedTest
@@ -222,7 +222,7 @@ final class UserInputTest {
                     "--all-offline-partitions", "--automated-recovery", "--lost-brokers", " 1, 2 9")
                 .err())
         .containsSubsequence(
-            "WARNING: broker 2", "LIVE", "WARNING: broker 9", "UNKNOWN", "To go on")
+            "WARNING: broker 2", "LIVE", "WARNING: broker 9", "UNKNOWN", "To continue")
         .doesNotContain("WARNING: broker 1");
   }
 

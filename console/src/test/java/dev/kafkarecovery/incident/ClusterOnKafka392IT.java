@@ -23,7 +23,7 @@ final class ClusterOnKafka392IT extends ClusterContract {
     for (TopicPartition id : expected.keySet()) {
       Integer leader = expected.get(id).expectedLeader();
       leads(id, before.getOrDefault(id, leader));
-      assertThat(run.err().contains(id + ": nobody can be elected")).isEqualTo(leader == null);
+      assertThat(run.err().contains(id + ": no replica can be elected")).isEqualTo(leader == null);
     }
     Map<TopicPartition, Integer> after = leaders();
     Path journal = folder.resolve("second.jsonl");

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.TopicPartition;
+import java.nio.file.DirectoryStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
@@ -76,9 +78,13 @@ final class ClusterOnKafka440IT extends ClusterContract {
   void console_elects_the_leader_that_was_chosen_there() throws Exception {
     try (Shell shell = new Shell(folder)) {
       console(shell, "payments.settlement-3", "elect 1");
-      shell.await("These elections are over").press("Escape").await("led again");
+      shell.await("Run finished").press("Escape").await("NEXT STEP").await("back online");
       shell.type("q").await("status=0");
-      assertThat(shell.screen()).contains("payments.settlement-3");
+      assertThat(shell.screen()).contains("## Notes", "console.jsonl");
+    }
+    try (DirectoryStream<Path> reports = Files.newDirectoryStream(folder, "report-*.md")) {
+      assertThat(Tool.text(reports.iterator().next()))
+          .containsPattern("## payments.settlement\n[^#]*\\| 3 \\|.* broker 1 elected");
     }
     leads(new TopicPartition("payments.settlement", 3), 1);
   }
@@ -107,7 +113,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
             .formatted(Shell.CONSOLE, lab.bootstrapServers(), folder.resolve("console.jsonl")));
     shell.await("PARTITIONS").type("/" + partition).press("Enter");
     shell.await("  " + partition + "  ").type("jo").await("New leader of " + partition);
-    shell.type("k").press("Enter").type("c").await("To elect, type").type(answer).press("Enter");
+    shell.type("k").press("Enter").type("c").await("Type  " + answer).type(answer).press("Enter");
   }
 
   @Test

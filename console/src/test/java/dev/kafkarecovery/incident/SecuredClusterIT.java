@@ -156,12 +156,12 @@ final class SecuredClusterIT {
     viewerMay(AclPermissionType.ALLOW, AclOperation.READ);
     Tool.Run refused = run(viewer, ALL, "--automated-recovery", "--yes");
     assertThat(refused.status()).isEqualTo(1);
-    assertThat(refused.err()).contains("the right ALTER on the cluster is missing");
+    assertThat(refused.err()).contains("missing ALTER permission on the cluster");
 
     viewerMay(AclPermissionType.DENY, AclOperation.DESCRIBE);
     Tool.Run blind = run(viewer, "--show-replica-info");
     assertThat(blind.status()).isEqualTo(1);
-    assertThat(blind.err()).contains("There may be offline partitions that this user is not shown");
+    assertThat(blind.err()).contains("There may be offline partitions hidden from this user");
   }
 
   @Test

@@ -43,7 +43,7 @@ class GoldenScreensTest {
   void screens_are_as_they_were_looked_at(Scene scene) throws IOException {
     ConsoleRig console = scene.show(FOLDER, /* ascii= */ false);
     StringBuilder text = new StringBuilder(console.text());
-    if (scene.ordinal() <= Scene.PARTITION.ordinal() || scene == Scene.REVIEW_WITH_LOSS) {
+    if (scene.ordinal() <= Scene.DISK_PARTITION.ordinal() || scene == Scene.REVIEW_WITH_LOSS) {
       text.append(console.window(80, 24).text()).append(console.window(200, 50).text());
     }
     if (scene == Scene.MAIN) {
@@ -101,5 +101,19 @@ class GoldenScreensTest {
           .as("%s, line %d; -Dgolden.update=true writes it anew", file, i + 1)
           .isEqualTo(i < before.size() ? before.get(i) : "(the end)");
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"80,24", "100,30"})
+  void numbers_and_unknown_losses_are_not_cut_off(int width, int height) {
+    assertThat(Scene.DISKS.show(FOLDER, /* ascii= */ false).window(width, height).text())
+        .contains("20 records + unknown", "log damaged on 5", "keep 4 down, elect")
+        .doesNotContainPattern("\\S…");
+    assertThat(Scene.DISK_PARTITION.show(FOLDER, /* ascii= */ false).window(width, height).text())
+        .contains(
+            "12,000,000,100",
+            "stopped, on disk",
+            "truncates 90 records",
+            "more lines: press enter");
   }
 }

@@ -135,7 +135,7 @@ class KeysTest {
     console.cluster.lead(FIRST, OptionalInt.of(105));
     console.look();
     assertThat(console.typeAhead("escape", "o").text())
-        .contains("There is no partition to do this with.");
+        .contains("No offline partition is selected.");
   }
 
   @Test
@@ -156,8 +156,8 @@ class KeysTest {
   void nobody_says_that_all_brokers_answered_where_none_did() {
     assertThat(show(Scene.NOT_CONNECTED).press("l").text())
         .contains("No broker answers at b1:9092")
-        .doesNotContain("all brokers answered");
-    assertThat(show(Scene.CONNECTING).press("l").text()).doesNotContain("all brokers answered");
+        .doesNotContain("all brokers responded");
+    assertThat(show(Scene.CONNECTING).press("l").text()).doesNotContain("all brokers responded");
   }
 
   @Test
@@ -202,7 +202,7 @@ class KeysTest {
     console.press("c", "y", "escape", "enter", "down");
     console.look();
     assertThat(console.row("▶")).contains("✖ the cluster refused it");
-    assertThat(console.press("c", "y", "escape").row("led again")).contains("1 led again");
+    assertThat(console.press("c", "y", "escape").row("back online")).contains("1 back online");
   }
 
   @Test
@@ -214,11 +214,11 @@ class KeysTest {
   @Test
   void a_report_that_nobody_waited_for_can_be_read_later() {
     ConsoleRig console = show(Scene.ELECTING);
-    assertThat(console.text()).contains("The elections go on if you go back.");
+    assertThat(console.text()).contains("The run continues if you go back.");
     console.press("escape");
     console.held = false;
     console.text();
-    assertThat(console.text()).contains("The elections are over: l shows the report.");
+    assertThat(console.text()).contains("The run has finished: l shows the report.");
     assertThat(console.press("l").text()).contains("2 of 33 partitions are back online");
   }
 
@@ -275,13 +275,13 @@ class KeysTest {
   void leaving_ends_the_making_of_empty_replicas_and_the_report_tells_it() {
     ConsoleRig console = show(Scene.BEGIN_ANEW);
     console.held = true;
-    assertThat(console.press("empty 1", "enter", "escape", "q").text()).contains("Leave?");
+    assertThat(console.press("empty 1", "enter", "escape", "q").text()).contains("Quit?");
     console.press("y");
     console.session.changes().stop();
     console.work();
     assertThat(console.cluster.orders()).isEmpty();
     assertThat(console.session.changes().report())
-        .anyMatch(line -> line.contains("still offline, was not sent"));
+        .anyMatch(line -> line.contains("still offline, not sent"));
     assertThat(console.session.changes().failed()).isTrue();
   }
 
@@ -302,12 +302,13 @@ class KeysTest {
 
   @Test
   void running_elections_are_not_stopped_with_the_process() {
-    assertThat(show(Scene.ELECTING).press("^z").text()).contains("Not stopped: elections run");
+    assertThat(show(Scene.ELECTING).press("^z").text())
+        .contains("Cannot suspend while elections are running");
   }
 
   @Test
   void a_saved_snapshot_reads_no_disks() {
-    assertThat(show(Scene.SAVED).press("b", "d").text()).contains("no disk is read");
+    assertThat(show(Scene.SAVED).press("b", "d").text()).contains("Disks cannot be added");
   }
 
   @Test
@@ -334,7 +335,7 @@ class KeysTest {
         .containsExactly(org.assertj.core.groups.Tuple.tuple(FIRST, 101, "Ann said so"));
 
     ConsoleRig other = ledger("enter", "i", "^u", plan, "enter");
-    assertThat(other.text()).contains("Took 1 of 1 election from " + plan);
+    assertThat(other.text()).contains("Imported 1 of 1 election from " + plan);
     assertThat(other.row("ledger-0")).contains("✔", "101 (yours)", "note: Ann said so");
     assertThat(other.press("q").status()).hasValue(0);
   }
@@ -343,7 +344,7 @@ class KeysTest {
   void a_plan_saves_only_the_choices_that_are_in_it() {
     ConsoleRig console = show(Scene.LEADER_CHOSEN).press("down", "o", "up", "up", "enter", "e");
     console.press("^u", folder.resolve("plan.json").toString(), "enter", "q");
-    assertThat(console.text()).contains("Your leaders and notes are in no file.");
+    assertThat(console.text()).contains("Quit without saving your overrides and notes?");
   }
 
   @Test

@@ -5,6 +5,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster.Call;
 import java.nio.file.Path;
@@ -17,6 +18,12 @@ enum Scene {
   MAIN(),
   GROUP("down", "enter", "down", "down", "down", "down"),
   PARTITION("down", "enter", "down", "enter"),
+  DISKS(Scene::readDisks),
+  DISK_PARTITION(
+      console -> {
+        readDisks(console);
+        console.press("/", "orders", "enter", "end");
+      }),
   OTHER_LEADER("down", "enter", "down", "o", "up", "up"),
   OTHER_LEADER_OF_GROUP("down", "down", "o"),
   LEADER_CHOSEN("down", "enter", "down", "o", "up", "up", "enter"),
@@ -95,6 +102,17 @@ enum Scene {
     console.cluster.refuse(
         new TopicPartition("billing.invoices", 1), "CLUSTER_AUTHORIZATION_FAILED");
     console.press("c", "y");
+  }
+
+  /** The disks of brokers 3, 4 and 5 were read: one is intact, one lost a log, one is damaged. */
+  private static void readDisks(ConsoleRig console) {
+    console.cluster.put(
+        partition("orders", 0).alive(1, "0:12000000010").onDisk(3, "0:12000000100").isr(3),
+        partition("payments", 0).alive(1, "0:100").notOnDisk(4, Reason.NO_REPLICA).isr(4),
+        partition("audit", 0).alive(1, "0:100").damagedDisk(5, "0:120").isr(5),
+        partition("sessions", 0).alive(2, "0:100").onDisk(3, "0:100").isr(3),
+        partition("clicks", 0).alive(2, "0:100").notOnDisk(6, Reason.NOT_SUPPLIED).isr(6));
+    console.look();
   }
 
   private static void loseConnection(ConsoleRig console) {

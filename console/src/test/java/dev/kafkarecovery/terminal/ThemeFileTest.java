@@ -71,9 +71,9 @@ class ThemeFileTest {
 
   @ParameterizedTest
   @CsvSource({
-    "ofline.fg=red,a theme has no 'ofline.fg'",
-    "offline.fg=rde,'offline.fg: ''rde'' is no colour: #rrggbb, a name of the palette, or terminal'",
-    "loss.style=blinking,'loss.style: ''blinking'' is no style: bold, underline or reverse'"
+    "ofline.fg=red,unknown theme key 'ofline.fg'",
+    "offline.fg=rde,'offline.fg: ''rde'' is not a colour: #rrggbb, a palette name, or terminal'",
+    "loss.style=blinking,'loss.style: ''blinking'' is not a style: bold, underline or reverse'"
   })
   void a_mistake_is_named_with_its_file_and_what_would_be_right(String line, String words)
       throws IOException {

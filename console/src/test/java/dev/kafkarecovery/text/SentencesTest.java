@@ -107,8 +107,8 @@ class SentencesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "NOT_RESPONDING,replicas do not answer",
-    "NOT_AUTHORIZED,no right to read logs",
+    "NOT_RESPONDING,replicas not responding",
+    "NOT_AUTHORIZED,no READ permission",
     "FAILED,logs cannot be read"
   })
   void what_keeps_logs_from_being_read_is_named(Observed.Reason reason, String cause) {
@@ -123,12 +123,14 @@ class SentencesTest {
     PartitionState lossy = one().alive(1, "1:10").dead(4).dead(5).isr(5).build();
     Decision decision = RecoveryPlanner.SNAPSHOT_ONLY.decide(lossy);
     assertThat(String.join(" ", DecisionText.sentences(decision, RECOVERY)))
-        .contains("Broker 4 may have a part of what is lost, and removes it if another leads.");
+        .contains(
+            "Broker 4 may have some of the lost records, and truncates them if another"
+                + " replica is elected.");
     assertThat(ReplicaText.ifLeads(lossy, 1, decision.loss(), lossy.replica(4).orElseThrow()))
-        .isEqualTo("may have a part of it");
+        .isEqualTo("may have some records");
     PlannedElection election = PlannedElection.of(lossy, 1, Set.of(), "");
     assertThat(String.join(" ", new PlanSummary(List.of(election)).sentences(List.of(decision))))
-        .contains("Bring broker 5 back first if you can", "Else bring broker 4 back first");
+        .contains("Bring broker 5 back first if you can", "Otherwise bring broker 4 back first");
   }
 
   /** The console groups by cause, and shows the next step of the first one. */

@@ -1,0 +1,30 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.execute.OrderResult;
+import java.nio.file.Path;
+
+/** Messages about restoring the replica order after an interrupted run. */
+public final class OrderText {
+  public static final String NOTHING_TO_RESTORE = "No replica order was left changed.";
+
+  private OrderText() {}
+
+  public static String leftChanged(
+      boolean mayBeRunning, int partitions, String connectionOptions, Path journal) {
+    return ("%s left %s with a changed replica order. To restore it:"
+            + " bin/kafka-unclean-recovery.sh %s --restore-order %s")
+        .formatted(
+            mayBeRunning ? "An earlier run, or one still in progress," : "An earlier run",
+            Words.count(partitions, "partition"),
+            connectionOptions,
+            Words.path(journal));
+  }
+
+  public static String question(long count) {
+    return "Restore the replica order of %s?".formatted(Words.count(count, "partition"));
+  }
+
+  public static String restorable(OrderResult result) {
+    return "%s: its replica order can be restored to %s".formatted(result.id(), result.before());
+  }
+}

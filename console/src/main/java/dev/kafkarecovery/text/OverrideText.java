@@ -1,0 +1,47 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.plan.DataLoss;
+
+/** Messages about choosing another leader than the recommended one. */
+public final class OverrideText {
+  public static final String CHECK = "check your overrides";
+  public static final String NOT_ELECTABLE = "not electable for any of these now";
+
+  private OverrideText() {}
+
+  public static String designated(int broker, DataLoss loss) {
+    return "The plan designates broker %d; data loss: %s. The recommendation follows."
+        .formatted(broker, DecisionText.loss(loss));
+  }
+
+  public static String chosen(int leader, DataLoss loss) {
+    return "You chose broker %d. Data loss: %s.".formatted(leader, DecisionText.loss(loss));
+  }
+
+  public static String cannotLead(int broker) {
+    return "Broker %d cannot lead any of these now.".formatted(broker);
+  }
+
+  public static String partlyChosen(int broker, int chosen, int total) {
+    return "Broker %d is chosen for %s of %s. Nothing is elected yet."
+        .formatted(broker, Words.number(chosen), Words.count(total, "partition"));
+  }
+
+  public static String groupLoss(String loss, int partitions) {
+    return "%s, as leader of %s".formatted(loss, Words.count(partitions, "partition"));
+  }
+
+  /** Empty if no record is known to be lost. */
+  public static String warning(DataLoss loss) {
+    if (loss.lost().orElse(0) == 0) {
+      return "";
+    }
+    return loss.revived() > 0
+        ? "This replaces %s with %s that an earlier election had abandoned."
+            .formatted(
+                DecisionText.records(loss, loss.lost().getAsLong(), "current record"),
+                Words.number(loss.revived()))
+        : "Lost: %s that another replica has."
+            .formatted(DecisionText.records(loss, loss.lost().getAsLong(), "current record"));
+  }
+}

@@ -1,0 +1,73 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.ExecutionListener.Step;
+import dev.kafkarecovery.execute.RecoveryReport;
+import dev.kafkarecovery.workflow.Proposal;
+import java.nio.file.Path;
+import java.time.Duration;
+
+/** The progress and outcome of a run, in the tools and the console. */
+public final class RunText {
+  public static final String BEING_ELECTED = "being elected";
+  public static final String RESULT_UNKNOWN = "the command ended before this was known";
+  public static final String NOT_CONFIRMED = "Not confirmed; nothing was sent.";
+  public static final String NOTHING_TO_SEND = "Nothing can be sent";
+  public static final String FINISHED = "The run has finished: l shows the report.";
+  public static final String CONTINUES =
+      "The run continues if you go back. Press l there for the report.";
+  public static final String VERIFYING = "has a leader; being verified";
+  public static final String NOT_VERIFIED = "elected, but the leader did not respond in time";
+  public static final String INTERRUPTED = "The run was interrupted. Check these partitions again.";
+  public static final String CHECKING_CLIENTS = "Checking consumer groups and transactions ...";
+
+  private RunText() {}
+
+  public static String nothingSent(Exception cause) {
+    return "Nothing was sent: " + cause.getMessage();
+  }
+
+  public static String waiting(Duration limit, int partitions) {
+    return "Waiting at most %s for the in-sync replicas of %s."
+        .formatted(Words.duration(limit), Words.count(partitions, "partition"));
+  }
+
+  public static String stillOffline(TopicPartition id) {
+    return id + ": did not come back online, and no replica can be elected";
+  }
+
+  public static String salvaged(Path directory) {
+    return "salvaged records: bin/kafka-salvage list " + Words.path(directory);
+  }
+
+  public static String running(Proposal proposal) {
+    int count = proposal.plan().elections().size();
+    return proposal.newReplicas().isEmpty()
+        ? "Electing " + Words.count(count, "leader")
+        : "Recreating " + Words.count(count, "partition");
+  }
+
+  public static String finished(int offline) {
+    return offline == 0
+        ? "Run finished"
+        : "Run finished; %s still offline".formatted(Words.count(offline, "partition"));
+  }
+
+  public static String step(Step step) {
+    return switch (step) {
+      case CHECKING -> "Rechecking the partitions ...";
+      case SAVING_RECORDS -> "Salvaging the records that will be truncated ...";
+      case WAITING -> "Waiting for brokers that are starting ...";
+      case ELECTING -> "Electing ...";
+      case VERIFYING -> "Waiting for the new leaders to respond ...";
+    };
+  }
+
+  public static String progress(int done, int total) {
+    return "Done: %s of %s.".formatted(Words.number(done), Words.number(total));
+  }
+
+  public static String totals(RecoveryReport report, Proposal proposal) {
+    return "This run: %s.".formatted(ResultText.totals(report, proposal));
+  }
+}
