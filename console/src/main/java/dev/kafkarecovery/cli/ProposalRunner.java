@@ -91,6 +91,10 @@ final class ProposalRunner {
         List<ElectionResult> results = workflow.dryRun(proposal);
         results.forEach(result -> settle(result, proposal));
         printResults();
+        Set<TopicPartition> unplanned = new TreeSet<>(wait.partitions());
+        elections.forEach(one -> unplanned.remove(one.id()));
+        warn(unplanned.stream().map(RunText::onlyByWaiting).toList());
+        success &= unplanned.isEmpty();
         int ready = elections.size() + proposal.unsent().size() - results.size();
         output.line(text.dryRun(ready));
       } else if (elections.isEmpty() || options.yes() || confirmed(proposal, text)) {

@@ -77,7 +77,10 @@ public final class SalvageCommand implements Callable<Integer> {
     @Option(names = "--broker", paramLabel = "<id>", description = "Only records from this broker.")
     private @Nullable Integer broker;
 
-    Salvage read() {
+    Salvage read(Environment environment) {
+      Salvage.runFolders(directory).stream()
+          .map(SalvageText::notIncluded)
+          .forEach(new Output(environment, Output.Format.table)::error);
       Salvage all = Salvage.read(directory);
       List<SavedRange> chosen =
           all.ranges().stream()
@@ -121,7 +124,7 @@ public final class SalvageCommand implements Callable<Integer> {
       @Mixin LegacyOptions.Verbose unused,
       @Mixin Choice choice) {
     Output output = new Output(environment, format);
-    Salvage salvage = choice.read();
+    Salvage salvage = choice.read(environment);
     output.lines(SalvageText.table(salvage));
     output.line(
         "%s, from cluster %s"
@@ -167,7 +170,7 @@ public final class SalvageCommand implements Callable<Integer> {
       @Mixin LegacyOptions.Verbose unused,
       @Mixin Choice choice) {
     Output output = new Output(environment, Output.Format.json);
-    Salvage salvage = choice.read();
+    Salvage salvage = choice.read(environment);
     Set<LeftOut> unwanted =
         version.isOne() ? Set.of() : withMarkers ? Set.of(LeftOut.NOT_TRUNCATED) : UNWANTED;
     int status = ExitStatus.FINE;
@@ -211,6 +214,6 @@ public final class SalvageCommand implements Callable<Integer> {
           "bin/kafka-salvage produce <dir> (--into-source-topic | --to-topic <topic>)%n"
               + "         --bootstrap-server <host:port,...> [options]")
   int produce(@Mixin ProduceRun run, @Mixin Choice choice) throws InterruptedException {
-    return run.call(environment, choice.read());
+    return run.call(environment, choice.read(environment));
   }
 }

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.text.RunText;
@@ -16,6 +17,7 @@ import dev.kafkarecovery.workflow.Proposal;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.SalvageTarget;
 import dev.kafkarecovery.workflow.Workflow;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -64,7 +66,8 @@ final class Changes {
       return;
     }
     String name = session.clusterName();
-    if (!clusterId.equals(snapshot.clusterId())) {
+    boolean first = !clusterId.equals(snapshot.clusterId());
+    if (first) {
       clusterId = snapshot.clusterId();
       IncidentLog log = new IncidentLog(setup.journals(), clusterId);
       context =
@@ -82,20 +85,11 @@ final class Changes {
                               /* folderPerRun= */ true,
                               setup.settings().electWithoutSalvage())),
               ExecutionSettings.DEFAULT);
-      background.execute(() -> load(log, name));
     }
     RecoveryContext current = context();
-    current.log().observe(snapshot);
-    if (!returned.isEmpty() && session.readOnly().isEmpty()) {
-      background.execute(
-          () -> {
-            try {
-              current.returned(returned, snapshot.takenAt());
-              writeReport(current, name);
-            } catch (FileException e) {
-              app.post(() -> incident.event(ReportText.notRecorded(e)));
-            }
-          });
+    List<IncidentEvent.Offline> outages = current.log().observe(snapshot);
+    if (first || !outages.isEmpty() || !returned.isEmpty()) {
+      background.execute(() -> witness(current, outages, returned, snapshot.takenAt(), name));
     }
   }
 
@@ -181,9 +175,22 @@ final class Changes {
     }
   }
 
-  private synchronized void load(IncidentLog log, String name) {
-    if (report.isEmpty()) {
-      log.report().ifPresent(found -> report = new ReportText(found, name).summary());
+  /** Journals what was seen, unless read-only, and brings the report up to date. */
+  private synchronized void witness(
+      RecoveryContext current,
+      List<IncidentEvent.Offline> outages,
+      List<ElectionResult> returned,
+      Instant at,
+      String name) {
+    try {
+      current.witnessed(outages, returned, at);
+    } catch (FileException e) {
+      app.post(() -> incident.event(ReportText.notRecorded(e)));
+    }
+    if (!returned.isEmpty() && !current.readOnly()) {
+      writeReport(current, name);
+    } else {
+      current.log().report().ifPresent(found -> report = new ReportText(found, name).summary());
     }
   }
 

@@ -140,6 +140,7 @@ final class PartitionTable {
     groups.entrySet().stream()
         .sorted(
             Comparator.comparing((Map.Entry<Situation, Group> one) -> one.getValue().kind())
+                .thenComparing(one -> one.getKey().step() != Situation.Step.ELECT_WITHOUT_LOSS)
                 .thenComparing(one -> timeLeft(one.getValue().decisions().get(0)))
                 .thenComparing(one -> -one.getValue().decisions().size())
                 .thenComparing(one -> one.getValue().decisions().get(0).id()))

@@ -6,6 +6,7 @@ import dev.kafkarecovery.plan.Impact;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,6 +37,25 @@ final class ImpactText {
 
   /** {@code 100-129}, or {@code from 100} where the end is unknown. */
   static String offsets(Impact impact) {
+    long older = impact.loss().older();
+    if (older == 0) {
+      return tail(impact);
+    }
+    return (impact.fromOffset().isEmpty() ? "" : tail(impact) + ", and ")
+        + Words.number(older)
+        + " before the new log start";
+  }
+
+  /** The records of an abandoned history that become current again; empty if there are none. */
+  static Optional<String> revived(DataLoss loss) {
+    return loss.revived() == 0
+        ? Optional.empty()
+        : Optional.of(
+            "Visible to consumers again: %s that an earlier election had dropped."
+                .formatted(DecisionText.records(loss, loss.revived(), "abandoned record")));
+  }
+
+  private static String tail(Impact impact) {
     if (impact.fromOffset().isEmpty()) {
       return impact.loss().none() ? "-" : "unknown";
     }

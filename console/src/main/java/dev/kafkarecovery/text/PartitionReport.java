@@ -53,6 +53,7 @@ public final class PartitionReport {
     byCause.values().stream()
         .sorted(
             Comparator.comparing((List<Decision> group) -> group.get(0).kind())
+                .thenComparing(group -> !group.get(0).loss().none())
                 .thenComparing(group -> -group.size())
                 .thenComparing(group -> group.get(0).id()))
         .forEach(

@@ -130,6 +130,8 @@ public final class ProposalText {
     choices.forEach(
         (choice, ids) ->
             remarks.add("%s: %s".formatted(Words.few(ids), ImpactText.choice(choice))));
+    ImpactText.revived(DataLoss.sum(elections.stream().map(PlannedElection::loss).toList()))
+        .ifPresent(remarks::add);
     summary.abandoned().ifPresent(remarks::add);
     proposal
         .salvageDirectory()

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,7 +37,7 @@ public record ReportText(IncidentReport report, String cluster) {
   public String status() {
     List<Outage> latest = report.latest();
     if (latest.isEmpty()) {
-      return "The journals record no offline partition.";
+      return "0 partitions were seen offline.";
     }
     long online = latest.stream().filter(one -> one.backOnlineAt().isPresent()).count();
     long offline = latest.stream().filter(one -> one.state() == Outage.State.OFFLINE).count();
@@ -62,7 +63,8 @@ public record ReportText(IncidentReport report, String cluster) {
 
   /** A few lines for each topic, with headings marked as in Markdown. */
   public List<String> summary() {
-    List<String> lines = new ArrayList<>(List.of("# " + title(), "", status()));
+    List<String> lines =
+        new ArrayList<>(List.of("# " + title(), "", "By the journals, " + status()));
     for (Topic topic : topics()) {
       lines.addAll(List.of("", "## " + topic.topic()));
       facts(topic, 5).forEach(fact -> lines.add("- " + fact));
@@ -157,9 +159,14 @@ public record ReportText(IncidentReport report, String cluster) {
           "Saved: %s, counting each replica's copy."
               .formatted(
                   Words.count(
-                      topic.saved().stream().mapToLong(one -> one.span().records()).sum(),
+                      topic.saved().stream()
+                          .map(IncidentEvent.Saved::span)
+                          .distinct()
+                          .mapToLong(RecordSpan::records)
+                          .sum(),
                       "record")));
     }
+    foundLater(topic, facts);
     if (!topic.restored().isEmpty()) {
       facts.add(
           "Restored: %s."
@@ -246,11 +253,41 @@ public record ReportText(IncidentReport report, String cluster) {
           "Not verified: %s that the new leaders have only in tiered storage. Kafka may have deleted some of them too."
               .formatted(Words.count(atRisk, "offset")));
     }
+    ImpactText.revived(counted).ifPresent(facts::add);
     if (counted.abandoned() > 0) {
       facts.add(
           "Also truncated: %s that an earlier election had dropped."
               .formatted(DecisionText.records(counted, counted.abandoned(), "abandoned record")));
     }
+  }
+
+  /** What a disk that was unread at the election turned out to hold. */
+  private static void foundLater(Topic topic, List<String> facts) {
+    Map<Integer, List<Integer>> unread = new HashMap<>();
+    topic
+        .latest()
+        .forEach(
+            outage ->
+                outage
+                    .impact()
+                    .ifPresent(
+                        impact -> unread.put(outage.partition(), impact.loss().unreadBrokers())));
+    topic.saved().stream()
+        .map(IncidentEvent.Saved::span)
+        .distinct()
+        .filter(
+            span ->
+                unread
+                    .getOrDefault(span.partition().partition(), List.of())
+                    .contains(span.broker()))
+        .collect(
+            Collectors.groupingBy(
+                RecordSpan::broker, TreeMap::new, Collectors.summingLong(RecordSpan::records)))
+        .forEach(
+            (broker, records) ->
+                facts.add(
+                    "Broker %d was not read at the election, but %s that it would truncate %s saved."
+                        .formatted(broker, Words.count(records, "record"), Words.are(records))));
   }
 
   private static void clients(Topic topic, int named, List<String> facts) {
@@ -380,7 +417,7 @@ public record ReportText(IncidentReport report, String cluster) {
                   Words.brokers(lost),
                   lost.stream().map(String::valueOf).collect(Collectors.joining(","))));
     }
-    report.notes().forEach(note -> notes.add(ResultText.note(note)));
+    report.notes().forEach(note -> notes.add("During a run: " + ResultText.note(note)));
     report.orders().forEach(order -> notes.add(ResultText.order(order)));
     report.topics().stream()
         .flatMap(topic -> topic.saved().stream())

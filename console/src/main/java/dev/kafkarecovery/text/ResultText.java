@@ -132,7 +132,7 @@ public final class ResultText {
   private static String byItself(int leader, PartitionState seen, ResultCode code) {
     DataLoss loss = DataLoss.of(seen, leader, Set.of());
     if (!seen.lastInSync().contains(leader)) {
-      return "the controller elected broker %d, which was not in sync; lost: %s"
+      return "broker %d was not in sync and was elected from elsewhere; lost: %s"
           .formatted(leader, DecisionText.loss(loss));
     }
     if (seen.log(leader).filter(log -> log.endOffset() == 0).isPresent()) {

@@ -70,4 +70,9 @@ public final class RunText {
   public static String totals(RecoveryReport report, Proposal proposal) {
     return "This run: %s.".formatted(ResultText.totals(report, proposal));
   }
+
+  /** A dry run's finding for a partition that is waited for and has no allowed election. */
+  public static String onlyByWaiting(TopicPartition id) {
+    return id + ": stays offline unless its broker returns during the wait";
+  }
 }

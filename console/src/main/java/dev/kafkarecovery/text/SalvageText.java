@@ -11,6 +11,7 @@ import dev.kafkarecovery.text.TextTable.Align;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -124,5 +125,11 @@ public final class SalvageText {
     } catch (CharacterCodingException e) {
       return Map.of("base64", bytes.get());
     }
+  }
+
+  /** Names a folder inside the chosen directory that the command does not read. */
+  public static String notIncluded(Path runFolder) {
+    return "NOT INCLUDED: the console saved more records in %s. Run the same command on that directory too."
+        .formatted(Words.path(runFolder));
   }
 }

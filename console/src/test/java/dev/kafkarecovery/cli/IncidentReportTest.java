@@ -127,7 +127,7 @@ final class IncidentReportTest {
     rig.cluster.put(partition("t", 0).onDisk(3, "0:100").alive(1, "0:100").isr(3), losing30(1));
     console.look();
 
-    assertThat(console.press()).doesNotContain("elect now");
+    assertThat(console.press()).doesNotContain("elect now", "loses nothing");
     assertThat(console.press("escape")).contains("elect now", "30 records");
   }
 
@@ -144,5 +144,25 @@ final class IncidentReportTest {
 
     assertThat(console.press("o")).contains("removes broker 2");
     assertThat(console.press("down", "enter", "escape", "c")).doesNotContain("override");
+  }
+
+  @Test
+  void outage_that_a_console_only_saw_replaces_the_all_clear() {
+    rig.cluster.put(losing30(0));
+    rig.recover();
+    rig.cluster.put(losing30(1));
+    rig.console().press();
+
+    assertThat(rig.console("--read-only").press("l")).contains("1 is STILL OFFLINE");
+  }
+
+  @Test
+  void salvage_commands_name_the_folders_of_the_console() {
+    rig.cluster.put(losing30(0));
+    rig.console("--salvage-dir", "@saved").press("c", "elect 1", "enter");
+    rig.tools.variables.put("BARE", "");
+
+    assertThat(rig.tools.run(SalvageCommand::new, "list", "@saved").err())
+        .contains("NOT INCLUDED", "saved/20261129T120431Z-1");
   }
 }

@@ -3,14 +3,20 @@ package dev.kafkarecovery.cli;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -63,9 +69,22 @@ final class ParityTest {
         .isNotEmpty()
         .allSatisfy(
             row -> assertThat(shown).contains(row.replace("INC-7", "").replaceAll(" +", " ")));
-    assertThat(console.state(".jsonl")).isEqualTo(tools.state(".jsonl"));
+    assertThat(events(console)).isEqualTo(events(tools));
     assertThat(console.state(".md")).isEqualTo(tools.state(".md"));
     assertThat(console.report()).isEqualTo(tools.report());
+  }
+
+  /** Requests and events in their order. The console notes outages sooner, so those form a set. */
+  private static List<Collection<JsonNode>> events(WorkflowRig rig) throws IOException {
+    List<JsonNode> ordered = new ArrayList<>();
+    Set<JsonNode> outages = new HashSet<>();
+    for (String text : rig.state(".jsonl").lines().toList()) {
+      JsonNode line = new ObjectMapper().readTree(text);
+      for (JsonNode event : line.has("events") ? line.get("events") : List.of(line)) {
+        (event.path("type").asText().equals("offline") ? outages : ordered).add(event);
+      }
+    }
+    return List.of(ordered, outages);
   }
 
   private Rig answering(String answer) {

@@ -85,7 +85,7 @@ final class ProductionIT {
       int groups = (int) shell.screen().lines().filter(line -> line.contains("▸")).count();
       shell.type(" j".repeat(groups)).await(truth.lost().size() + " selected");
       shell.type("c").await("elect " + losing);
-      shell.type("elect " + losing).press("Enter").await("These elections are over");
+      shell.type("elect " + losing).press("Enter").await("Run finished");
       shell.press("Escape").await("PARTITIONS").type("q").await("status=0");
 
       assertReport(truth);

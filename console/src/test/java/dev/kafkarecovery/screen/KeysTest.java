@@ -288,6 +288,7 @@ class KeysTest {
   @Test
   void without_a_journal_no_partition_begins_anew() throws IOException {
     ConsoleRig console = show(Scene.BEGIN_ANEW);
+    Files.delete(console.journal);
     Files.createDirectory(console.journal);
     assertThat(console.press("empty 1", "enter").text()).contains("Nothing was sent: the journal");
     assertThat(console.session.incident().ledAgain()).isEmpty();

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -61,12 +62,12 @@ public record JournalStore(Optional<Path> chosen, Path folder, Path fallback, Cl
 
   /** The chosen journal and those of the last 14 days. */
   public List<Path> recent() {
+    Set<Path> seen = new HashSet<>();
     return Stream.concat(
             Stream.of(folder, fallback)
                 .flatMap(one -> JournalFolder.recent(one, clock.instant()).stream()),
             written().stream())
-        .map(file -> file.toAbsolutePath().normalize())
-        .distinct()
+        .filter(file -> seen.add(file.toAbsolutePath().normalize()))
         .toList();
   }
 

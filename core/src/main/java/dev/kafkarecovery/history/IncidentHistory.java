@@ -66,9 +66,7 @@ public final class IncidentHistory {
 
   /** Takes in events that were just appended to a journal. */
   public void add(Path journal, Instant at, List<IncidentEvent> events) {
-    take(
-        new HistoryReader.Line(
-            journal.toAbsolutePath().normalize(), at, "", events, Set.of(), Set.of()));
+    take(new HistoryReader.Line(journal, at, "", events, Set.of(), Set.of()));
   }
 
   private void take(HistoryReader.Line line) {

@@ -17,7 +17,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.utils.Utils;
 
@@ -25,9 +24,6 @@ import org.apache.kafka.common.utils.Utils;
 final class Manifest implements AutoCloseable {
   /** Not the manifest itself: a process that closes a file that it has read loses its lock. */
   private static final String LOCK = "lock";
-
-  /** The folder of a console's run, and what a new volume comes with. */
-  private static final Pattern NEIGHBOUR = Pattern.compile("\\d{8}T\\d{6}Z-\\d+|lost\\+found");
 
   private final Path directory;
   private final FileChannel lock;
@@ -121,7 +117,8 @@ final class Manifest implements AutoCloseable {
           other ->
               !other.endsWith(LOCK)
                   && !other.endsWith(Salvage.MANIFEST)
-                  && !NEIGHBOUR.matcher(String.valueOf(other.getFileName())).matches())) {
+                  && !other.endsWith("lost+found")
+                  && !Salvage.isRunFolder(other))) {
         throw new SalvageException(
             "%s contains other files: use a new or empty directory".formatted(directory));
       }

@@ -1,8 +1,11 @@
 package dev.kafkarecovery.salvage;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What a salvage directory holds, by its manifest: JSON lines, first {@link Header}, then a {@link
@@ -53,5 +56,19 @@ public record Salvage(
         .map(file -> BatchSummary.fault(replica.resolve(file.name()), file))
         .flatMap(Optional::stream)
         .toList();
+  }
+
+  /** The salvage directories that runs of the console made inside a directory. */
+  public static List<Path> runFolders(Path directory) {
+    try (Stream<Path> files = Files.list(directory)) {
+      return files.filter(Salvage::isRunFolder).sorted().toList();
+    } catch (IOException e) {
+      // Reading its manifest says what is wrong with the directory.
+      return List.of();
+    }
+  }
+
+  static boolean isRunFolder(Path path) {
+    return String.valueOf(path.getFileName()).matches("\\d{8}T\\d{6}Z-\\d+");
   }
 }

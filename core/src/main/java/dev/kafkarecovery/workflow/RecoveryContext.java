@@ -82,14 +82,20 @@ public final class RecoveryContext {
     return readOnly.isPresent() ? log.report() : log.catchUp(cluster, settings.readTimeout());
   }
 
-  /** Records partitions that got a leader without an election from here. */
-  public void returned(List<ElectionResult> results, Instant at) {
+  public boolean readOnly() {
+    return readOnly.isPresent();
+  }
+
+  /** Records new outages, and partitions that got a leader without an election from here. */
+  public void witnessed(
+      List<IncidentEvent.Offline> outages, List<ElectionResult> returned, Instant at) {
     if (readOnly.isEmpty()) {
       List<IncidentEvent> events =
           new ArrayList<>(
-              log.sightings(results.stream().flatMap(result -> result.seen().stream()).toList()));
-      results.forEach(
+              log.sightings(returned.stream().flatMap(result -> result.seen().stream()).toList()));
+      returned.forEach(
           result -> events.add(IncidentEvent.Settled.of(result, at, Dependents.UNKNOWN)));
+      events.addAll(outages);
       log.record(events);
     }
   }
