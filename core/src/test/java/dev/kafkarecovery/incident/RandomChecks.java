@@ -133,7 +133,7 @@ final class RandomChecks {
         Set<Entry> kept = new HashSet<>(old);
         kept.retainAll(entries(Set.of(broker), after));
         old.removeIf(entry -> entry.offset() >= forecast.orElse(-1));
-        if (!kept.equals(old)) {
+        if (!kept.equals(old) && !(forecast.isEmpty() && epochsLost(run, logs))) {
           wrong.add("broker %d was to truncate to %s".formatted(broker, forecast));
         }
       }
@@ -177,8 +177,11 @@ final class RandomChecks {
     long current = gone.stream().filter(newest::contains).count();
     long abandoned = gone.stream().filter(entry -> entry.offset() >= start).count() - current;
     long lost = said.lost().orElse(steady ? -1 : Long.MAX_VALUE);
-    if (current > lost
-        || (steady && (gone.size() != lost + said.abandoned() || abandoned > said.abandoned()))) {
+    boolean unknowable = said.lost().isEmpty() && epochsLost(run, logs);
+    if (!unknowable
+        && (current > lost
+            || (steady
+                && (gone.size() != lost + said.abandoned() || abandoned > said.abandoned())))) {
       wrong.add(
           "of the logs of %s, %d offsets are gone (%d current, %d abandoned), not %s"
               .formatted(known, gone.size(), current, abandoned, said));
@@ -191,6 +194,10 @@ final class RandomChecks {
         wrong.add("nobody said that broker %d can have more than %s".formatted(broker, known));
       }
     }
+  }
+
+  private static boolean epochsLost(Recovery run, Map<Integer, DiskLog> logs) {
+    return run.up.stream().map(logs::get).anyMatch(log -> log != null && log.epochsLost());
   }
 
   /** Whom Kafka's own unclean election takes, without a look at any log. */

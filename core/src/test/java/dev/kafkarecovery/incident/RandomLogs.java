@@ -40,8 +40,10 @@ final class RandomLogs {
    * A replica's log, whether its broker runs or not.
    *
    * @param localRecords how many records its segment files hold
+   * @param epochsLost its epoch checkpoint is empty although it has records. That happens when a
+   *     broker crashes right after deleting all of them, and it then answers no epoch lookup
    */
-  record DiskLog(long start, long end, List<Entry> entries, long localRecords) {
+  record DiskLog(long start, long end, List<Entry> entries, long localRecords, boolean epochsLost) {
     /** The newest log first; one without records is the oldest. */
     static final Comparator<DiskLog> NEWEST_FIRST =
         Comparator.comparingInt(DiskLog::lastEpoch)
@@ -74,7 +76,7 @@ final class RandomLogs {
       List<Entry> all = new ArrayList<>(earlier.entries);
       all.removeIf(entry -> entry.offset() >= start || !deleted.test(entry));
       all.addAll(entries);
-      return new DiskLog(start, end, all, localRecords);
+      return new DiskLog(start, end, all, localRecords, epochsLost);
     }
 
     /** Such as {@code 0-120, 20 local, epochs from {0=0, 4=100}}. */
@@ -227,7 +229,12 @@ final class RandomLogs {
       entries.add(new Entry(offset, epoch));
     }
     Collections.reverse(entries);
-    return new DiskLog(Math.min(start, end), end, entries, records);
+    return new DiskLog(
+        Math.min(start, end),
+        end,
+        entries,
+        records,
+        !entries.isEmpty() && epochs(broker, id).isEmpty());
   }
 
   private NavigableMap<Long, Integer> epochs(int broker, TopicPartition id) {
