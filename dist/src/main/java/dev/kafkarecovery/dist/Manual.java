@@ -37,7 +37,8 @@ public final class Manual {
       Constructor<?> constructor = type.getDeclaredConstructors()[0];
       constructor.setAccessible(true);
       // It is only looked at, so it needs no environment.
-      CommandLine command = new CommandLine(constructor.newInstance((Object) null));
+      CommandLine command =
+          new CommandLine(constructor.newInstance(new Object[constructor.getParameterCount()]));
       String name = command.getCommandName();
       Files.writeString(pages.resolve(name + ".1"), page(command, arguments[1]));
       completion.append(AutoComplete.bash(name, command));
