@@ -122,13 +122,13 @@ final class ProposalRunner {
   private void apply(Workflow workflow, Proposal proposal, BrokerWait wait)
       throws InterruptedException {
     environment.stop().sending();
-    if (!wait.partitions().isEmpty()) {
-      output.error(RunText.waiting(wait.limit(), wait.partitions().size()));
-    }
+
     Applied applied =
         workflow.apply(
             proposal,
             new ExecutionListener() {
+              private boolean announced;
+
               @Override
               public void onJournal(Path file) {
                 journal = Optional.of(file);
@@ -142,6 +142,10 @@ final class ProposalRunner {
               public void onStep(Step step) {
                 if (step == Step.WAITING) {
                   printResults();
+                  if (!announced) {
+                    announced = true;
+                    output.error(RunText.waiting(wait.limit(), wait.partitions().size()));
+                  }
                 }
               }
 
