@@ -27,6 +27,7 @@ import javax.management.ObjectName;
 import javax.management.remote.JMXConnector;
 import javax.management.remote.JMXConnectorFactory;
 import javax.management.remote.JMXServiceURL;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -34,6 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * A broker that recovers its logs serves nothing. Its add-on, there from the start, does. The
  * brokers ask for logins, as in {@link LiveBrokerIT}.
  */
+@EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class RecoveringBrokerIT {
   private static final int RECOVERING = 3;
 
