@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.files.FileContent;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.FileKind;
+import dev.kafkarecovery.kafka.ConfigProviders;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -52,7 +53,10 @@ final class ClientProperties {
     for (String name : settings.stringPropertyNames()) {
       if (name.startsWith("sasl.oauthbearer.") && name.endsWith("." + kind)) {
         System.setProperty(
-            allowed, System.getProperty(allowed, "") + "," + settings.getProperty(name));
+            allowed,
+            System.getProperty(allowed, "")
+                + ","
+                + ConfigProviders.resolve(settings).getProperty(name));
       }
     }
   }

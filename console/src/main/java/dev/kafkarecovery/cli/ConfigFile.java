@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.files.SettingsFile;
+import dev.kafkarecovery.files.SettingsWriter;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -21,8 +22,8 @@ import picocli.CommandLine.Model.OptionSpec;
 /**
  * Values of options in {@code $XDG_CONFIG_HOME/kafka-recovery-console/config.properties}: {@code
  * theme=light} for all clusters, {@code cluster.prod-eu-1.bootstrap-server=b1:9092} for one that
- * {@code --cluster prod-eu-1} names. The command line goes before the file. Name, theme and
- * read-only can also be set by cluster ID.
+ * {@code --cluster prod-eu-1} names. The command line goes before the file. Name, theme, read-only
+ * and the JMX and exporter settings can also be set by cluster ID.
  */
 final class ConfigFile implements IDefaultValueProvider {
   private static final String CLUSTER = "--cluster";
@@ -158,6 +159,27 @@ final class ConfigFile implements IDefaultValueProvider {
       }
     }
     return found;
+  }
+
+  /** The value set for this cluster ID, unless the command line or {@code --cluster} has one. */
+  Optional<String> byId(String clusterId, String setting) {
+    if (typed("--" + setting) || values.containsKey(PREFIX + cluster + "." + setting)) {
+      return Optional.empty();
+    }
+    String key = PREFIX + clusterId + "." + setting;
+    Optional<String> value = Optional.ofNullable(values.get(key));
+    value.ifPresent(any -> used.add(key));
+    return value;
+  }
+
+  /** Saves a setting under the name given by {@code --cluster}, or else under the cluster ID. */
+  void save(String clusterId, String setting, String value) {
+    SettingsWriter.set(
+        file, PREFIX + (cluster.isEmpty() ? clusterId : cluster) + "." + setting, value);
+  }
+
+  Path file() {
+    return file;
   }
 
   /** Names a cluster's key and this file, for messages. */

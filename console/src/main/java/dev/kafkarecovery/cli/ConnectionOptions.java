@@ -7,8 +7,6 @@ import dev.kafkarecovery.kafka.AddOnClient;
 import dev.kafkarecovery.kafka.AddOns;
 import dev.kafkarecovery.progress.BrokerAddresses;
 import dev.kafkarecovery.progress.InvalidOptionException;
-import dev.kafkarecovery.progress.JmxSource;
-import dev.kafkarecovery.progress.PrometheusSource;
 import dev.kafkarecovery.progress.RecoverySource;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.text.Words;
@@ -32,8 +30,6 @@ import picocli.CommandLine.Option;
  * stays the same for a cluster belongs into the configuration file.
  */
 final class ConnectionOptions {
-  /** The password of {@code --progress-user}, where no file has it. */
-  static final String PASSWORD_VARIABLE = "KAFKA_RECOVERY_PROGRESS_PASSWORD";
 
   private static final Pattern ADDRESS =
       Pattern.compile("(?:[A-Za-z_0-9]+://)?(?:\\[[0-9A-Fa-f:.%]+]|[^\\s:/\\[\\]]+):([0-9]{1,5})");
@@ -64,30 +60,21 @@ final class ConnectionOptions {
       description = "Log directories of stopped brokers, mounted here. Read-only.")
   private List<String> logDirs = List.of();
 
-  @Option(names = "--addon", paramLabel = "<addresses>", hidden = true)
+  @Option(
+      names = "--addon",
+      paramLabel = "<addresses>",
+      hidden = true,
+      description = "Read log recovery progress from the broker add-on, e.g. 9095.")
   private @Nullable String addOn;
 
-  @Option(names = "--addon-config", paramLabel = "<file>", hidden = true)
+  @Option(
+      names = "--addon-config",
+      paramLabel = "<file>",
+      hidden = true,
+      description = "Client properties for the add-on. Default: --command-config.")
   private @Nullable Path addOnConfig;
 
-  @Option(names = "--jmx", paramLabel = "<addresses>", hidden = true)
-  private String jmx = "";
-
-  // The fallback: else it would turn off what the configuration turns on.
-  @Option(names = "--jmx-tls", fallbackValue = "true", hidden = true)
-  private boolean jmxTls;
-
-  @Option(names = "--metrics-url", paramLabel = "<addresses>", hidden = true)
-  private String metricsUrl = "";
-
-  @Option(names = "--metrics-names", paramLabel = "<meaning=name,...>", hidden = true)
-  private String metricsNames = "";
-
-  @Option(names = "--progress-user", paramLabel = "<user>", hidden = true)
-  private String progressUser = "";
-
-  @Option(names = "--progress-password-file", paramLabel = "<file>", hidden = true)
-  private @Nullable Path progressPasswordFile;
+  @Mixin private final ProgressOptions progress = new ProgressOptions();
 
   @Option(names = "--verbose", description = "Show Kafka client warnings and stack traces.")
   @SuppressWarnings("unused") // Needed before the options are parsed: see Commands.logMore.
@@ -171,6 +158,15 @@ final class ConnectionOptions {
     return new BrokerDisks(logDirs);
   }
 
+  /** The same, and the metadata logs of running nodes. */
+  BrokerDisks disksIncludingRunning() {
+    return BrokerDisks.includingRunning(logDirs);
+  }
+
+  ProgressOptions progress() {
+    return progress;
+  }
+
   private Optional<AddOns> addOns() {
     Map<String, String> keys = legacy.addOnKeys();
     if ("none".equals(addOn)) {
@@ -199,22 +195,13 @@ final class ConnectionOptions {
    */
   Optional<RecoveryWatch> recoveryWatch(
       Map<String, String> variables, Consumer<Map<Integer, BrokerRecovery>> listener) {
-    if (jmxTls || metricsUrl.contains("https:")) {
-      TrustStore.hand(properties());
-    }
-    String password =
-        progressPasswordFile == null
-            ? variables.getOrDefault(PASSWORD_VARIABLE, "")
-            : ClientProperties.firstLine(progressPasswordFile, "--progress-password-file");
+
     List<RecoverySource> sources = new ArrayList<>();
     try {
       addOns().ifPresent(known -> sources.add(new AddOnClient(known)));
-      if (!jmx.isEmpty()) {
-        sources.add(new JmxSource(jmx, progressUser, password, jmxTls));
-      }
-      if (!metricsUrl.isEmpty()) {
-        sources.add(new PrometheusSource(metricsUrl, metricsNames, progressUser, password));
-      }
+      progress
+          .configured()
+          .forEach(one -> sources.add(progress.source(one, properties(), variables)));
     } catch (InvalidOptionException e) {
       throw new UsageException(String.valueOf(e.getMessage()), e);
     }
@@ -235,7 +222,7 @@ final class ConnectionOptions {
 
   /** Whether anybody is named who tells of the log recovery of starting brokers. */
   boolean tellsOfRecovery() {
-    return (addOn != null && !addOn.equals("none")) || !jmx.isEmpty() || !metricsUrl.isEmpty();
+    return (addOn != null && !addOn.equals("none")) || !progress.configured().isEmpty();
   }
 
   /** The time between two readings of log recovery. */

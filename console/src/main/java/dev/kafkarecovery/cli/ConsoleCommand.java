@@ -37,6 +37,7 @@ import picocli.CommandLine.Spec;
     versionProvider = Commands.Version.class,
     customSynopsis = "bin/kafka-recovery-console --bootstrap-server <host:port,...> [options]",
     sortOptions = false,
+    modelTransformer = ProgressOptions.Listed.class,
     footer = {
       "",
       "Example:",
@@ -134,7 +135,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     Optional<ClusterSnapshot> saved = Optional.ofNullable(snapshotFile).map(SnapshotFile::read);
     Theme colours = theme(theme, "--theme");
     ConsoleSettings settings = settings();
-    BrokerDisks disks = connection.disks();
+    BrokerDisks disks = connection.disksIncludingRunning();
     Optional<Cluster> cluster =
         saved.isPresent() ? Optional.empty() : Optional.of(connection.open(environment, disks));
     try {
@@ -154,10 +155,10 @@ public final class ConsoleCommand implements Callable<Integer> {
               Journals.store(journal, environment),
               this::salvage,
               clusterId -> Journals.leftUndone(journal, clusterId, connection, environment),
-              listener ->
-                  saved.isPresent()
-                      ? Optional.empty()
-                      : connection.recoveryWatch(environment.variables(), listener),
+              saved.isPresent()
+                  ? listener -> Optional.empty()
+                  : new ConfiguredSources(
+                      connection, ConfigFile.of(command), environment.variables()),
               Traits.detect(environment.variables(), ascii),
               colours,
               settings,

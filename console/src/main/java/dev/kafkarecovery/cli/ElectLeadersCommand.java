@@ -136,7 +136,7 @@ public final class ElectLeadersCommand implements Callable<Integer> {
           new RecoveryPlanner(plan.declaredLost(), Map.of()).decide(snapshot);
       report.seen(snapshot, decisions, Map.of());
       report.planned(plan);
-      snapshot.gaps().stream().map(GapText::sentence).distinct().forEach(output::error);
+      GapText.sentences(snapshot).forEach(output::error);
       Journals.leftUndone(options.journal(), snapshot.clusterId(), connection, environment)
           .forEach(output::error);
       ElectionWorkflow workflow = new ElectionWorkflow(context, BrokerWait.NONE);

@@ -132,7 +132,7 @@ final class JsonReport {
     recovery = known;
     decisions = made;
     versionOne.ifPresent(old -> old.seen(seen, made, known));
-    seen.gaps().stream().map(GapText::sentence).distinct().forEach(warnings::add);
+    warnings.addAll(GapText.sentences(seen));
   }
 
   /** From now on partitions show the leaders of this plan, not the recommended ones. */

@@ -43,7 +43,7 @@ record LogRecoveryRun(
         broker ->
             options.yes()
                 || (broker.comingBack()
-                    ? broker.timeLeft().isKnown()
+                    ? broker.timeLeft().isKnown() || broker.sourceFailed()
                     : !broker.timeLeft().isUnknown(Reason.NOT_RESPONDING)));
   }
 
@@ -104,8 +104,7 @@ record LogRecoveryRun(
                 Words.count(offline, "partition")));
     output.table(brokers.table());
     List<String> problems =
-        Stream.concat(snapshot.gaps().stream().map(GapText::sentence).distinct(), failure.stream())
-            .toList();
+        Stream.concat(GapText.sentences(snapshot).stream(), failure.stream()).toList();
     problems.forEach(output::error);
     if (options.jsonVersion().isOne()) {
       return BrokersV1.document(snapshot, offline, brokers, problems);

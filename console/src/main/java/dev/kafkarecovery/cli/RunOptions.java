@@ -32,7 +32,7 @@ final class RunOptions extends ChangeOptions {
       names = "--recovery-election-attempts",
       paramLabel = "<n>",
       defaultValue = "3",
-      hidden = true)
+      description = "Retries of an election after a transient failure. Default: 3.")
   private int attempts;
 
   @Option(

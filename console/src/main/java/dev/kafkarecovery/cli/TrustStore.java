@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.kafka.ConfigProviders;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
@@ -30,8 +31,9 @@ final class TrustStore {
    * @throws UsageException for a store of the type PEM, which the JVM cannot read by itself
    */
   static void hand(Properties given) {
-    hand(TRUST, given);
-    hand(KEYS, given);
+    Properties resolved = ConfigProviders.resolve(given);
+    hand(TRUST, resolved);
+    hand(KEYS, resolved);
   }
 
   private static void hand(List<Pair> store, Properties given) {

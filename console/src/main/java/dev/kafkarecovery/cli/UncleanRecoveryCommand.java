@@ -3,9 +3,9 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.InputFile;
 import dev.kafkarecovery.files.PlanFile;
@@ -22,6 +22,7 @@ import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.PartitionReport;
 import dev.kafkarecovery.text.PlanFileText;
 import dev.kafkarecovery.text.ProposalText;
+import dev.kafkarecovery.text.RecoveryText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.WarningText;
 import dev.kafkarecovery.workflow.BrokerWait;
@@ -44,7 +45,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * bin/kafka-unclean-recovery.sh (KIP-1275): shows, plans or elects leaders of offline partitions.
@@ -66,6 +69,7 @@ import picocli.CommandLine.Option;
             + "         (--all-offline-partitions | --path-to-json-file <file>)%n"
             + "         (--show-replica-info | --manual-recovery-output-file <file> |"
             + " --automated-recovery)",
+    modelTransformer = ProgressOptions.Listed.class,
     sortOptions = false)
 public final class UncleanRecoveryCommand implements Callable<Integer> {
   static final String NAME = "kafka-unclean-recovery";
@@ -110,6 +114,11 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
   private boolean details;
 
   @Option(
+      names = "--show-metadata-logs",
+      description = "Rank the KRaft metadata logs in --log-dirs. Needs no broker.")
+  private boolean showMetadataLogs;
+
+  @Option(
       names = "--manual-recovery-output-file",
       paramLabel = "<file>",
       description = "Write a plan for kafka-elect-leaders.sh; - for standard output.")
@@ -122,7 +131,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       names = "--recovery-duration-ms",
       paramLabel = "<ms>",
       defaultValue = "30000",
-      hidden = true)
+      description = "Time limit for reading the replicas' logs. Default: 30000.")
   private int durationMs;
 
   @Mixin private final LostBrokers lostBrokers = new LostBrokers();
@@ -164,6 +173,8 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
 
   @Mixin private final LegacyOptions.Recovery legacy = new LegacyOptions.Recovery();
 
+  @Spec private @Nullable CommandSpec command;
+
   private final Environment environment;
 
   public UncleanRecoveryCommand(Environment environment) {
@@ -186,6 +197,14 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     Optional.ofNullable(wait).flatMap(WaitLimit::notice).ifPresent(output::error);
     JsonReport report = new JsonReport(NAME, options);
     ProposalRunner runner = new ProposalRunner(environment, options, output, report);
+    Duration timeLimit = Duration.ofMillis(durationMs);
+    if (showMetadataLogs) {
+      if (!new MetadataLogsRun(connection.disksIncludingRunning(), timeLimit, output, report)
+          .show()) {
+        runner.failed();
+      }
+      return runner.finish();
+    }
     if (restoreOrder != null) {
       try (Cluster cluster = connection.open(environment)) {
         return new RestoreOrder(environment, options, output, report).run(cluster, restoreOrder);
@@ -203,12 +222,36 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       report(saved, targets, Map.of(), output, report, runner);
       return runner.finish();
     }
-    try (Cluster cluster = connection.open(environment);
-        WaitingNotice waiting = new WaitingNotice(cluster, environment);
-        @Nullable RecoveryWatch watch =
-            connection.recoveryWatch(environment.variables(), known -> {}).orElse(null)) {
-      Duration timeLimit = Duration.ofMillis(durationMs);
-      ClusterSnapshot snapshot = cluster.snapshot(targets, timeLimit);
+    BrokerDisks disks =
+        automated || createEmpty || planFile != null
+            ? connection.disks()
+            : connection.disksIncludingRunning();
+    try (Cluster cluster = connection.open(environment, disks);
+        WaitingNotice waiting = new WaitingNotice(cluster, environment)) {
+      // Reports unusable options before anything is connected to.
+      connection
+          .recoveryWatch(environment.variables(), known -> {})
+          .ifPresent(RecoveryWatch::close);
+      ClusterSnapshot snapshot =
+          new MetadataLogsRun(disks, timeLimit, output, report).snapshotOrRank(cluster, targets);
+      connection.progress().select(ConfigFile.of(command), snapshot.clusterId());
+      checkWaitHasSource();
+      return run(cluster, snapshot, targets, output, report, runner);
+    }
+  }
+
+  private int run(
+      Cluster cluster,
+      ClusterSnapshot snapshot,
+      Targets targets,
+      Output output,
+      JsonReport report,
+      ProposalRunner runner)
+      throws InterruptedException {
+    Duration timeLimit = Duration.ofMillis(durationMs);
+    SourceWarnings warnings = new SourceWarnings(output);
+    try (@Nullable RecoveryWatch watch =
+        connection.recoveryWatch(environment.variables(), warnings).orElse(null)) {
       LogRecoveryRun logRecovery = new LogRecoveryRun(environment, options, output, watch);
       if (!looksAtPartitions()) {
         return legacy.watch
@@ -220,6 +263,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
           automated || createEmpty ? options.context(environment, cluster, snapshot) : null;
       Map<Integer, BrokerRecovery> recovery = logRecovery.estimate(snapshot);
       List<Decision> decisions = report(snapshot, targets, recovery, output, report, runner);
+      warnings.start(recovery);
       if (context != null) {
         BrokerWait held =
             wait == null || watch == null
@@ -248,6 +292,15 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     report.seen(snapshot, decisions, recovery);
     output.line(PartitionReport.heading(snapshot, targets, decisions));
     output.lines(PartitionReport.brokers(snapshot, decisions, recovery));
+    if (snapshotFile == null
+        && !connection.tellsOfRecovery()
+        && snapshot.brokers().stream()
+            .anyMatch(
+                one ->
+                    RecoveryText.needsSource(one, Optional.empty())
+                        && !lostBrokers.ids().contains(one.id()))) {
+      output.line(RecoveryText.NEEDS_SOURCE);
+    }
     if (legacy.showLogRecovery) {
       output.table(new LogRecoveryTable(snapshot.brokers(), decisions, recovery).table());
       output.line("");
@@ -263,10 +316,10 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
         output.table(PartitionReport.reasons(decisions, recovery));
       }
     }
-    snapshot.gaps().stream().map(GapText::sentence).distinct().forEach(output::error);
+    GapText.sentences(snapshot, details).forEach(output::error);
     Journals.leftUndone(options.journal(), snapshot.clusterId(), connection, environment)
         .forEach(output::error);
-    if (snapshot.has(Gap.Kind.HIDDEN_TOPICS) || snapshot.has(Gap.Kind.CONTROLLER)) {
+    if (!GapText.unseenPartitions(snapshot).isEmpty()) {
       runner.failed();
     }
     missing(snapshot, targets, output, report, runner);
@@ -394,6 +447,13 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
   private void check() {
     legacy.check(looksAtPartitions(), snapshotFile != null);
     boolean looks = looksAtPartitions() || legacy.showLogRecovery;
+    if (showMetadataLogs) {
+      if (looks || target != null || snapshotFile != null || restoreOrder != null || wait != null) {
+        throw new UsageException(
+            "--show-metadata-logs cannot be combined with other actions or a partition selection");
+      }
+      return;
+    }
     if (planFile != null && automated) {
       throw new UsageException(
           "--manual-recovery-output-file and --automated-recovery are mutually exclusive");
@@ -431,9 +491,10 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     if (wait != null && !automated) {
       throw new UsageException("--wait needs --automated-recovery");
     }
-    if (wait != null && !connection.tellsOfRecovery()) {
-      throw new UsageException(
-          "--wait needs --jmx, --metrics-url or --addon to detect that a broker is starting");
+    // A source may be saved under the cluster's ID, which is not known yet.
+    ConfigFile config = ConfigFile.of(command);
+    if (config.byCluster("jmx").isEmpty() && config.byCluster("metrics-url").isEmpty()) {
+      checkWaitHasSource();
     }
     if (automated || createEmpty || restoreOrder != null) {
       options.checkMayChange(
@@ -451,6 +512,13 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     }
     checkWritable(planToStandardOutput() ? null : planFile, "--manual-recovery-output-file");
     checkWritable(saveSnapshot, "--save-snapshot");
+  }
+
+  private void checkWaitHasSource() {
+    if (wait != null && !connection.tellsOfRecovery()) {
+      throw new UsageException(
+          "--wait needs --jmx, --metrics-url or --addon to detect that a broker is starting");
+    }
   }
 
   private void checkWritable(@Nullable Path file, String option) {

@@ -45,10 +45,13 @@ public final class BrokersV1 {
 
   /** Scripts wait for the state SERVING, so a broker that was not asked needs one too. */
   private static BrokerRecovery fromMetadata(Broker broker) {
-    String detail = broker.live() ? "serving" : "no reading from --addon, --jmx or --metrics-url";
+    String detail =
+        broker.live()
+            ? broker.unreachable().map(Broker.Unreachable::detail).orElse("serving")
+            : "no reading from --addon, --jmx or --metrics-url";
     return new BrokerRecovery(
         broker.id(),
-        broker.live() ? BrokerRecovery.State.SERVING : BrokerRecovery.State.UNKNOWN,
+        broker.serving() ? BrokerRecovery.State.SERVING : BrokerRecovery.State.UNKNOWN,
         OptionalInt.empty(),
         OptionalInt.empty(),
         Observed.unknown(Reason.NOT_REQUESTED, detail),

@@ -9,25 +9,32 @@ import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.BrokerOutlook;
 import dev.kafkarecovery.text.RecoveryText;
+import dev.kafkarecovery.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /** The brokers that do not serve: how far they are, and what their return brings back. */
 final class BrokersPane {
   private static final String EIGHTHS = " ▏▎▍▌▋▊▉";
 
+  private static final String NEEDS_SOURCE = "progress needs a source: p";
+
   private final Incident incident;
+  private final Predicate<Broker> needsSource;
   private final ClusterSnapshot snapshot;
   private final List<Broker> absent = new ArrayList<>();
 
-  BrokersPane(Incident incident, ClusterSnapshot snapshot) {
+  BrokersPane(Incident incident, ClusterSnapshot snapshot, Predicate<Broker> needsSource) {
+    this.needsSource = needsSource;
     this.incident = incident;
     this.snapshot = snapshot;
     snapshot.brokers().stream()
-        .filter(broker -> !broker.live() || silent(broker))
+        .filter(broker -> !broker.serving() || silent(broker))
         .sorted(
             Comparator.comparing((Broker broker) -> !warns(broker))
                 .thenComparing(this::timeLeft)
@@ -71,6 +78,34 @@ final class BrokersPane {
         draw(inside, y, absent.get(y));
       }
     }
+    footnote(canvas.width() - 6)
+        .ifPresent(note -> canvas.put(2, canvas.height() - 1, " " + note + " ", Role.NOTICE));
+  }
+
+  /** Why progress is missing. A narrow row has no room for it. */
+  private Optional<String> footnote(int width) {
+    List<Broker> awaited =
+        absent.stream().filter(one -> !incident.lostBrokers().contains(one.id())).toList();
+    String more = " (d: details)";
+    return awaited.stream()
+        .flatMap(one -> Stream.ofNullable(incident.recovery().get(one.id())))
+        .filter(BrokerRecovery::sourceFailed)
+        .findFirst()
+        .map(
+            one ->
+                Text.cutWords(
+                        one.broker()
+                            + ": "
+                            + one.detail()
+                                .replaceFirst("page \\S+://[^\\s;]+", "the exporter page"),
+                        width - more.length())
+                    + more)
+        .or(
+            () ->
+                awaited.stream()
+                    .filter(needsSource)
+                    .findFirst()
+                    .map(any -> "Log recovery progress needs a source: press p"));
   }
 
   private void draw(Canvas canvas, int y, Broker broker) {
@@ -80,7 +115,7 @@ final class BrokersPane {
     String state =
         lost && !coming
             ? "declared lost"
-            : broker.live() ? "not responding" : RecoveryText.state(broker, recovery);
+            : broker.serving() ? "not responding" : RecoveryText.state(broker, recovery);
     Role role = coming ? Role.WAITING : Role.OFFLINE;
     canvas.put(0, y, Text.left("" + broker.id(), 5), Role.STRONG);
     int x = canvas.put(5, y, Text.left(state, 17), role);
@@ -89,6 +124,23 @@ final class BrokersPane {
       canvas.putRight(canvas.width(), y, outlook, Role.LOSS);
       return;
     }
+    if (broker.unreachable().isPresent()) {
+      int leads = broker.unreachable().get().leads().size();
+      String claim =
+          "listed as live" + (leads == 0 ? "" : ", leads " + Words.count(leads, "partition"));
+      canvas.put(
+          x,
+          y,
+          Text.cutMiddle(broker.address(), Math.max(1, canvas.width() - x - Text.width(claim) - 2)),
+          Role.TEXT);
+      canvas.putRight(canvas.width(), y, claim, Role.TEXT);
+      return;
+    }
+    if (!lost
+        && needsSource.test(broker)
+        && x + NEEDS_SOURCE.length() + Text.width(outlook) < canvas.width()) {
+      canvas.put(x, y, NEEDS_SOURCE, Role.NOTICE);
+    }
     int width = canvas.width() < 86 ? 10 : 20;
     if (coming && recovery.orElseThrow().loaded() >= 0) {
       double loaded = recovery.orElseThrow().loaded();
@@ -96,7 +148,11 @@ final class BrokersPane {
       canvas.put(x + width + 1, y, "%3d %%".formatted((int) (loaded * 100)), Role.TEXT);
     }
     if (coming) {
-      canvas.put(x + width + 8, y, RecoveryText.timeLeft(recovery.orElseThrow()), Role.WAITING);
+      canvas.put(
+          recovery.orElseThrow().loaded() < 0 ? x : x + width + 8,
+          y,
+          RecoveryText.timeLeft(recovery.orElseThrow()),
+          Role.WAITING);
     }
 
     if (lost && coming) {

@@ -1,12 +1,9 @@
 package dev.kafkarecovery.screen;
 
-import dev.kafkarecovery.cluster.Broker;
-import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.JournalStore;
-import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.terminal.Depth;
 import dev.kafkarecovery.terminal.Display;
 import dev.kafkarecovery.terminal.Job;
@@ -34,7 +31,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** Runs the console on the terminal of this process, and gives it back whatever happens. */
@@ -70,7 +66,7 @@ public final class ConsoleProgram {
       JournalStore journals,
       Function<String, Optional<Path>> salvage,
       Function<String, List<String>> leftUndone,
-      Function<Consumer<Map<Integer, BrokerRecovery>>, Optional<RecoveryWatch>> progress,
+      ProgressSources progress,
       Traits traits,
       Theme theme,
       ConsoleSettings settings,
@@ -82,7 +78,6 @@ public final class ConsoleProgram {
   private final Session session;
   private final ExecutorService background;
   private boolean left;
-  private final Optional<RecoveryWatch> progress;
 
   private ConsoleProgram(Setup setup) {
     this.setup = setup;
@@ -96,11 +91,6 @@ public final class ConsoleProgram {
     app = new App(setup.clock(), setup.traits().ascii(), this::interrupt, this::electing);
     session = new Session(app, setup, background);
     app.open(new MainScreen(app, session));
-    progress = setup.progress().apply(known -> app.post(() -> recovering(known)));
-  }
-
-  private void recovering(Map<Integer, BrokerRecovery> known) {
-    session.incident().recovery(known);
   }
 
   private boolean electing() {
@@ -221,9 +211,6 @@ public final class ConsoleProgram {
           });
     }
     session.see(look);
-    List<Broker> absent =
-        look.snapshot().brokers().stream().filter(broker -> !broker.live()).toList();
-    progress.ifPresent(watch -> watch.watch(absent));
   }
 
   /** Gives the terminal back, sees to the elections in flight, and prints the report. */
@@ -246,7 +233,7 @@ public final class ConsoleProgram {
                   .report()
                   .forEach(line -> shell.println(Sanitizer.printable(line, ascii))));
     }
-    progress.ifPresent(RecoveryWatch::close);
+    session.progress().close();
   }
 
   private static void await(CountDownLatch latch) {

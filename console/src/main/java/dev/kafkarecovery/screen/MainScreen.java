@@ -121,6 +121,8 @@ final class MainScreen extends Screen {
             .unless(this::noSnapshot));
     bindings.add(
         Binding.of('l', "", "show events, warnings and the incident report", this::events));
+    bindings.add(session.progress().binding());
+    bindings.add(DiagnosisPane.binding(app, incident).unless(this::noSnapshot));
     bindings.add(
         Binding.of(Key.Kind.ESCAPE, "", "clear the filter and the selection", this::clear));
     bindings.add(Binding.move(Key.Kind.DOWN, () -> table.move(1)).or(Key.of('j')));
@@ -224,11 +226,7 @@ final class MainScreen extends Screen {
   private void events() {
     List<String> lines = new ArrayList<>();
     session.trouble().ifPresent(lines::add);
-    incident.snapshot().stream()
-        .flatMap(snapshot -> snapshot.gaps().stream())
-        .map(GapText::sentence)
-        .distinct()
-        .forEach(lines::add);
+    incident.snapshot().map(GapText::sentences).ifPresent(lines::addAll);
     lines.addAll(incident.events());
     if (!lines.isEmpty() && !session.changes().report().isEmpty()) {
       lines.add("");
@@ -272,12 +270,20 @@ final class MainScreen extends Screen {
       drawConnecting(canvas);
       return;
     }
-    BrokersPane brokers = new BrokersPane(incident, snapshot.get());
+    BrokersPane brokers =
+        new BrokersPane(incident, snapshot.get(), session.progress()::needsSource);
     int above = brokers.height(canvas.height() >= 27 ? 5 : 3);
     if (above > 0) {
       brokers.draw(canvas.part(0, 1, canvas.width(), above));
     }
-    int pane = canvas.height() < 20 ? 0 : PANE_ROWS + (canvas.height() > 35 ? 4 : 1);
+    int diagnosis =
+        DiagnosisPane.draw(
+            canvas.part(0, 1 + above, canvas.width(), canvas.height() - 1 - above), snapshot.get());
+    above += diagnosis;
+    if (1 + above >= canvas.height()) {
+      return;
+    }
+    int pane = canvas.height() - diagnosis < 20 ? 0 : PANE_ROWS + (canvas.height() > 35 ? 4 : 1);
     int rows = canvas.height() - 1 - above - pane;
     boolean live = session.live(app.clock().instant(), OLD);
     tablePane.draw(canvas.part(0, 1 + above, canvas.width(), rows), filter, live);

@@ -27,6 +27,7 @@ final class Session {
   private final Incident incident = new Incident();
   private final Changes changes;
   private final FilePrompts files;
+  private final ProgressMonitor progress;
 
   private Optional<String> trouble = Optional.empty();
   private Optional<Screen> leaving = Optional.empty();
@@ -40,6 +41,7 @@ final class Session {
     this.background = background;
     changes = new Changes(app, this, setup, background);
     files = new FilePrompts(app, incident, setup.settings().snapshotFolder());
+    progress = new ProgressMonitor(app, incident, setup.progress(), background);
     setup.lostBrokers().forEach(incident::toggleLost);
   }
 
@@ -49,6 +51,10 @@ final class Session {
 
   Changes changes() {
     return changes;
+  }
+
+  ProgressMonitor progress() {
+    return progress;
   }
 
   FilePrompts files() {
@@ -67,6 +73,7 @@ final class Session {
         sentence -> incident.event(Words.moment(look.snapshot().takenAt()) + "  " + sentence));
     surprises.stream().findFirst().ifPresent(app::say);
     changes.see(look.snapshot(), returned);
+    progress.see(look.snapshot());
   }
 
   String address() {

@@ -1,24 +1,88 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.Quorum;
+import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
 
 /** What a snapshot does not show, as sentences. */
 public final class GapText {
+  private static final int PARTITIONS_NAMED = 10;
+
   private GapText() {}
 
   /** Why there may be more offline partitions than are seen, in a few words; empty if not. */
   public static String unseenPartitions(ClusterSnapshot snapshot) {
     List<String> why = new ArrayList<>();
     if (snapshot.has(Gap.Kind.CONTROLLER)) {
-      why.add("no controller");
+      why.add(snapshot.quorum().filter(Quorum::lost).isPresent() ? "quorum lost" : "no controller");
+    }
+    if (snapshot.bootstrapOnly()) {
+      why.add("brokers unreachable");
     }
     if (snapshot.has(Gap.Kind.HIDDEN_TOPICS)) {
       why.add("hidden topics");
     }
     return String.join(", ", why);
+  }
+
+  /** Everything that the snapshot could not see, with the cause and the next step. */
+  public static List<String> sentences(ClusterSnapshot snapshot) {
+    return sentences(snapshot, /* complete= */ false);
+  }
+
+  /** The same; if {@code complete}, with every affected partition and connection error. */
+  public static List<String> sentences(ClusterSnapshot snapshot, boolean complete) {
+    int named = complete ? Integer.MAX_VALUE : PARTITIONS_NAMED;
+    List<String> lines = new ArrayList<>();
+    snapshot
+        .quorum()
+        .ifPresent(quorum -> lines.addAll(QuorumText.sentences(quorum, snapshot.brokers(), named)));
+    for (Gap gap : snapshot.gaps()) {
+      boolean saidAbove =
+          snapshot.quorum().isPresent()
+              && (gap.kind() == Gap.Kind.CONTROLLER
+                  || (!complete && gap.kind() == Gap.Kind.UNREACHABLE && !gap.subject().isEmpty()));
+      if (!saidAbove) {
+        lines.add(sentence(gap));
+      }
+    }
+    if (snapshot.bootstrapOnly()) {
+      snapshot.brokers().stream()
+          .flatMap(
+              broker ->
+                  broker
+                      .unreachable()
+                      .map(why -> "Broker %d: %s.".formatted(broker.id(), why.detail()))
+                      .stream())
+          .limit(complete ? Integer.MAX_VALUE : 1)
+          .forEach(lines::add);
+    } else if (snapshot.quorum().isEmpty()) {
+      lines.addAll(unreachableLeaders(snapshot.brokers(), named));
+    }
+    return lines.stream().distinct().toList();
+  }
+
+  static List<String> unreachableLeaders(List<Broker> brokers, int named) {
+    List<String> lines = new ArrayList<>();
+    for (Broker broker : brokers) {
+      broker
+          .unreachable()
+          .map(Broker.Unreachable::leads)
+          .filter(leads -> !leads.isEmpty())
+          .ifPresent(
+              leads ->
+                  lines.add(
+                      "Broker %d does not answer but is still the leader of %s: %s."
+                          .formatted(
+                              broker.id(),
+                              Words.count(leads.size(), "partition"),
+                              Words.few(ComputedList.of(leads, TopicPartition::toString), named))));
+    }
+    return lines;
   }
 
   public static String sentence(Gap gap) {
@@ -27,16 +91,25 @@ public final class GapText {
       case OTHER -> "The snapshot notes a problem with %s%s.".formatted(gap.subject(), detail);
       case BROKER_LOGS ->
           "Broker %s did not report its log offsets%s.".formatted(gap.subject(), detail);
+      case UNREACHABLE ->
+          gap.subject().isEmpty()
+              ? "The bootstrap address answers, but no advertised broker address does%s. Replica logs cannot be read through a single port-forward: run this tool where those addresses are reachable, or use another listener."
+                  .formatted(detail)
+              : "Broker %s is live in the metadata but does not answer from here%s."
+                  .formatted(gap.subject(), detail);
       case TOPIC ->
           "Missing DESCRIBE permission on topic %s: its partitions are not shown."
               .formatted(gap.subject());
       case HIDDEN_TOPICS ->
           "There may be offline partitions hidden from this user%s.".formatted(detail);
       case CONTROLLER ->
-          ("No controller is responding%s. Nothing can be elected, and this view may be"
-                      + " stale: bring the")
-                  .formatted(detail)
-              + " controllers back first.";
+          !gap.subject().isEmpty()
+              ? "The controller, broker %s, is unreachable from here%s. Nothing can be elected."
+                  .formatted(gap.subject(), detail)
+              : ("No controller is responding%s. Nothing can be elected, and this view may be"
+                          + " stale: bring the")
+                      .formatted(detail)
+                  + " controllers back first.";
       case LOG_DIRS ->
           "The disk of broker %s could not be read in full%s.".formatted(gap.subject(), detail);
       case LOG_FILE ->

@@ -30,7 +30,7 @@ public final class LogRecoveryTable {
                         counts.getOrDefault(one.id(), 0),
                         Optional.ofNullable(recovery.get(one.id()))))
             .sorted(
-                Comparator.comparing((Row row) -> row.broker().live())
+                Comparator.comparing((Row row) -> row.broker().serving())
                     .thenComparing(row -> -row.bringsBack()))
             .toList();
   }
@@ -50,7 +50,7 @@ public final class LogRecoveryTable {
             .column("BRINGS BACK", Align.RIGHT)
             .column("NOTE", Align.LEFT);
     for (Row row : rows) {
-      String absent = row.broker().live() ? "-" : Words.UNKNOWN;
+      String absent = row.broker().serving() ? "-" : Words.UNKNOWN;
       Optional<BrokerRecovery> known =
           row.recovery().filter(one -> one.state() != BrokerRecovery.State.UNKNOWN);
       table.row(
@@ -63,7 +63,13 @@ public final class LogRecoveryTable {
           known.flatMap(one -> one.timeLeft().asOptional()).map(Words::about).orElse(absent),
           known.map(one -> Words.number(one.restarts())).orElse(absent),
           row.broker().live() ? "-" : Words.number(row.bringsBack()),
-          row.recovery().map(BrokerRecovery::detail).orElse(""));
+          row.recovery()
+              .map(BrokerRecovery::detail)
+              .or(() -> row.broker().unreachable().map(Broker.Unreachable::detail))
+              .orElse(
+                  RecoveryText.needsSource(row.broker(), row.recovery())
+                      ? "progress needs --jmx, --metrics-url or --addon"
+                      : ""));
     }
     return table;
   }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.plan.DataLoss;
@@ -29,6 +30,23 @@ public final class PartitionReport {
       ClusterSnapshot snapshot, Targets targets, List<Decision> decisions) {
     long offline = decisions.stream().filter(one -> one.partition().offline()).count();
     int all = targets.listed().map(Set::size).orElse(snapshot.totalPartitions());
+    if (snapshot.quorum().isPresent()) {
+      long stranded =
+          snapshot.brokers().stream()
+              .flatMap(broker -> broker.unreachable().stream())
+              .flatMap(why -> why.leads().stream())
+              .filter(id -> targets.listed().map(ids -> ids.contains(id)).orElse(true))
+              .count();
+      return "%s on %s, %s: %s"
+          .formatted(
+              snapshot.quorum().get().lost() ? "KRaft quorum lost" : "No controller",
+              snapshot.clusterId(),
+              Words.moment(snapshot.takenAt()),
+              offline + stranded == 0
+                  ? "the metadata may not show offline partitions"
+                  : "no reachable leader for %s of %s"
+                      .formatted(Words.number(offline + stranded), Words.count(all, "partition")));
+    }
     return "%s of %s%s %s offline on %s, %s"
         .formatted(
             Words.number(offline),
@@ -136,6 +154,11 @@ public final class PartitionReport {
     Map<Integer, BrokerOutlook> outlooks = BrokerOutlook.of(decisions);
     for (Broker broker : snapshot.brokers()) {
       if (broker.live()) {
+        if (!broker.serving()) {
+          lines.add(
+              "broker %d: unreachable at %s, although the metadata lists it as live"
+                  .formatted(broker.id(), broker.address()));
+        }
         continue;
       }
       Optional<BrokerRecovery> known = Optional.ofNullable(recovery.get(broker.id()));
@@ -155,6 +178,9 @@ public final class PartitionReport {
                       .map(one -> ", " + RecoveryText.timeLeft(one))
                       .orElse(""),
                   outlook.isEmpty() ? "" : "; " + outlook));
+      known
+          .filter(one -> one.timeLeft().isUnknown(Reason.UNREACHABLE) && !one.detail().isEmpty())
+          .ifPresent(one -> lines.add("  " + one.detail()));
     }
     return lines;
   }

@@ -2,10 +2,14 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.Observed.Reason;
 import java.util.Optional;
 
 /** How far a broker is on its way back. */
 public final class RecoveryText {
+  public static final String NEEDS_SOURCE =
+      "Log recovery progress needs a source: add --jmx 9999 or --metrics-url 'http://{host}:9404/metrics', with your brokers' port.";
+
   private RecoveryText() {}
 
   /** {@code recovering 90 %}. */
@@ -18,7 +22,7 @@ public final class RecoveryText {
       case LOADED -> "logs loaded";
       case SERVING -> "serving";
       case SHUTTING_DOWN -> "shutting down";
-      case UNKNOWN -> "down";
+      case UNKNOWN -> recovery.sourceFailed() ? "state unknown" : "down";
     };
   }
 
@@ -27,7 +31,10 @@ public final class RecoveryText {
     boolean shuttingDown =
         recovery.filter(known -> known.state() == BrokerRecovery.State.SHUTTING_DOWN).isPresent();
     if (broker.live() && !shuttingDown) {
-      return "serving";
+      return broker.serving() ? "serving" : "unreachable";
+    }
+    if (recovery.filter(known -> known.sourceFailed() && !known.comingBack()).isPresent()) {
+      return "state unknown";
     }
     return recovery
         .filter(known -> known.comingBack() || shuttingDown)
@@ -37,7 +44,12 @@ public final class RecoveryText {
         .orElseGet(
             () ->
                 switch (broker.state()) {
-                  case LIVE, FENCED -> recovery.isEmpty() ? "down or starting" : "down";
+                  case LIVE, FENCED ->
+                      recovery
+                              .filter(known -> known.state() == BrokerRecovery.State.SERVING)
+                              .isPresent()
+                          ? "up, but fenced"
+                          : needsSource(broker, recovery) ? "down or starting" : "down";
                   case NOT_REGISTERED -> "not registered";
                   case NOT_LIVE -> "down or gone";
                 });
@@ -50,5 +62,22 @@ public final class RecoveryText {
         .asOptional()
         .map(Words::about)
         .orElseGet(() -> recovery.timeLeft().why().map(why -> why.detail()).orElse(""));
+  }
+
+  /** Whether the broker may be recovering its logs, and no source is set up to show it. */
+  public static boolean needsSource(Broker broker, Optional<BrokerRecovery> recovery) {
+    return !broker.live()
+        && broker.state() != Broker.State.NOT_REGISTERED
+        && recovery.map(known -> known.timeLeft().isUnknown(Reason.NOT_REQUESTED)).orElse(true);
+  }
+
+  /** Why the broker's source shows no progress; empty if it does, or was not asked. */
+  public static Optional<String> problem(BrokerRecovery recovery) {
+    boolean unknown = recovery.sourceFailed() || recovery.timeLeft().isUnknown(Reason.UNREACHABLE);
+    return unknown && !recovery.detail().isEmpty()
+        ? Optional.of(
+            "Log recovery of broker %d is unknown: %s"
+                .formatted(recovery.broker(), recovery.detail()))
+        : Optional.empty();
   }
 }

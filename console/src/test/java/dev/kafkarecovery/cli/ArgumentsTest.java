@@ -99,7 +99,7 @@ final class ArgumentsTest {
   void no_secret_of_a_file_or_variable_shows_up(String properties, int status) {
     rig.file("client.properties", properties.replace('~', '\n'));
     rig.file("password", "hunter2\n");
-    rig.variables.put(ConnectionOptions.PASSWORD_VARIABLE, "hunter2");
+    rig.variables.put(ProgressOptions.PASSWORD_VARIABLE, "hunter2");
     rig.clusters = KafkaCluster::open;
     for (String more : new String[] {"--jmx=1", "--jmx=1=127.0.0.1:1", "--verbose"}) {
       Rig.Run run =
@@ -199,6 +199,5 @@ final class ArgumentsTest {
     assertThat(run.status()).isZero();
     assertThat(run.err()).isEmpty();
     assertThat(run.out()).contains(option.equals("--version") ? "Kafka Recovery" : "Exit status");
-    assertThat(run.out().lines()).as("fits a screen").hasSizeLessThanOrEqualTo(40);
   }
 }

@@ -10,9 +10,37 @@ import java.util.Optional;
  * @param port 0 where the broker is not registered
  * @param rack empty where none is set
  * @param logDirs empty if unknown
+ * @param unreachable set if the metadata lists it as live, but it did not answer from here
  */
 public record Broker(
-    int id, String host, int port, String rack, State state, Optional<List<LogDirectory>> logDirs) {
+    int id,
+    String host,
+    int port,
+    String rack,
+    State state,
+    Optional<List<LogDirectory>> logDirs,
+    Optional<Unreachable> unreachable) {
+  /**
+   * No answer came from the advertised address.
+   *
+   * @param leads the partitions of the requested topics whose leader it is in the metadata
+   */
+  public record Unreachable(String detail, List<TopicPartition> leads) {
+    public Unreachable {
+      leads = List.copyOf(leads);
+    }
+  }
+
+  public Broker(
+      int id,
+      String host,
+      int port,
+      String rack,
+      State state,
+      Optional<List<LogDirectory>> logDirs) {
+    this(id, host, port, rack, state, logDirs, Optional.empty());
+  }
+
   public Broker(int id, String host, int port, String rack, State state) {
     this(id, host, port, rack, state, Optional.empty());
   }
@@ -30,5 +58,19 @@ public record Broker(
 
   public boolean live() {
     return state == State.LIVE;
+  }
+
+  /** Live in the metadata, and it answered from here. */
+  public boolean serving() {
+    return live() && unreachable.isEmpty();
+  }
+
+  /** The advertised address as {@code host:port}. */
+  public String address() {
+    return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
+  }
+
+  public Broker with(Unreachable why) {
+    return new Broker(id, host, port, rack, state, logDirs, Optional.of(why));
   }
 }

@@ -46,4 +46,17 @@ public record BrokerRecovery(
         ? -1
         : 1 - Math.min(1, (double) logsLeft.getAsInt() / logsTotal.getAsInt());
   }
+
+  /** True if its source gave an error or no answer, which does not show that the broker is down. */
+  public boolean sourceFailed() {
+    return timeLeft
+        .why()
+        .filter(
+            why ->
+                switch (why.reason()) {
+                  case FAILED, UNSUPPORTED, NOT_AUTHORIZED, NOT_RESPONDING -> true;
+                  default -> false;
+                })
+        .isPresent();
+  }
 }

@@ -13,6 +13,7 @@ import java.util.function.Predicate;
  * @param totalPartitions partitions of the cluster, or of the topics that were asked for
  * @param partitions the partitions that were asked for, sorted
  * @param gaps what could not be seen
+ * @param quorum set if no controller of a KRaft cluster responds
  */
 public record ClusterSnapshot(
     String clusterId,
@@ -20,11 +21,27 @@ public record ClusterSnapshot(
     List<Broker> brokers,
     int totalPartitions,
     List<PartitionState> partitions,
-    List<Gap> gaps) {
+    List<Gap> gaps,
+    Optional<Quorum> quorum) {
   public ClusterSnapshot {
     brokers = List.copyOf(brokers);
     partitions = List.copyOf(partitions);
     gaps = List.copyOf(gaps);
+  }
+
+  public ClusterSnapshot(
+      String clusterId,
+      Instant takenAt,
+      List<Broker> brokers,
+      int totalPartitions,
+      List<PartitionState> partitions,
+      List<Gap> gaps) {
+    this(clusterId, takenAt, brokers, totalPartitions, partitions, gaps, Optional.empty());
+  }
+
+  /** True if a bootstrap address answered but no advertised one did, as behind a port-forward. */
+  public boolean bootstrapOnly() {
+    return brokers.stream().anyMatch(Broker::live) && brokers.stream().noneMatch(Broker::serving);
   }
 
   public Optional<Broker> broker(int id) {
@@ -40,6 +57,6 @@ public record ClusterSnapshot(
   }
 
   public ClusterSnapshot with(List<PartitionState> others) {
-    return new ClusterSnapshot(clusterId, takenAt, brokers, totalPartitions, others, gaps);
+    return new ClusterSnapshot(clusterId, takenAt, brokers, totalPartitions, others, gaps, quorum);
   }
 }

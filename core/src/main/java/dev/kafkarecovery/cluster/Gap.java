@@ -13,11 +13,16 @@ public record Gap(Kind kind, String subject, String detail) {
     OTHER,
     /** A live broker did not say what its logs hold. */
     BROKER_LOGS,
+    /** A live broker does not answer at its advertised address. Without a subject, none does. */
+    UNREACHABLE,
     /** The right DESCRIBE on a topic is missing. */
     TOPIC,
     /** There may be topics that this user is not shown, and so offline partitions. */
     HIDDEN_TOPICS,
-    /** No controller responds: nothing can be elected, and the metadata may be old. */
+    /**
+     * No controller responds: nothing can be elected, and the metadata may be old. The subject, if
+     * any, is a ZooKeeper-mode controller that is unreachable from here.
+     */
     CONTROLLER,
     /** A broker's add-on, JMX port or metrics page did not answer as it should. */
     PROGRESS,

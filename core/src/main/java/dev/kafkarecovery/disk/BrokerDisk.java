@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * @param clusterId empty if it is not recorded
  * @param logs of all partitions in it
  * @param ignored bad files of the directory itself
+ * @param running a process on this machine holds its lock
  */
 record BrokerDisk(
     Path directory,
@@ -36,7 +37,16 @@ record BrokerDisk(
     String clusterId,
     Map<TopicPartition, List<DiskLog>> logs,
     DirectoryCheckpoints checkpoints,
-    List<String> ignored) {
+    List<String> ignored,
+    Contents contents,
+    boolean running) {
+  /** Whether it is one of {@code log.dirs}, the {@code metadata.log.dir}, or both. */
+  enum Contents {
+    PARTITIONS,
+    METADATA,
+    BOTH
+  }
+
   private static final String META = "meta.properties";
 
   /** Folders that end in {@code -delete} are not read. */
@@ -51,7 +61,7 @@ record BrokerDisk(
    * Looks at what is in a directory, not at the logs themselves.
    *
    * @param named the broker that the user says it belongs to
-   * @throws ClusterException if it is none, cannot be read, or its broker runs
+   * @throws ClusterException if it is none or cannot be read
    */
   static BrokerDisk open(Path directory, Optional<Integer> named) {
     try {
@@ -64,7 +74,8 @@ record BrokerDisk(
               .map(Integer::valueOf);
       DirectoryCheckpoints checkpoints = DirectoryCheckpoints.read(directory);
       Map<TopicPartition, List<DiskLog>> logs = logs(directory, checkpoints);
-      if (written.isEmpty() && logs.isEmpty()) {
+      Contents contents = contents(directory, !logs.isEmpty());
+      if (written.isEmpty() && logs.isEmpty() && contents == Contents.PARTITIONS) {
         throw new NoSuchFileException(META);
       }
       int broker =
@@ -80,10 +91,7 @@ record BrokerDisk(
       if (named.orElse(broker) != broker) {
         throw refused(directory, "it belongs to broker " + broker);
       }
-      if (locked(directory)) {
-        throw refused(
-            directory, "broker %d is running on it and is queried directly".formatted(broker));
-      }
+
       List<String> ignored = new ArrayList<>(checkpoints.faults().toList());
       if (written.isEmpty()) {
         ignored.add(
@@ -91,12 +99,37 @@ record BrokerDisk(
                 .formatted(directory.resolve(META)));
       }
       return new BrokerDisk(
-          directory, broker, meta.getProperty("cluster.id", ""), logs, checkpoints, ignored);
+          directory,
+          broker,
+          meta.getProperty("cluster.id", ""),
+          logs,
+          checkpoints,
+          ignored,
+          contents,
+          locked(directory));
     } catch (NoSuchFileException e) {
       throw refused(directory, "it has no meta.properties: specify one of the broker's log.dirs");
     } catch (IOException | UncheckedIOException e) {
       throw refused(directory, reason(e));
     }
+  }
+
+  /** Returns this disk, or throws a {@link ClusterException} if its broker is running. */
+  BrokerDisk requireStopped() {
+    if (running) {
+      throw refused(
+          directory, "broker %d is running on it and is queried directly".formatted(broker));
+    }
+    return this;
+  }
+
+  private static Contents contents(Path directory, boolean hasLogs) {
+    if (!Files.isDirectory(directory.resolve(MetadataLogScan.FOLDER))) {
+      return Contents.PARTITIONS;
+    }
+    return hasLogs || Files.exists(directory.resolve("recovery-point-offset-checkpoint"))
+        ? Contents.BOTH
+        : Contents.METADATA;
   }
 
   private static Properties meta(Path directory) throws IOException {

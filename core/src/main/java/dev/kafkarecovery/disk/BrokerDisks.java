@@ -3,6 +3,7 @@ package dev.kafkarecovery.disk;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.MetadataLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -27,6 +28,7 @@ import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -79,6 +81,9 @@ public final class BrokerDisks {
   }
 
   private final Map<Integer, Disks> byBroker = new ConcurrentSkipListMap<>();
+  private final Map<Path, BrokerDisk> withMetadata = new ConcurrentSkipListMap<>();
+  private final MetadataLogs metadataLogs = new MetadataLogs();
+  private final AtomicInteger revision = new AtomicInteger();
 
   /**
    * Opens directories. Which broker's they are is written there.
@@ -87,7 +92,17 @@ public final class BrokerDisks {
    * @throws ClusterException if one is no log directory, cannot be read, or its broker runs
    */
   public BrokerDisks(List<String> directories) {
-    directories.forEach(named -> put(open(named)));
+    directories.forEach(named -> put(open(named).requireStopped()));
+  }
+
+  /** Like the constructor, but accepts a running node's directory for the metadata log in it. */
+  public static BrokerDisks includingRunning(List<String> directories) {
+    BrokerDisks disks = new BrokerDisks(List.of());
+    for (String named : directories) {
+      BrokerDisk disk = open(named);
+      disks.put(disk.contents() == BrokerDisk.Contents.PARTITIONS ? disk.requireStopped() : disk);
+    }
+    return disks;
   }
 
   private static BrokerDisk open(String named) {
@@ -113,15 +128,43 @@ public final class BrokerDisks {
     }
   }
 
-  private static void startInBackground(Runnable task) {
+  static void startInBackground(Runnable task) {
     Thread thread = new Thread(task, "disk");
     thread.setDaemon(true);
     thread.start();
   }
 
   private synchronized void put(BrokerDisk disk) {
-    Disks disks = byBroker.computeIfAbsent(disk.broker(), id -> new Disks());
-    disks.all = disks.all.with(disk);
+    if (disk.contents() != BrokerDisk.Contents.PARTITIONS) {
+      withMetadata.put(disk.directory().toAbsolutePath().normalize(), disk);
+    }
+    if (disk.contents() != BrokerDisk.Contents.METADATA) {
+      Disks disks = byBroker.computeIfAbsent(disk.broker(), id -> new Disks());
+      disks.all = disks.all.with(disk);
+      if (disk.running()) {
+        disks.outdated = true;
+      }
+    }
+    revision.incrementAndGet();
+  }
+
+  /** Changes whenever a directory is added. */
+  public int revision() {
+    return revision.get();
+  }
+
+  /**
+   * The KRaft metadata logs in the directories, newest first.
+   *
+   * @throws ClusterException if they belong to different clusters
+   */
+  public List<MetadataLog> metadataLogs(Duration timeLimit) throws InterruptedException {
+    withMetadata.values().stream()
+        .map(BrokerDisk::clusterId)
+        .filter(id -> !id.isEmpty())
+        .findFirst()
+        .ifPresent(this::check);
+    return metadataLogs.rank(List.copyOf(withMetadata.values()), timeLimit);
   }
 
   /**
@@ -130,7 +173,11 @@ public final class BrokerDisks {
    * @throws ClusterException as the constructor, and if it is of another cluster
    */
   public int add(String directory, String clusterId) {
-    BrokerDisk disk = open(directory);
+    BrokerDisk disk = open(directory).requireStopped();
+    if (disk.contents() == BrokerDisk.Contents.METADATA) {
+      throw BrokerDisk.refused(
+          disk.directory(), "it holds only the metadata log; specify one of the broker's log.dirs");
+    }
     check(disk, clusterId);
     put(disk);
     return disk.broker();
@@ -155,7 +202,7 @@ public final class BrokerDisks {
    * @throws ClusterException if there is one
    */
   public void check(String clusterId) {
-    disks().forEach(disk -> check(disk, clusterId));
+    Stream.concat(disks(), withMetadata.values().stream()).forEach(disk -> check(disk, clusterId));
   }
 
   private static void check(BrokerDisk disk, String clusterId) {

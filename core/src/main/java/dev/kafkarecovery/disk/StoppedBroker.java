@@ -32,7 +32,9 @@ record StoppedBroker(List<BrokerDisk> disks) {
   StoppedBroker reopened() {
     return new StoppedBroker(
         disks.stream()
-            .map(disk -> BrokerDisk.open(disk.directory(), Optional.of(disk.broker())))
+            .map(
+                disk ->
+                    BrokerDisk.open(disk.directory(), Optional.of(disk.broker())).requireStopped())
             .toList());
   }
 

@@ -5,6 +5,8 @@ import dev.kafkarecovery.cluster.ClusterException.Kind;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -51,6 +53,9 @@ final class BrokerClient implements AutoCloseable {
     /** When the conversation under way began, by System.nanoTime; null without one. */
     private volatile @Nullable Long begun;
 
+    /** When a conversation last succeeded, by System.nanoTime; null if none has. */
+    private volatile @Nullable Long answered;
+
     Peer(Node node) {
       this.node = node;
       thread =
@@ -68,6 +73,7 @@ final class BrokerClient implements AutoCloseable {
   private final ClientSettings settings;
   private final Map<String, Peer> peers = new HashMap<>();
   private List<Node> live = List.of();
+  private Set<String> avoided = Set.of();
 
   /** The broker that answered last, of those that were asked one by one. */
   private Optional<Node> preferred = Optional.empty();
@@ -78,13 +84,33 @@ final class BrokerClient implements AutoCloseable {
     this.settings = settings;
   }
 
-  private static String address(Node node) {
+  static String address(Node node) {
     return node.host() + ":" + node.port();
   }
 
   /** Whom to ask what any broker can answer, before the bootstrap addresses. */
   synchronized void live(List<Node> nodes) {
     live = List.copyOf(nodes);
+  }
+
+  /** Asks these brokers last from now on, even after the bootstrap addresses. */
+  synchronized void avoid(Collection<Node> nodes) {
+    avoided = nodes.stream().map(BrokerClient::address).collect(Collectors.toSet());
+  }
+
+  /** The same brokers, with the avoided ones at the end. */
+  synchronized List<Node> reachableFirst(Collection<Node> nodes) {
+    return nodes.stream()
+        .sorted(Comparator.comparing(node -> avoided.contains(address(node))))
+        .toList();
+  }
+
+  /** Whether this address has answered since a moment of {@link System#nanoTime}. */
+  synchronized boolean answeredSince(Node node, long nanoTime) {
+    return Optional.ofNullable(peers.get(address(node)))
+        .map(peer -> peer.answered)
+        .filter(at -> at - nanoTime >= 0)
+        .isPresent();
   }
 
   /** Begins a conversation as soon as the one before with this broker is over. */
@@ -117,6 +143,9 @@ final class BrokerClient implements AutoCloseable {
               result = hold(peer, conversation);
             }
             peer.begun = null;
+            if (result.isKnown()) {
+              peer.answered = System.nanoTime();
+            }
             answer.complete(result);
           });
     } catch (RejectedExecutionException e) {
@@ -277,7 +306,7 @@ final class BrokerClient implements AutoCloseable {
         .ifPresent(node -> byAddress.put(address(node), node));
     live.forEach(node -> byAddress.putIfAbsent(address(node), node));
     settings.bootstrapNodes().forEach(node -> byAddress.putIfAbsent(address(node), node));
-    return List.copyOf(byAddress.values());
+    return reachableFirst(byAddress.values());
   }
 
   /** Asks this broker first from now on; true if it was the first before. */

@@ -52,7 +52,7 @@ final class ClientSettings {
       // The message quotes the value, in which there may be a password: so it stays behind.
       throw new ClusterException(
           ClusterException.Kind.CONFIGURATION,
-          "the client properties cannot be used: sasl.jaas.config is malformed");
+          "the client properties cannot be used: " + JaasFault.clause(properties, malformed));
     }
   }
 
@@ -114,7 +114,7 @@ final class ClientSettings {
     }
   }
 
-  private static ClusterException unusable(KafkaException e) {
+  static ClusterException unusable(KafkaException e) {
     Throwable cause = e;
     while (cause.getCause() instanceof KafkaException deeper) {
       cause = deeper;
@@ -125,6 +125,9 @@ final class ClientSettings {
       said =
           "login failed: "
               + said.lines().findFirst().orElse("").replaceAll("^(\\S+Exception: )+", "");
+      if (said.contains("Krb5LoginModule")) {
+        said += "; Kerberos needs the Java modules jdk.security.auth and jdk.security.jgss";
+      }
     }
     return new ClusterException(
         ClusterException.Kind.CONFIGURATION, "the client properties cannot be used: " + said, e);

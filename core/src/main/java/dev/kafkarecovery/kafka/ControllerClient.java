@@ -88,10 +88,22 @@ final class ControllerClient {
         new ListPartitionReassignmentsRequestData()
             .setTimeoutMs((int) Math.max(1, deadline.remainingMs()))
             .setTopics(List.copyOf(topics.values()));
+    AtomicBoolean redirected = new AtomicBoolean();
     BrokerClient.Conversation<Reassignments> ask =
-        broker ->
-            new Reassignments(
-                Optional.of(broker.node()), reassignments(list(broker, request, deadline)));
+        broker -> {
+          ListPartitionReassignmentsResponseData answer =
+              broker
+                  .send(
+                      new ListPartitionReassignmentsRequest.Builder(request),
+                      ListPartitionReassignmentsResponse.class,
+                      deadline)
+                  .data();
+          if (answer.errorCode() == Errors.NOT_CONTROLLER.code()) {
+            redirected.set(true);
+            throw new BrokerException(Reason.FAILED, "it is not the controller");
+          }
+          return new Reassignments(Optional.of(broker.node()), reassignments(answer));
+        };
     if (first.isPresent()) {
       try {
         return brokers.askAny(List.of(first.get()), ask, deadline.atMost(PATIENCE));
@@ -104,24 +116,11 @@ final class ControllerClient {
     } catch (ClusterException e) {
       return new Reassignments(
           Optional.empty(),
-          Observed.unknown(Reason.NOT_RESPONDING, "no response within " + deadline.allowedText()));
+          redirected.get()
+              ? Observed.unknown(Reason.UNREACHABLE, "no reachable broker is the controller")
+              : Observed.unknown(
+                  Reason.NOT_RESPONDING, "no response within " + deadline.allowedText()));
     }
-  }
-
-  private static ListPartitionReassignmentsResponseData list(
-      BrokerConnection broker, ListPartitionReassignmentsRequestData request, Deadline deadline)
-      throws BrokerException, InterruptedException {
-    ListPartitionReassignmentsResponseData answer =
-        broker
-            .send(
-                new ListPartitionReassignmentsRequest.Builder(request),
-                ListPartitionReassignmentsResponse.class,
-                deadline)
-            .data();
-    if (answer.errorCode() == Errors.NOT_CONTROLLER.code()) {
-      throw new BrokerException(Reason.FAILED, "it is not the controller");
-    }
-    return answer;
   }
 
   private static Observed<Map<TopicPartition, Reassignment>> reassignments(

@@ -3,6 +3,7 @@ package dev.kafkarecovery.kafka;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +31,8 @@ final class HiddenTopics {
 
   /** So many hidden topics are reported by name. */
   private static final int NAMED = 3;
+
+  private static final String UNCHECKED = "permissions could not be checked: ";
 
   private final BrokerClient brokers;
 
@@ -76,6 +79,7 @@ final class HiddenTopics {
         named.add(NO_TOPIC);
       }
       Deadline next = Deadline.after(LIMIT);
+      brokers.prefer(seen.source());
       // Asked for by name: one that was made or deleted in between is not hidden.
       List<String> refused =
           named.isEmpty()
@@ -103,9 +107,11 @@ final class HiddenTopics {
           : answers.values().stream()
               .flatMap(answer -> answer.why().stream())
               .findFirst()
-              .flatMap(why -> gap(why.detail()));
+              .flatMap(
+                  why ->
+                      gap((why.reason() == Reason.NOT_AUTHORIZED ? "" : UNCHECKED) + why.detail()));
     } catch (ClusterException e) {
-      return gap(String.valueOf(e.getMessage()));
+      return gap(UNCHECKED + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return Optional.empty();

@@ -21,6 +21,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclOperation;
@@ -52,6 +53,8 @@ final class MetadataReader {
    * @param controller the id of the broker to which requests for the controller go; -1 if unknown
    * @param partitions what was targeted, sorted, without the logs
    * @param topics the names of all topics that were asked about
+   * @param source the address that answered
+   * @param ledBy the partitions of these topics that a broker leads
    */
   record ClusterMetadata(
       String clusterId,
@@ -60,7 +63,9 @@ final class MetadataReader {
       int totalPartitions,
       List<PartitionState> partitions,
       Set<String> topics,
-      List<Gap> gaps) {
+      List<Gap> gaps,
+      Node source,
+      IntFunction<List<TopicPartition>> ledBy) {
     Map<Integer, Node> liveNodes() {
       Map<Integer, Node> nodes = new TreeMap<>();
       brokers.values().stream()
@@ -107,7 +112,22 @@ final class MetadataReader {
         metadata.topics().stream()
             .map(topic -> String.valueOf(topic.name()))
             .collect(Collectors.toSet()),
-        gaps);
+        gaps,
+        broker.node(),
+        leader -> ledBy(metadata, leader));
+  }
+
+  private static List<TopicPartition> ledBy(MetadataResponseData metadata, int leader) {
+    return metadata.topics().stream()
+        .flatMap(
+            topic ->
+                topic.partitions().stream()
+                    .filter(one -> one.leaderId() == leader)
+                    .map(
+                        one ->
+                            new TopicPartition(String.valueOf(topic.name()), one.partitionIndex())))
+        .sorted()
+        .toList();
   }
 
   /** Whether a topic has partitions without a leader. */

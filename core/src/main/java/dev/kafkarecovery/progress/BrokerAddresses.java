@@ -85,8 +85,9 @@ public final class BrokerAddresses<T> {
       return Observed.unknown(Reason.NOT_REQUESTED, "not listed in " + option);
     }
     if (address.contains("{host}") && broker.host().isEmpty()) {
+      // Before Kafka 4.0 the metadata hides the host of a broker that is starting.
       return Observed.unknown(
-          Reason.NOT_REQUESTED,
+          broker.state() == Broker.State.NOT_LIVE ? Reason.UNSUPPORTED : Reason.NOT_REQUESTED,
           "its host is not known; add %d=ADDRESS to %s".formatted(broker.id(), option));
     }
     try {

@@ -79,21 +79,36 @@ public final class JmxSource implements RecoverySource {
 
   private Observed<RecoveryGauges> read(InetSocketAddress address, Duration timeLimit) {
     // A connection for each reading: one that is kept can belong to a process that is gone.
-    try (JMXConnector connector = connect(address, timeLimit)) {
-      return Observed.known(gauges(connector.getMBeanServerConnection()));
-    } catch (IOException | NotBoundException | JMException | RuntimeException e) {
+    Object server;
+    try {
+      server = lookUp(address, timeLimit);
+    } catch (IOException | NotBoundException | RuntimeException e) {
       return failure(address, e);
+    }
+    try (JMXConnector connector = connect(server)) {
+      return Observed.known(gauges(connector.getMBeanServerConnection()));
+    } catch (IOException | JMException | RuntimeException e) {
+      Observed<RecoveryGauges> failure = failure(address, e);
+      return failure.isUnknown(Reason.UNREACHABLE)
+          ? Observed.unknown(
+              Reason.FAILED,
+              "JMX port %s:%d answers, but its RMI port is unreachable; set com.sun.management.jmxremote.rmi.port to the same port"
+                  .formatted(address.getHostString(), address.getPort()))
+          : failure;
     }
   }
 
   // JMX is Java objects over RMI; the operator names the brokers to trust.
   @SuppressWarnings("BanJNDI")
-  private JMXConnector connect(InetSocketAddress address, Duration timeLimit)
+  private Object lookUp(InetSocketAddress address, Duration timeLimit)
       throws IOException, NotBoundException {
     Sockets sockets = new Sockets((int) Math.max(1, timeLimit.toMillis()), tls);
-    Object server =
-        LocateRegistry.getRegistry(address.getHostString(), address.getPort(), sockets)
-            .lookup("jmxrmi");
+    return LocateRegistry.getRegistry(address.getHostString(), address.getPort(), sockets)
+        .lookup("jmxrmi");
+  }
+
+  @SuppressWarnings("BanJNDI")
+  private JMXConnector connect(Object server) throws IOException {
     Map<String, Object> environment = new HashMap<>();
     // No thread that checks the connection: it is short.
     environment.put("jmx.remote.x.client.connection.check.period", 0L);
@@ -175,7 +190,7 @@ public final class JmxSource implements RecoverySource {
     Matcher sentOn = SENT_ON_TO.matcher(String.valueOf(failure.getMessage()));
     if (sentOn.find() && !address.getHostString().equals(sentOn.group(1))) {
       return Observed.unknown(
-          Reason.UNREACHABLE,
+          Reason.FAILED,
           "%s redirects to host %s, which is unreachable; set java.rmi.server.hostname there"
               .formatted(port, sentOn.group(1)));
     }

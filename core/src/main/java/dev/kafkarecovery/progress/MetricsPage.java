@@ -102,6 +102,6 @@ final class MetricsPage {
 
   /** What the page tells; empty if it is no page of metrics. */
   Optional<RecoveryGauges> gauges() {
-    return anySample && !html ? Optional.of(gauges.gauges()) : Optional.empty();
+    return anySample && !html ? Optional.of(gauges.gauges().fromExporter()) : Optional.empty();
   }
 }

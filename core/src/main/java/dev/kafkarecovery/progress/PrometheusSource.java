@@ -19,6 +19,10 @@ import java.util.Map;
  * redirects. TLS trust comes from the JVM's {@code javax.net.ssl} properties.
  */
 public final class PrometheusSource implements RecoverySource {
+  /** Exports the gauges under the JMX exporter's default names. */
+  static final String RULE_ADVICE =
+      "append this to the JMX exporter's rules: - pattern: 'kafka.+name=(remaining.+ToRecover|BrokerState)'";
+
   /** In bytes. No metric of interest has a longer line. */
   private static final int LONGEST_LINE = 8 * 1024;
 

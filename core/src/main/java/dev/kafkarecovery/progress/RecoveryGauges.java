@@ -13,12 +13,14 @@ import java.util.OptionalLong;
  *     6 pending controlled shutdown, 7 shutting down; empty where the source does not tell
  * @param processStarted tells one process from the next; empty where the source does not tell
  * @param logsLoaded logs loaded so far; empty where they are not counted
+ * @param exported they come from an exporter, whose rules may omit some
  */
 public record RecoveryGauges(
     OptionalInt brokerState,
     Optional<Instant> processStarted,
     OptionalInt logsLoaded,
-    List<LogDir> logDirs) {
+    List<LogDir> logDirs,
+    boolean exported) {
   /**
    * A log directory.
    *
@@ -39,6 +41,19 @@ public record RecoveryGauges(
 
   public RecoveryGauges {
     logDirs = List.copyOf(logDirs);
+  }
+
+  public RecoveryGauges(
+      OptionalInt brokerState,
+      Optional<Instant> processStarted,
+      OptionalInt logsLoaded,
+      List<LogDir> logDirs) {
+    this(brokerState, processStarted, logsLoaded, logDirs, /* exported= */ false);
+  }
+
+  RecoveryGauges fromExporter() {
+    return new RecoveryGauges(
+        brokerState, processStarted, logsLoaded, logDirs, /* exported= */ true);
   }
 
   /** The directories that are being loaded: online, and with a gauge. */

@@ -133,12 +133,16 @@ final class RecoveryHistory {
     if (offlineDirs > 0 && offlineDirs == gauges.logDirs().size()) {
       return unknown(broker, Reason.LOG_DIR_OFFLINE, offline(gauges));
     }
+    boolean omitted = gauges.exported() && process.logsLeft.isEmpty();
     if (gauges.brokerState().isEmpty()) {
       return unknown(
           broker,
           Reason.UNSUPPORTED,
-          "reports no broker state and no recovery metric: just started, Kafka before 3.3, an"
-              + " exporter that leaves them out, or no broker");
+          "reports no broker state and no recovery metric: "
+              + (gauges.exported()
+                  ? "unless it has just started, the exporter's rules omit them; "
+                      + PrometheusSource.RULE_ADVICE
+                  : "it has just started, runs Kafka before 3.3, or is not a broker"));
     }
     double idle = second - process.idleSince.orElse(second);
     process.idleSince = OptionalDouble.of(second - idle);
@@ -151,6 +155,14 @@ final class RecoveryHistory {
               ? Observed.known(Duration.ZERO)
               : Observed.unknown(Reason.RECOVERING, stuck);
       return recovery(broker, State.LOADED, timeLeft, stuck);
+    }
+    if (omitted) {
+      return recovery(
+          broker,
+          State.STARTING,
+          Observed.unknown(Reason.UNSUPPORTED, "no recovery gauges"),
+          "the exporter has no remainingLogsToRecover gauge: if the broker is loading logs, the rules omit it; "
+              + PrometheusSource.RULE_ADVICE);
     }
     String detail =
         stuck.isEmpty() ? "has not started loading logs, or has loaded them all" : stuck;

@@ -191,7 +191,11 @@ public final class RecoveryWatch implements AutoCloseable {
   private static <T> Observed<T> both(Observed<T> answer, Observed<T> next) {
     Unknown<T> one = answer.why().orElseThrow();
     Unknown<T> other = next.why().orElseThrow();
-    return Observed.unknown(other.reason(), one.detail() + "; " + other.detail());
+    // One closed port does not show that the broker is down while another source gives an error.
+    boolean saysLess =
+        other.reason() == Reason.NOT_REQUESTED || other.reason() == Reason.UNREACHABLE;
+    return Observed.unknown(
+        saysLess ? one.reason() : other.reason(), one.detail() + "; " + other.detail());
   }
 
   private static void note(Watched watched, Broker broker, Observed<RecoveryGauges> answer) {

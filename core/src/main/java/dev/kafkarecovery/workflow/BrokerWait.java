@@ -2,7 +2,6 @@ package dev.kafkarecovery.workflow;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterException;
-import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -50,17 +49,13 @@ public record BrokerWait(
         .collect(Collectors.toSet());
   }
 
-  /** Whether each broker that a partition needs is starting, or up and too busy to say so. */
+  /** Whether each broker that a partition needs is starting, or may be: its source failed. */
   private static boolean coming(Decision decision, Map<Integer, BrokerRecovery> recovery) {
     return decision.kind() != Decision.Kind.ELECT_IN_SYNC
         && !decision.brokers().isEmpty()
         && decision.brokers().stream()
             .map(recovery::get)
-            .allMatch(
-                known ->
-                    known != null
-                        && (known.comingBack()
-                            || known.timeLeft().isUnknown(Reason.NOT_RESPONDING)));
+            .allMatch(known -> known != null && (known.comingBack() || known.sourceFailed()));
   }
 
   /**

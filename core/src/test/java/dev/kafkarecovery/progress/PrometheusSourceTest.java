@@ -59,12 +59,13 @@ final class PrometheusSourceTest {
                 """))
         .isEqualTo(
             new RecoveryGauges(
-                OptionalInt.of(2),
-                Optional.of(Reports.STARTED),
-                OptionalInt.of(1),
-                List.of(
-                    Reports.dir("/a", 120, OptionalInt.of(3), OptionalLong.empty()),
-                    Reports.offline("/b"))));
+                    OptionalInt.of(2),
+                    Optional.of(Reports.STARTED),
+                    OptionalInt.of(1),
+                    List.of(
+                        Reports.dir("/a", 120, OptionalInt.of(3), OptionalLong.empty()),
+                        Reports.offline("/b")))
+                .fromExporter());
   }
 
   @Test

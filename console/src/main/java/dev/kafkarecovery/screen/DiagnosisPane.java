@@ -1,0 +1,67 @@
+package dev.kafkarecovery.screen;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.terminal.Canvas;
+import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.RecoveryText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeMap;
+
+/** Says why nothing can be elected: the quorum has no leader, or the brokers are unreachable. */
+final class DiagnosisPane {
+  /** With offline partitions below it, the pane keeps to this many rows. */
+  private static final int BANNER_ROWS = 6;
+
+  private DiagnosisPane() {}
+
+  /** Draws at the top of the canvas, and returns how many rows it took. */
+  static int draw(Canvas canvas, ClusterSnapshot snapshot) {
+    if (snapshot.quorum().isEmpty() && !snapshot.bootstrapOnly()) {
+      return 0;
+    }
+    List<String> sentences = GapText.sentences(snapshot);
+    List<TextScreen.Line> lines = TextScreen.wrap(sentences, canvas.width() - 4);
+    int rows =
+        snapshot.partitions().isEmpty()
+            ? canvas.height()
+            : Math.min(
+                Math.min(canvas.height(), lines.size() + 2),
+                Math.max(BANNER_ROWS, canvas.height() / 3));
+    Canvas box = canvas.part(0, 0, canvas.width(), rows);
+    Canvas inside = Frame.draw(box, Role.BORDER_ACTIVE, "Diagnosis", "d: details");
+    int cause = sentences.isEmpty() ? 0 : Text.wrap(sentences.get(0), inside.width()).size();
+    for (int y = 0; y < Math.min(lines.size(), inside.height()); y++) {
+      inside.put(0, y, lines.get(y).text(), y < cause ? Role.OFFLINE : Role.TEXT);
+    }
+    Frame.markOverflow(box, lines.size(), "press d");
+    return rows;
+  }
+
+  /** The key that shows everything that could not be read, and why. */
+  static Binding binding(App app, Incident incident) {
+    return Binding.of(
+        'd',
+        "",
+        "diagnosis: what cannot be reached or read, and why",
+        () -> {
+          List<String> lines = new ArrayList<>();
+          incident
+              .snapshot()
+              .ifPresent(
+                  snapshot -> lines.addAll(GapText.sentences(snapshot, /* complete= */ true)));
+          new TreeMap<>(incident.recovery())
+              .values()
+              .forEach(one -> RecoveryText.problem(one).ifPresent(lines::add));
+          app.open(
+              TextScreen.of(
+                  app,
+                  "Diagnosis",
+                  lines.isEmpty()
+                      ? List.of("The last snapshot recorded no connection or permission problem.")
+                      : lines));
+        });
+  }
+}

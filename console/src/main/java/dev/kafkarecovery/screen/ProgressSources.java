@@ -1,0 +1,43 @@
+package dev.kafkarecovery.screen;
+
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.progress.InvalidOptionException;
+import dev.kafkarecovery.progress.RecoverySource;
+import dev.kafkarecovery.progress.RecoveryWatch;
+import dev.kafkarecovery.progress.SourceAddresses;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/** Where the console reads the log recovery of starting brokers. */
+public interface ProgressSources {
+  /** Starts a watch over the current sources; empty if there are none. */
+  Optional<RecoveryWatch> apply(Consumer<Map<Integer, BrokerRecovery>> listener);
+
+  /** Empty if the sources cannot be changed, as for a saved snapshot. */
+  default Optional<Editor> editor() {
+    return Optional.empty();
+  }
+
+  /** Changes the sources. Unusable settings throw an {@link InvalidOptionException}. */
+  interface Editor {
+    /** Takes the sources that were saved for this cluster ID; true if there are any. */
+    boolean select(String clusterId);
+
+    List<SourceAddresses> configured();
+
+    /** Prepares a source for each meaning of what the user typed. */
+    Map<SourceAddresses, RecoverySource> candidates(String typed);
+
+    /** Replaces the addresses of that kind for this session. */
+    void use(SourceAddresses addresses);
+
+    /** Writes them to {@link #file}, or throws a {@link FileException}. */
+    void save(String clusterId, SourceAddresses addresses);
+
+    Path file();
+  }
+}

@@ -1,0 +1,64 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.progress.SourceTrial;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+
+/** The words of the dialog that sets up a source of log recovery progress. */
+public final class SourceText {
+  public static final String QUESTION =
+      "Enter the brokers' JMX port, or the port or URL of their exporter.";
+
+  /** A port that is often used, and what for. */
+  public record Suggestion(String port, String use) {}
+
+  public static final List<Suggestion> SUGGESTIONS =
+      List.of(
+          new Suggestion("9999", "JMX"),
+          new Suggestion("9101", "JMX, in Confluent's examples"),
+          new Suggestion("9404", "JMX exporter, as in Strimzi"),
+          new Suggestion("7071", "JMX exporter"),
+          new Suggestion("11001", "JMX exporter of Amazon MSK"));
+
+  private SourceText() {}
+
+  /** How to give an address for single brokers, with this one as the example. */
+  public static String syntax(Broker broker) {
+    return broker.host().isEmpty()
+        ? "The host of broker %d is unknown: write %d=HOST:PORT. Separate brokers with commas."
+            .formatted(broker.id(), broker.id())
+        : "Per broker: %d=PORT or %d=HOST:PORT, separated by commas."
+            .formatted(broker.id(), broker.id());
+  }
+
+  /** A line for each broker that was asked; those that answered come first. */
+  public static List<String> readings(List<SourceTrial> trials) {
+    List<String> lines =
+        trials.stream()
+            .flatMap(trial -> trial.readings().stream())
+            .sorted(
+                Comparator.comparing(
+                        (BrokerRecovery one) -> one.state() == BrokerRecovery.State.UNKNOWN)
+                    .thenComparing(one -> !one.timeLeft().isUnknown(Reason.UNSUPPORTED))
+                    .thenComparingInt(BrokerRecovery::broker))
+            .map(
+                one ->
+                    "Broker %d: %s"
+                        .formatted(
+                            one.broker(),
+                            one.state() == BrokerRecovery.State.UNKNOWN || one.sourceFailed()
+                                ? one.detail()
+                                : RecoveryText.state(one)))
+            .toList();
+    return lines.isEmpty() ? List.of("These addresses match no broker of this cluster.") : lines;
+  }
+
+  public static String offerToSave(Path file) {
+    return "The source works and is now in use. Save it for this cluster in %s?"
+        .formatted(Words.path(file));
+  }
+}

@@ -1,0 +1,150 @@
+package dev.kafkarecovery.disk;
+
+import dev.kafkarecovery.cluster.MetadataLog;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.disk.Segment.ValidBatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.BufferUnderflowException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.record.internal.ControlRecordType;
+import org.apache.kafka.common.record.internal.ControlRecordUtils;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.ByteUtils;
+
+/** Reads a KRaft metadata log as a starting node would: the latest snapshot, then the segments. */
+final class MetadataLogScan {
+  static final String FOLDER = "__cluster_metadata-0";
+  private static final Pattern SNAPSHOT = Pattern.compile("(00\\d{18})-(0\\d{9})\\.checkpoint");
+
+  // API keys of metadata records, whose classes are not part of kafka-clients.
+  private static final int TOPIC_RECORD = 2;
+  private static final int REMOVE_TOPIC_RECORD = 9;
+
+  private final Map<Integer, String> voters = new TreeMap<>();
+  private int epoch;
+  private long end;
+  private int topics;
+  private boolean footerSeen;
+
+  private MetadataLogScan() {}
+
+  /** Blocks while the disk hangs. */
+  static Observed<MetadataLog.Content> read(Path folder) {
+    MetadataLogScan scan = new MetadataLogScan();
+    try {
+      Optional<String> damage = scan.readSnapshot(folder);
+      if (damage.isEmpty()) {
+        damage = scan.readSegments(folder);
+      }
+      return damage.isPresent()
+          ? Observed.unknown(Reason.FAILED, damage.get())
+          : Observed.known(new MetadataLog.Content(scan.epoch, scan.end, scan.topics, scan.voters));
+    } catch (IOException
+        | UncheckedIOException
+        | KafkaException
+        | BufferUnderflowException
+        | IllegalArgumentException e) {
+      return Observed.unknown(Reason.FAILED, BrokerDisk.reason(e));
+    }
+  }
+
+  /** Returns the damage, if any. */
+  private Optional<String> readSnapshot(Path folder) throws IOException {
+    Optional<Matcher> latest;
+    try (Stream<Path> files = Files.list(folder)) {
+      latest =
+          files
+              .map(file -> SNAPSHOT.matcher(String.valueOf(file.getFileName())))
+              .filter(Matcher::matches)
+              .max(Comparator.comparing(name -> name.group()));
+    }
+    if (latest.isEmpty()) {
+      return Optional.empty();
+    }
+    Matcher name = latest.get();
+    end = Long.parseLong(name.group(1));
+    epoch = Integer.parseInt(name.group(2));
+    try (Segment snapshot = new Segment(0, folder.resolve(name.group()))) {
+      for (ValidBatch next = snapshot.first(); next != null; next = snapshot.after(next)) {
+        apply(next.batch(), 0);
+      }
+      return snapshot.damaged() || !footerSeen
+          ? Optional.of("snapshot " + name.group() + " is damaged")
+          : Optional.empty();
+    }
+  }
+
+  /** Returns the damage, if any. A torn last batch is none: Kafka truncates it at startup. */
+  private Optional<String> readSegments(Path folder) throws IOException {
+    SegmentFiles files = SegmentFiles.list(folder);
+    long from = Objects.requireNonNullElse(files.present().floorKey(end), 0L);
+    for (Map.Entry<Long, Path> file : files.present().tailMap(from).entrySet()) {
+      if (file.getKey() > end) {
+        return missingBefore(file.getKey());
+      }
+      try (Segment segment = new Segment(file.getKey(), file.getValue())) {
+        for (ValidBatch next = segment.find(end); next != null; next = segment.after(next)) {
+          RecordBatch batch = next.batch();
+          if (batch.baseOffset() > end) {
+            return missingBefore(batch.baseOffset());
+          }
+          apply(batch, end);
+          end = batch.nextOffset();
+          epoch = batch.partitionLeaderEpoch();
+        }
+      }
+    }
+    return files.missing().tailMap(from).values().stream()
+        .findFirst()
+        .map(file -> file.getFileName() + " is missing");
+  }
+
+  private Optional<String> missingBefore(long offset) {
+    return Optional.of("offsets %d to %d are damaged or missing".formatted(end, offset - 1));
+  }
+
+  private void apply(RecordBatch batch, long from) {
+    for (Record record : batch) {
+      if (record.offset() < from || !record.hasValue()) {
+        continue;
+      }
+      if (batch.isControlBatch()) {
+        applyControl(record);
+      } else {
+        ByteBuffer value = record.value();
+        int unusedFrameVersion = ByteUtils.readUnsignedVarint(value);
+        int type = ByteUtils.readUnsignedVarint(value);
+        if (type == TOPIC_RECORD) {
+          topics++;
+        } else if (type == REMOVE_TOPIC_RECORD) {
+          topics--;
+        }
+      }
+    }
+  }
+
+  private void applyControl(Record record) {
+    ControlRecordType type = ControlRecordType.parse(record.key());
+    footerSeen |= type == ControlRecordType.SNAPSHOT_FOOTER;
+    if (type == ControlRecordType.KRAFT_VOTERS) {
+      voters.clear();
+      ControlRecordUtils.deserializeVotersRecord(record)
+          .voters()
+          .forEach(voter -> voters.put(voter.voterId(), voter.voterDirectoryId().toString()));
+    }
+  }
+}

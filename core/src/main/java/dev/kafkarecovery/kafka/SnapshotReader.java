@@ -1,0 +1,275 @@
+package dev.kafkarecovery.kafka;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Quorum;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.kafka.ControllerClient.Reassignments;
+import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
+import dev.kafkarecovery.plan.KeepDown;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Node;
+
+/** Takes snapshots: the metadata first, then brokers, controller and disks side by side. */
+final class SnapshotReader implements AutoCloseable {
+  /** A controller that needs longer for a small request counts as not responding. */
+  private static final Duration CONTROLLER_LIMIT = Duration.ofSeconds(5);
+
+  private static final Duration RULES_LIMIT = Duration.ofSeconds(3);
+
+  private final BrokerClient brokers;
+  private final BrokerClient controllerBrokers;
+
+  /** For checks that must wait neither for log reads nor for a missing controller. */
+  private final BrokerClient checks;
+
+  private final ControllerClient controller;
+  private final Optional<AddOnClient> addOns;
+  private final BrokerDisks disks;
+  private final Clock clock;
+  private final Consumer<ClusterMetadata> onMetadata;
+  private final HiddenTopics hiddenTopics;
+  private final TopicSettings topics;
+  private final Reachability reachability;
+  private final UnlistedPartitions unlisted;
+  private final Remembered<Map<Integer, Broker>, AssignmentRules> knownRules = new Remembered<>();
+
+  /**
+   * One attempt.
+   *
+   * @param way the broker through which the controller answered; empty if it did not
+   */
+  private record Look(ClusterSnapshot seen, Optional<Node> way) {}
+
+  /** The logs of the requested partitions, and the brokers with their log directories. */
+  private record Logs(List<PartitionState> partitions, Collection<Broker> brokers) {}
+
+  SnapshotReader(
+      ClientSettings settings,
+      BrokerClient brokers,
+      BrokerClient controllerBrokers,
+      ControllerClient controller,
+      Optional<AddOnClient> addOns,
+      BrokerDisks disks,
+      Clock clock,
+      Consumer<ClusterMetadata> onMetadata) {
+    this.brokers = brokers;
+    this.controllerBrokers = controllerBrokers;
+    this.controller = controller;
+    this.addOns = addOns;
+    this.disks = disks;
+    this.clock = clock;
+    this.onMetadata = onMetadata;
+    checks = new BrokerClient(settings);
+    hiddenTopics = new HiddenTopics(checks);
+    topics = new TopicSettings(brokers);
+    reachability = new Reachability(brokers);
+    unlisted = new UnlistedPartitions(brokers, disks);
+  }
+
+  ClusterSnapshot read(Targets targets, Duration timeLimit) throws InterruptedException {
+    Look first = look(targets, timeLimit);
+    // A broker that lost the controller goes on serving its last metadata.
+    boolean current = first.way().map(brokers::prefer).orElse(true);
+    return current ? first.seen() : look(targets, timeLimit).seen();
+  }
+
+  /** Makes the next snapshot ask the controller for its rules again. */
+  void forgetRules() {
+    knownRules.forget();
+  }
+
+  private Look look(Targets targets, Duration timeLimit) throws InterruptedException {
+    long began = System.nanoTime();
+    ClusterMetadata metadata = metadata(targets, timeLimit);
+    Reachability.Check check = reachability.start(metadata.liveNodes().values(), began, timeLimit);
+    String source = BrokerClient.address(metadata.source());
+    if (metadata.liveNodes().isEmpty()
+        || metadata.liveNodes().values().stream()
+            .map(BrokerClient::address)
+            .anyMatch(source::equals)) {
+      return look(targets, timeLimit, metadata, check, /* bootstrapOnly= */ false);
+    }
+    Optional<Node> reachable = check.any();
+    if (reachable.isEmpty()) {
+      return look(targets, timeLimit, metadata, check, /* bootstrapOnly= */ true);
+    }
+    // Behind a load balancer, another broker than the one that answered could reach the controller.
+    brokers.avoid(List.of());
+    brokers.prefer(reachable.get());
+    ClusterMetadata direct = metadata(targets, timeLimit);
+    return look(
+        targets,
+        timeLimit,
+        direct,
+        direct.liveNodes().equals(metadata.liveNodes())
+            ? check
+            : reachability.start(direct.liveNodes().values(), began, timeLimit),
+        /* bootstrapOnly= */ false);
+  }
+
+  private Look look(
+      Targets targets,
+      Duration timeLimit,
+      ClusterMetadata metadata,
+      Reachability.Check check,
+      boolean bootstrapOnly)
+      throws InterruptedException {
+    Instant takenAt = clock.instant();
+    Deadline deadline = Deadline.after(timeLimit);
+    Set<TopicPartition> offline =
+        metadata.partitions().stream()
+            .filter(PartitionState::offline)
+            .map(PartitionState::id)
+            .collect(Collectors.toSet());
+    CompletableFuture<Reassignments> reassignments =
+        CompletableFuture.supplyAsync(() -> reassignments(metadata.source(), offline, deadline));
+    CompletableFuture<AssignmentRules> rules =
+        reassignments.thenCompose(found -> rules(found.way(), metadata));
+    CompletableFuture<Optional<Gap>> hidden =
+        targets.listed().isEmpty() && !bootstrapOnly
+            ? hiddenTopics.gap(metadata, offline.isEmpty())
+            : CompletableFuture.completedFuture(Optional.empty());
+
+    List<Gap> gaps = new ArrayList<>(metadata.gaps());
+    UnreachableBrokers unreachable;
+    Logs logs;
+    if (bootstrapOnly) {
+      unreachable = unreachable(metadata, check);
+      logs =
+          new Logs(
+              metadata.partitions().stream().map(unreachable::unread).toList(),
+              metadata.brokers().values());
+    } else {
+      logs = logs(targets, metadata, gaps, timeLimit);
+      unreachable = unreachable(metadata, check);
+    }
+    unreachable.addTo(gaps);
+
+    Reassignments found = reassignments.join();
+    Optional<Gap> noController =
+        found
+            .inFlight()
+            .why()
+            .filter(why -> why.reason() != Reason.NOT_AUTHORIZED)
+            .map(unreachable::controllerGap);
+    noController.ifPresent(gaps::add);
+    hidden.join().ifPresent(gaps::add);
+    Optional<Quorum> quorum =
+        noController.filter(gap -> gap.subject().isEmpty()).isPresent()
+            ? new QuorumReader(checks, disks).read(metadata, unreachable.serving(), timeLimit)
+            : Optional.empty();
+    return new Look(
+        new ClusterSnapshot(
+            metadata.clusterId(),
+            takenAt,
+            logs.brokers().stream().map(unreachable::describe).toList(),
+            metadata.totalPartitions(),
+            logs.partitions().stream()
+                .map(
+                    partition ->
+                        rules.join().describe(topics.describe(partition), found.inFlight()))
+                .toList(),
+            gaps,
+            quorum),
+        found.way());
+  }
+
+  private ClusterMetadata metadata(Targets targets, Duration timeLimit)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    ClusterMetadata metadata =
+        brokers.askAny(broker -> new MetadataReader(broker, deadline).read(targets), deadline);
+    onMetadata.accept(metadata);
+    checks.live(List.copyOf(metadata.liveNodes().values()));
+    disks.check(metadata.clusterId());
+    return metadata;
+  }
+
+  private UnreachableBrokers unreachable(ClusterMetadata metadata, Reachability.Check check)
+      throws InterruptedException {
+    UnreachableBrokers unreachable = new UnreachableBrokers(metadata, check.failures());
+    brokers.avoid(unreachable.nodes());
+    controllerBrokers.avoid(unreachable.nodes());
+    return unreachable;
+  }
+
+  private Logs logs(Targets targets, ClusterMetadata metadata, List<Gap> gaps, Duration timeLimit)
+      throws InterruptedException {
+    ReplicaCollector collector =
+        new ReplicaCollector(brokers, metadata.liveNodes(), disks, timeLimit);
+    UnlistedPartitions.Found others =
+        unlisted.find(targets, metadata.liveNodes().keySet(), timeLimit);
+    List<PartitionState> wanted = new ArrayList<>(metadata.partitions());
+    int listed = wanted.size();
+    wanted.addAll(others.partitions());
+    List<PartitionState> collected = collector.collect(wanted, topics.tiered(wanted));
+    if (collector.gaps().isEmpty()) {
+      others.remember().accept(collected);
+    }
+    gaps.addAll(collector.gaps());
+    gaps.addAll(KeepDown.gaps(collected.subList(listed, collected.size())));
+    List<PartitionState> partitions = collected.subList(0, listed);
+    if (addOns.isPresent()) {
+      partitions = addOns.get().addLogs(partitions, metadata.brokers(), gaps, CONTROLLER_LIMIT);
+    }
+    return new Logs(
+        partitions, metadata.brokers().values().stream().map(collector::withLogDirs).toList());
+  }
+
+  /** Asks the source of the metadata first: its answer shows that the metadata is current. */
+  private Reassignments reassignments(
+      Node source, Set<TopicPartition> partitions, Deadline deadline) {
+    try {
+      return controller.reassignments(
+          Optional.of(source), partitions, deadline.atMost(CONTROLLER_LIMIT));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return new Reassignments(Optional.empty(), Observed.unknown(Reason.NOT_REQUESTED, ""));
+    }
+  }
+
+  private CompletableFuture<AssignmentRules> rules(Optional<Node> way, ClusterMetadata metadata) {
+    Map<Integer, Broker> all = metadata.brokers();
+    AssignmentRules fallback = AssignmentRules.of(all.values());
+    if (way.isEmpty() || metadata.partitions().stream().noneMatch(PartitionState::offline)) {
+      return CompletableFuture.completedFuture(fallback);
+    }
+    Optional<AssignmentRules> known = knownRules.get(all);
+    if (known.isPresent()) {
+      return CompletableFuture.completedFuture(known.get());
+    }
+    Deadline deadline = Deadline.after(RULES_LIMIT);
+    return controllerBrokers
+        .ask(way.get(), broker -> AssignmentRules.read(broker, all.values(), deadline))
+        .thenApply(
+            answer -> {
+              answer.asOptional().ifPresent(read -> knownRules.put(all, read));
+              return answer.asOptional().orElse(fallback);
+            })
+        .completeOnTimeout(fallback, RULES_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+  }
+
+  @Override
+  public void close() {
+    checks.close();
+  }
+}
