@@ -12,7 +12,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -169,8 +168,7 @@ final class LegacyOptions {
           salvage.ranges().stream()
               .filter(saved -> saved.range().partition().equals(position.partition()))
               .toList();
-      try (SalvagedRecords records =
-          new SalvagedRecords(salvage, ranges, Set.of(), Optional.empty())) {
+      try (SalvagedRecords records = new SalvagedRecords(salvage, ranges)) {
         while (records.hasNext()) {
           if (records.next().position().equals(position)) {
             return Optional.of(position);

@@ -1,30 +1,42 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.history.IncidentEvent;
-import dev.kafkarecovery.salvage.ProduceTarget;
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.execute.ExecutionSettings;
+import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.Salvage;
-import dev.kafkarecovery.salvage.SalvageException;
-import dev.kafkarecovery.salvage.SalvageProducer;
-import dev.kafkarecovery.salvage.SalvageProducer.Result;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
-import dev.kafkarecovery.salvage.SalvagedRecords;
-import dev.kafkarecovery.salvage.SalvagedRecords.LeftOut;
+import dev.kafkarecovery.salvage.restore.Obstacle;
+import dev.kafkarecovery.salvage.restore.RestoreOptions;
+import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.SalvageText;
-import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.CollectWorkflow;
 import dev.kafkarecovery.workflow.IncidentLog;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.RestoreProgress;
+import dev.kafkarecovery.workflow.RestoreProposal;
+import dev.kafkarecovery.workflow.RestoreWorkflow;
 import java.nio.file.Path;
-import java.util.EnumSet;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.stream.Collectors;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Produces saved records: a picocli mixin with the options of it. */
 final class ProduceRun {
+  private static final long PROGRESS_SECONDS = 5;
+
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
   @Option(
@@ -46,6 +58,36 @@ final class ProduceRun {
   @Option(names = "--with-aborted", description = "Include records of aborted transactions.")
   private boolean withAborted;
 
+  @Option(
+      names = "--with-possibly-deleted",
+      description = "In compacted topics, include keys whose tombstone may have been cleaned.")
+  private boolean withPossiblyDeleted;
+
+  @Option(
+      names = "--skip-abandoned",
+      description = "Leave out records that an earlier election had dropped.")
+  private boolean skipAbandoned;
+
+  @Option(
+      names = "--skip-possibly-resent",
+      description = "Leave out records that their producer may have sent again.")
+  private boolean skipPossiblyResent;
+
+  @Option(
+      names = "--skip-open-transactions",
+      description = "Leave out records of transactions without a commit or abort.")
+  private boolean skipOpen;
+
+  @Option(
+      names = "--new-timestamps",
+      description = "Use the current time where the topic would reject or expire the original.")
+  private boolean newTimestamps;
+
+  @Option(
+      names = "--keep-timestamps",
+      description = "Keep the original timestamps even if retention then deletes the records.")
+  private boolean keepTimestamps;
+
   @Mixin private final ChangeOptions change = new ChangeOptions();
 
   @Mixin private final LegacyOptions.Produce legacy = new LegacyOptions.Produce();
@@ -56,160 +98,176 @@ final class ProduceRun {
       description = "Record it in this journal, for the incident report.")
   private @Nullable Path journal;
 
-  private long sent;
-
   /** Does it; gives the exit status. */
-  int call(Environment environment, Salvage saved) throws InterruptedException {
+  int call(Environment environment, Salvage salvage, OptionalInt broker)
+      throws InterruptedException {
     Output output = new Output(environment, Output.Format.table);
     change.checkMayChange(environment, "producing records");
+    checkOptions(salvage);
+    connection.properties();
+    RestoreOptions options = options(broker, legacy.resumeAfter(salvage));
+    try (Cluster cluster = connection.open(environment, new BrokerDisks(List.of()))) {
+      String clusterId = clusterId(cluster);
+      change.checkMayChangeCluster(environment, clusterId);
+      IncidentLog log = new IncidentLog(Journals.store(journal, environment), clusterId);
+      RestoreWorkflow workflow =
+          new RestoreWorkflow(
+              new RecoveryContext(
+                  cluster, log, Optional.empty(), Optional.empty(), ExecutionSettings.DEFAULT));
+      RestoreProposal proposal = review(workflow, salvage, options, output);
+      if (proposal.needsNewTimestamps()
+          && !change.yes()
+          && !change.dryRun()
+          && output.agreed("Use new timestamps there, with the original in a header?")) {
+        proposal =
+            review(
+                workflow, salvage, options.withTimestamps(RestoreOptions.Timestamps.RENEW), output);
+      }
+      boolean open = proposal.obstacles().isEmpty();
+      if (legacy.plain) {
+        output.error(
+            open
+                ? "--plain adds no headers: a second run repeats these records, and in a compacted topic they replace newer values."
+                : "Nothing was sent: --plain cannot resume around a partition that is not writable.");
+      }
+      if (change.dryRun() || (legacy.plain && !open)) {
+        return open ? ExitStatus.FINE : ExitStatus.FAILED;
+      }
+      if (proposal.records() > 0 && !change.yes() && !output.agreed("Produce them?")) {
+        output.error(RunText.NOT_CONFIRMED);
+        return ExitStatus.FAILED;
+      }
+      return apply(workflow, proposal, log, environment.stop(), output);
+    }
+  }
+
+  private static String clusterId(Cluster cluster) throws InterruptedException {
+    try {
+      return cluster.snapshot(Targets.of(Set.of()), CollectWorkflow.LOOK).clusterId();
+    } catch (ClusterException e) {
+      throw new UsageException("the target topics cannot be read: " + e.getMessage(), e);
+    }
+  }
+
+  private void checkOptions(Salvage salvage) {
     if (!intoSource && topic == null) {
       throw new UsageException(
           "specify either --into-source-topic, to restore the records to their source"
               + " partitions, or --to-topic");
     }
+    if (topic != null && topic.isEmpty()) {
+      throw new UsageException("--to-topic needs the name of a topic");
+    }
     // Beside --to-topic, --into-source-topic only lifts this check, as in the first release.
-    if (!intoSource && topics(saved).contains(topic)) {
+    if (!intoSource
+        && salvage.ranges().stream()
+            .anyMatch(saved -> saved.range().partition().topic().equals(topic))) {
       throw new UsageException(
           "--to-topic: records come from %s; specify another topic, or --into-source-topic"
               .formatted(topic));
     }
-    connection.properties();
-    Salvage salvage = topic == null ? withoutInternal(saved, output) : saved;
-    Optional<Position> resumeAfter = legacy.resumeAfter(salvage);
-    output.error("Scanning the topics for records already restored ...");
-    ProduceTarget target =
-        ProduceTarget.read(
-            connection.properties(),
-            salvage,
-            Optional.ofNullable(topic),
-            olderValues || legacy.plain);
-    change.checkMayChangeCluster(environment, target.clusterId());
-    resumeAfter.ifPresent(target::resumeAfter);
-    long count = count(salvage, target, output);
-    boolean open = allOpen(target, output);
-    if (legacy.plain) {
+    if (newTimestamps && keepTimestamps) {
+      throw new UsageException("specify either --new-timestamps or --keep-timestamps");
+    }
+  }
+
+  private RestoreOptions options(OptionalInt broker, Optional<Position> resumeAfter) {
+    boolean anyValue = olderValues || legacy.plain;
+    Map<Fate, Boolean> included = new EnumMap<>(Fate.class);
+    included.put(Fate.ABORTED, withAborted);
+    included.put(Fate.NEWER_VALUE, anyValue);
+    included.put(Fate.POSSIBLY_DELETED, anyValue || withPossiblyDeleted);
+    included.put(Fate.ABANDONED, !skipAbandoned);
+    included.put(Fate.POSSIBLY_RESENT, !skipPossiblyResent);
+    included.put(Fate.OPEN_TRANSACTION, !skipOpen);
+    included.values().removeIf(wanted -> !wanted);
+    RestoreOptions.Timestamps original =
+        keepTimestamps ? RestoreOptions.Timestamps.KEEP : RestoreOptions.Timestamps.CHECK;
+    return new RestoreOptions(
+        Optional.ofNullable(topic),
+        broker,
+        included.keySet(),
+        newTimestamps ? RestoreOptions.Timestamps.RENEW : original,
+        legacy.plain,
+        resumeAfter);
+  }
+
+  private RestoreProposal review(
+      RestoreWorkflow workflow, Salvage salvage, RestoreOptions options, Output output)
+      throws InterruptedException {
+    output.error("Comparing %s with the topics ...".formatted(SalvageText.size(salvage)));
+    // Until something is sent, a signal ends the process.
+    RestoreProposal proposal = workflow.propose(salvage, options, () -> false);
+    for (Obstacle obstacle : proposal.obstacles().values()) {
+      if (obstacle.cause() == Obstacle.Cause.NO_TOPIC) {
+        throw new UsageException(obstacle.detail() + "; create it, or choose others with --topic");
+      }
+      if (obstacle.cause() == Obstacle.Cause.DAMAGED_FILE) {
+        throw new UsageException(
+            "nothing was sent: %s (--topic, --partition and --broker choose what is produced)"
+                .formatted(obstacle.detail()));
+      }
+    }
+    output.lines(RestoreText.review(proposal, change.dryRun()));
+    RestoreText.warnings(proposal).forEach(output::error);
+    RestoreText.blocked(proposal, this::advice).forEach(output::error);
+    return proposal;
+  }
+
+  private String advice(Obstacle.Cause cause) {
+    return RestoreText.advice(cause, connection.asTyped());
+  }
+
+  private int apply(
+      RestoreWorkflow workflow,
+      RestoreProposal proposal,
+      IncidentLog log,
+      StopSignal stop,
+      Output output)
+      throws InterruptedException {
+    RestoreProgress progress = new RestoreProgress();
+    stop.lastWords(
+        (reason, status) -> {
+          if (stop.requested() || progress.acknowledged() > 0) {
+            report(proposal, progress, /* whole= */ false, output);
+          }
+        });
+    stop.sending();
+    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    try {
+      var unused =
+          timer.scheduleAtFixedRate(
+              () -> output.error(RestoreText.progress(progress, proposal.records()) + " ..."),
+              PROGRESS_SECONDS,
+              PROGRESS_SECONDS,
+              TimeUnit.SECONDS);
+      workflow.apply(proposal, progress, stop::requested);
+    } finally {
+      timer.shutdownNow();
+    }
+    log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
+    boolean whole = progress.obstacles().isEmpty();
+    if (proposal.records() > 0) {
+      report(proposal, progress, whole, output);
+    }
+    return stop.status().orElse(whole ? ExitStatus.FINE : ExitStatus.FAILED);
+  }
+
+  /** Says what was produced, and how to continue. */
+  private void report(
+      RestoreProposal proposal, RestoreProgress progress, boolean whole, Output output) {
+    output.line(RestoreText.result(progress.acknowledged(), proposal.records(), whole));
+    if (!whole) {
+      RestoreText.obstacles(progress.obstacles(), this::advice).forEach(output::error);
       output.error(
-          open
-              ? "--plain adds no headers: a second run repeats these records, and in a compacted topic they replace newer values."
-              : "Nothing was sent: --plain cannot resume around a partition that is"
-                  + " not writable.");
+          legacy.plain
+              ? "To continue, repeat the command%s. Records that were in flight may be produced twice."
+                  .formatted(
+                      progress
+                          .last()
+                          .map(position -> " with --resume-after " + position)
+                          .orElse(""))
+              : "To continue, repeat the command: records already restored are skipped.");
     }
-    if (change.dryRun() || count == 0 || (legacy.plain && !open)) {
-      return open ? ExitStatus.FINE : ExitStatus.FAILED;
-    }
-    if (!change.yes() && !output.agreed("Produce them?")) {
-      output.error(RunText.NOT_CONFIRMED);
-      return ExitStatus.FAILED;
-    }
-    StopSignal stop = environment.stop();
-    try (SalvageProducer producer = SalvageProducer.open(connection.properties(), target);
-        SalvagedRecords records = records(salvage, target)) {
-      if (legacy.plain) {
-        producer.withoutHeaders();
-      }
-      stop.lastWords(
-          (reason, status) -> report(producer.result(), producer.resumePosition(), count, output));
-      stop.sending();
-      Result result =
-          producer.produce(
-              records,
-              () -> {
-                if (++sent % 1_000_000 == 0) {
-                  output.error("%s of %s ...".formatted(Words.number(sent), Words.number(count)));
-                }
-                return stop.requested();
-              });
-      Journals.record(
-          producer.restored().stream()
-              .map(
-                  span ->
-                      new IncidentEvent.Restored(
-                          span, topic == null ? span.partition().topic() : topic))
-              .toList(),
-          new IncidentLog(Journals.store(journal, environment), target.clusterId()),
-          connection,
-          output);
-      boolean whole = report(result, producer.resumePosition(), count, output);
-      return stop.status().orElse(whole && open ? ExitStatus.FINE : ExitStatus.FAILED);
-    }
-  }
-
-  /** Names partitions that take no records now; true if there are none. */
-  private static boolean allOpen(ProduceTarget target, Output output) {
-    target.closed().forEach((id, why) -> output.error("%s is not writable: %s".formatted(id, why)));
-    return target.closed().isEmpty();
-  }
-
-  private static Set<String> topics(Salvage salvage) {
-    return salvage.ranges().stream()
-        .map(saved -> saved.range().partition().topic())
-        .collect(Collectors.toCollection(TreeSet::new));
-  }
-
-  /** Kafka has in memory what its own topics hold, and would not read what is added. */
-  private static Salvage withoutInternal(Salvage all, Output output) {
-    Salvage others =
-        all.with(
-            all.ranges().stream().filter(saved -> !saved.range().partition().internal()).toList());
-    int left = all.ranges().size() - others.ranges().size();
-    if (left > 0) {
-      output.line("Skipped: %s of internal topics.".formatted(Words.count(left, "range")));
-    }
-    return others;
-  }
-
-  private SalvagedRecords records(Salvage salvage, ProduceTarget target) {
-    Set<LeftOut> unwanted = EnumSet.allOf(LeftOut.class);
-    if (withAborted) {
-      unwanted.remove(LeftOut.ABORTED);
-    }
-    return new SalvagedRecords(salvage, salvage.ranges(), unwanted, Optional.of(target));
-  }
-
-  /** Reads all of it once: nothing is sent if a file is damaged. */
-  private long count(Salvage salvage, ProduceTarget target, Output output) {
-    output.error("Checking %s ...".formatted(SalvageText.size(salvage)));
-    try (SalvagedRecords records = records(salvage, target)) {
-      long count = 0;
-      Set<String> from = new TreeSet<>();
-      for (; records.hasNext(); count++) {
-        from.add(records.next().position().partition().topic());
-      }
-      output.line(
-          (change.dryRun()
-                  ? "Dry run: %s of %s would be produced to %s."
-                  : "%s of %s to produce to %s.")
-              .formatted(
-                  Words.count(count, "record"),
-                  from.isEmpty() ? "all topics" : Words.few(from),
-                  topic == null ? "their source partitions" : topic));
-      if (!records.leftOut().isEmpty()) {
-        output.line(SalvageText.leftOut(records.leftOut()));
-      }
-      return count;
-    } catch (SalvageException e) {
-      throw new UsageException(
-          "nothing was sent: %s (--topic, --partition and --broker choose what is produced)"
-              .formatted(e.getMessage()),
-          e);
-    }
-  }
-
-  /** Says what was produced, and how to continue; true if it is all. */
-  private boolean report(Result result, Optional<Position> resume, long count, Output output) {
-    output.line(
-        "Produced %s of %s, acknowledged by all in-sync replicas."
-            .formatted(Words.number(result.acknowledged()), Words.count(count, "record")));
-    if (result.acknowledged() == count) {
-      return true;
-    }
-    result.failures().forEach(output::error);
-    output.error(
-        legacy.plain
-            ? "To continue, repeat the command%s. Records that were in flight may be produced twice."
-                .formatted(resume.map(position -> " with --resume-after " + position).orElse(""))
-            : "To continue, repeat the command once all partitions have enough"
-                + " in-sync replicas: records already restored are skipped.");
-    return false;
   }
 }

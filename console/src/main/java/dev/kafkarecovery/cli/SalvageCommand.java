@@ -1,11 +1,11 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.jsonv1.SalvageJsonV1;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecords;
-import dev.kafkarecovery.salvage.SalvagedRecords.LeftOut;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TruncatedRange;
 import dev.kafkarecovery.text.SalvageText;
@@ -14,8 +14,10 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -44,8 +46,6 @@ import picocli.CommandLine.ScopeType;
     scope = ScopeType.INHERIT,
     sortOptions = false)
 public final class SalvageCommand implements Callable<Integer> {
-  /** What {@code print} leaves out: nobody lost it. */
-  private static final Set<LeftOut> UNWANTED = Set.of(LeftOut.MARKER, LeftOut.NOT_TRUNCATED);
 
   private final Environment environment;
 
@@ -78,10 +78,11 @@ public final class SalvageCommand implements Callable<Integer> {
     private @Nullable Integer broker;
 
     Salvage read(Environment environment) {
-      Salvage.runFolders(directory).stream()
+      Salvage all = Salvage.readAll(directory);
+      all.foreignFolders().stream()
           .map(SalvageText::notIncluded)
           .forEach(new Output(environment, Output.Format.table)::error);
-      Salvage all = Salvage.read(directory);
+
       List<SavedRange> chosen =
           all.ranges().stream()
               .filter(saved -> includes(saved.range()))
@@ -96,6 +97,22 @@ public final class SalvageCommand implements Callable<Integer> {
                 .formatted(Words.path(directory)));
       }
       return all.with(chosen);
+    }
+
+    /**
+     * Other replicas of the chosen partitions tell how transactions ended, and what is abandoned.
+     */
+    Salvage withAllBrokers(Environment environment) {
+      Set<TopicPartition> chosen =
+          read(environment).ranges().stream()
+              .map(saved -> saved.range().partition())
+              .collect(Collectors.toSet());
+      Salvage all = Salvage.readAll(directory);
+      return all.with(
+          all.ranges().stream()
+              .filter(saved -> chosen.contains(saved.range().partition()))
+              .sorted(Comparator.comparing(saved -> saved.range().broker()))
+              .toList());
     }
 
     private boolean includes(TruncatedRange range) {
@@ -171,14 +188,18 @@ public final class SalvageCommand implements Callable<Integer> {
       @Mixin Choice choice) {
     Output output = new Output(environment, Output.Format.json);
     Salvage salvage = choice.read(environment);
-    Set<LeftOut> unwanted =
-        version.isOne() ? Set.of() : withMarkers ? Set.of(LeftOut.NOT_TRUNCATED) : UNWANTED;
+
     int status = ExitStatus.FINE;
     for (SavedRange saved : salvage.ranges()) {
-      try (SalvagedRecords records =
-          new SalvagedRecords(salvage, List.of(saved), unwanted, Optional.empty())) {
-        for (long n = 0; (limit == null || n < limit) && records.hasNext(); n++) {
+      try (SalvagedRecords records = new SalvagedRecords(salvage, List.of(saved))) {
+        long printed = 0;
+        while ((limit == null || printed < limit) && records.hasNext()) {
           SalvagedRecord record = records.next();
+          if (!version.isOne()
+              && (!record.truncated() || (record.kind().marker() && !withMarkers))) {
+            continue;
+          }
+          printed++;
           if (!output.jsonLine(
               version.isOne() ? SalvageJsonV1.record(record) : SalvageText.fields(record))) {
             return status;
@@ -214,6 +235,9 @@ public final class SalvageCommand implements Callable<Integer> {
           "bin/kafka-salvage produce <dir> (--into-source-topic | --to-topic <topic>)%n"
               + "         --bootstrap-server <host:port,...> [options]")
   int produce(@Mixin ProduceRun run, @Mixin Choice choice) throws InterruptedException {
-    return run.call(environment, choice.read(environment));
+    return run.call(
+        environment,
+        choice.withAllBrokers(environment),
+        choice.broker == null ? OptionalInt.empty() : OptionalInt.of(choice.broker));
   }
 }

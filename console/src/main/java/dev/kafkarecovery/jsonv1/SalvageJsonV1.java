@@ -45,7 +45,7 @@ public final class SalvageJsonV1 {
         .put(
             "files",
             saved.files().stream()
-                .map(file -> range.directory(Path.of("")).resolve(file.name()).toString())
+                .map(file -> saved.directory(Path.of("")).resolve(file.name()).toString())
                 .toList());
   }
 

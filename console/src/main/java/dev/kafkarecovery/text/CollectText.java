@@ -1,8 +1,12 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.workflow.CollectProposal;
+import dev.kafkarecovery.workflow.CollectWorkflow;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
@@ -46,5 +50,45 @@ public final class CollectText {
             ? "All local records that %s would truncate are saved. Those only in tiered storage are not."
             : "All records that %s would truncate from these directories are saved.")
         .formatted(Words.brokers(brokers));
+  }
+
+  /** What cannot be read or compared. */
+  public static List<String> doubts(CollectProposal proposal) {
+    List<String> lines = new ArrayList<>(GapText.sentences(proposal.snapshot()));
+    proposal.unreadable().forEach(one -> lines.add(unreadable(one.id(), one.replica())));
+    proposal.undecided().forEach(id -> lines.add(undecided(id)));
+    return lines;
+  }
+
+  /** What went wrong while saving. */
+  public static List<String> problems(CollectWorkflow.Collected collected) {
+    List<String> lines = new ArrayList<>(collected.saved().notes());
+    collected.saved().failed().forEach((id, why) -> lines.add(notSaved(id, why)));
+    if (!collected.after().running().isEmpty()) {
+      lines.add(started(collected.after().running()));
+    }
+    collected.journalFailure().map(ReportText::notRecorded).ifPresent(lines::add);
+    return lines;
+  }
+
+  public static String volume(CollectProposal.Volume volume) {
+    return switch (volume) {
+      case RUNNING -> "the broker is running";
+      case UNSAVED -> "keep the volume until its records are saved";
+      case UNVERIFIED -> "keep the volume, not all logs could be verified";
+      case OFFLINE_PARTITIONS -> "keep the volume while partitions are offline";
+      case RELEASABLE -> "the volume can be released";
+    };
+  }
+
+  /** Why the disks of live brokers are not read. */
+  public static String live(CollectProposal proposal) {
+    boolean serving =
+        proposal.running().stream()
+            .anyMatch(id -> proposal.snapshot().broker(id).filter(Broker::serving).isPresent());
+    return Words.brokers(proposal.running())
+        + (serving
+            ? " is running and has already truncated its logs"
+            : " is still live in the metadata; wait until the controller has fenced it");
   }
 }

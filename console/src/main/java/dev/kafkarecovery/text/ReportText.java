@@ -90,9 +90,13 @@ public record ReportText(IncidentReport report, String cluster) {
         lines.add("");
         lines.addAll(outages(topic).markdown());
       }
-      if (!topic.saved().isEmpty() || !topic.restored().isEmpty()) {
+      if (!topic.saved().isEmpty() || !copies(topic).isEmpty()) {
         lines.add("");
         lines.addAll(salvage(topic).markdown());
+      }
+      if (topic.balances().stream().anyMatch(one -> !one.fates().isEmpty())) {
+        lines.add("");
+        lines.addAll(BalanceText.ranges(topic.balances()).markdown());
       }
     }
     lines.addAll(List.of("", "## Notes", ""));
@@ -154,27 +158,8 @@ public record ReportText(IncidentReport report, String cluster) {
         facts);
     loss(topic, facts);
     clients(topic, named, facts);
-    if (!topic.saved().isEmpty()) {
-      facts.add(
-          "Saved: %s, counting each replica's copy."
-              .formatted(
-                  Words.count(
-                      topic.saved().stream()
-                          .map(IncidentEvent.Saved::span)
-                          .distinct()
-                          .mapToLong(RecordSpan::records)
-                          .sum(),
-                      "record")));
-    }
+    facts.addAll(BalanceText.facts(topic.balances(), named));
     foundLater(topic, facts);
-    if (!topic.restored().isEmpty()) {
-      facts.add(
-          "Restored: %s."
-              .formatted(
-                  Words.count(
-                      topic.restored().stream().mapToLong(one -> one.span().records()).sum(),
-                      "record")));
-    }
     byPartitions(
         topic,
         named,
@@ -400,8 +385,12 @@ public record ReportText(IncidentReport report, String cluster) {
                     .orElse("unknown"),
                 what);
     topic.saved().forEach(one -> row.accept(one.span(), "saved in " + one.directory()));
-    topic.restored().forEach(one -> row.accept(one.span(), "restored to " + one.topic()));
+    copies(topic).forEach(one -> row.accept(one.span(), "restored to " + one.topic()));
     return table;
+  }
+
+  private static List<IncidentEvent.Restored> copies(Topic topic) {
+    return topic.restored().stream().filter(one -> !one.topic().equals(topic.topic())).toList();
   }
 
   private List<String> notes() {

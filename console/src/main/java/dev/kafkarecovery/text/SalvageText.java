@@ -1,11 +1,8 @@
 package dev.kafkarecovery.text;
 
-import static java.util.stream.Collectors.joining;
-
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
-import dev.kafkarecovery.salvage.SalvagedRecords.LeftOut;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.text.TextTable.Align;
 import java.nio.ByteBuffer;
@@ -18,7 +15,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /** Saved records, for people and as JSON. */
@@ -57,31 +53,12 @@ public final class SalvageText {
           Words.size(saved.bytes()),
           String.valueOf(saved.range().leader()),
           saved.savedAt()
+              + saved.folder().map(folder -> " in " + folder).orElse("")
               + (deleted == 0
                   ? ""
                   : " without %s deleted or damaged".formatted(Words.number(deleted))));
     }
     return table.lines();
-  }
-
-  /** Why records are not produced. */
-  public static String leftOut(Map<LeftOut, Long> counts) {
-    return new TreeMap<>(counts)
-        .entrySet().stream()
-            .map(
-                reason ->
-                    Words.number(reason.getValue())
-                        + switch (reason.getKey()) {
-                          case DUPLICATE -> " duplicated on another replica";
-                          case CLOSED -> " of partitions without enough in-sync replicas";
-                          case PRODUCED -> " that are there already";
-                          case BEFORE_RESUME -> " up to --resume-after";
-                          case NEWER_VALUE -> " of keys with a newer value";
-                          case MARKER -> " in control batches";
-                          case NOT_TRUNCATED -> " before the truncation offset";
-                          case ABORTED -> " of aborted transactions";
-                        })
-            .collect(joining(", ", "Skipped: ", "."));
   }
 
   /** A record as fields of JSON. */
@@ -129,7 +106,7 @@ public final class SalvageText {
 
   /** Names a folder inside the chosen directory that the command does not read. */
   public static String notIncluded(Path runFolder) {
-    return "NOT INCLUDED: the console saved more records in %s. Run the same command on that directory too."
+    return "NOT INCLUDED: %s contains records from another cluster."
         .formatted(Words.path(runFolder));
   }
 }

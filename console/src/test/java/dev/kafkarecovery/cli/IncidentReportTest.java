@@ -157,12 +157,12 @@ final class IncidentReportTest {
   }
 
   @Test
-  void salvage_commands_name_the_folders_of_the_console() {
+  void salvage_commands_read_the_folders_of_the_console() {
     rig.cluster.put(losing30(0));
     rig.console("--salvage-dir", "@saved").press("c", "elect 1", "enter");
     rig.tools.variables.put("BARE", "");
 
-    assertThat(rig.tools.run(SalvageCommand::new, "list", "@saved").err())
-        .contains("NOT INCLUDED", "saved/20261129T120431Z-1");
+    assertThat(rig.tools.run(SalvageCommand::new, "list", "@saved", "--verify").out())
+        .contains("in 20261129T120431Z-1", "1 range with 30 records", "All files are intact");
   }
 }

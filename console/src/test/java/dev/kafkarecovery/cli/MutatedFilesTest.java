@@ -22,7 +22,6 @@ import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
 import java.util.function.Consumer;
@@ -133,8 +132,7 @@ final class MutatedFilesTest {
   private Set<String> records() {
     Salvage salvage = Salvage.read(folder.resolve("salvage"));
     Set<String> all = new HashSet<>();
-    try (SalvagedRecords records =
-        new SalvagedRecords(salvage, salvage.ranges(), Set.of(), Optional.empty())) {
+    try (SalvagedRecords records = new SalvagedRecords(salvage, salvage.ranges())) {
       records.forEachRemaining(
           record -> all.add(record.position() + " " + record.value().map(Utils::utf8)));
     }

@@ -73,6 +73,9 @@ public interface Cluster extends AutoCloseable {
       Duration timeLimit)
       throws InterruptedException;
 
+  /** A new client for the records in partitions, which the caller closes. Does not block. */
+  TopicClient topicClient();
+
   /** The addresses of brokers that have owed an answer for longer than this. Does not block. */
   Set<String> notResponding(Duration time);
 

@@ -14,7 +14,9 @@ import dev.kafkarecovery.files.JournalReader;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.RecordSpan;
+import dev.kafkarecovery.salvage.SavedContent;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.List;
@@ -31,6 +33,8 @@ import java.util.Set;
   @JsonSubTypes.Type(name = "settled", value = IncidentEvent.Settled.class),
   @JsonSubTypes.Type(name = "saved", value = IncidentEvent.Saved.class),
   @JsonSubTypes.Type(name = "restored", value = IncidentEvent.Restored.class),
+  @JsonSubTypes.Type(name = "accounted", value = IncidentEvent.Accounted.class),
+  @JsonSubTypes.Type(name = "collected", value = IncidentEvent.Collected.class),
   @JsonSubTypes.Type(name = "order", value = IncidentEvent.Order.class),
   @JsonSubTypes.Type(name = "noted", value = IncidentEvent.Noted.class)
 })
@@ -89,7 +93,40 @@ public sealed interface IncidentEvent {
   }
 
   /** Records were saved in a salvage directory. */
-  record Saved(RecordSpan span, String directory) implements IncidentEvent {}
+  record Saved(RecordSpan span, String directory, Optional<SavedContent.Detail> detail)
+      implements IncidentEvent {
+    public Saved(RecordSpan span, String directory) {
+      this(span, directory, Optional.empty());
+    }
+
+    public Saved(SavedContent content, String directory) {
+      this(content.span(), directory, Optional.of(content.detail()));
+    }
+  }
+
+  /**
+   * The salvage of a stopped broker's disk began or ended.
+   *
+   * @param complete the partitions of which the disk holds nothing unsaved
+   */
+  record Collected(int broker, boolean running, List<TopicPartition> complete)
+      implements IncidentEvent {}
+
+  /**
+   * What a restore found or did with a partition's saved records. For the offsets that it names, it
+   * replaces earlier events.
+   *
+   * @param topic to which the records go
+   * @param running whether more records are about to be sent
+   */
+  record Accounted(
+      TopicPartition id,
+      String topic,
+      List<String> directories,
+      List<FateRange> fates,
+      boolean running,
+      Optional<String> stoppedBy)
+      implements IncidentEvent {}
 
   /** Saved records were produced to a topic and acknowledged. */
   record Restored(RecordSpan span, String topic) implements IncidentEvent {}

@@ -17,7 +17,10 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Folds the events of one cluster, in the order of their time, into its latest incident. */
 public final class IncidentHistory {
@@ -27,8 +30,7 @@ public final class IncidentHistory {
   private final String clusterId;
   private final List<String> unread;
   private final Map<TopicPartition, List<OutageTracker>> outages = new TreeMap<>();
-  private final Set<IncidentEvent.Saved> saved = new LinkedHashSet<>();
-  private final List<IncidentEvent.Restored> restored = new ArrayList<>();
+  private final SalvageLedger salvage = new SalvageLedger();
   private final Map<TopicPartition, OrderResult> orders = new TreeMap<>();
   private final Set<Note> notes = new LinkedHashSet<>();
   private final Set<String> journals = new LinkedHashSet<>();
@@ -79,6 +81,7 @@ public final class IncidentHistory {
   }
 
   private void take(IncidentEvent event, String by) {
+    salvage.take(event);
     if (event instanceof Offline seen) {
       first = seen.since().isBefore(first) ? seen.since() : first;
       if (current(seen.id()).filter(outage -> outage.continues(seen)).isEmpty()) {
@@ -88,10 +91,7 @@ public final class IncidentHistory {
       current(decided.id()).ifPresent(outage -> outage.decide(decided, by));
     } else if (event instanceof Settled settled) {
       current(settled.id()).ifPresent(outage -> outage.settle(settled));
-    } else if (event instanceof IncidentEvent.Saved records) {
-      saved.add(records);
-    } else if (event instanceof IncidentEvent.Restored records) {
-      restored.add(records);
+
     } else if (event instanceof IncidentEvent.Order order) {
       orders.put(order.result().id(), order.result());
     } else if (event instanceof IncidentEvent.Noted noted) {
@@ -117,6 +117,22 @@ public final class IncidentHistory {
         .toList();
   }
 
+  public SalvageLedger salvage() {
+    return salvage;
+  }
+
+  /** The salvaged records that are still to be restored, for each salvage directory. */
+  public List<Unrestored> unrestored() {
+    return salvage.unrestored();
+  }
+
+  /** The leader epochs at which a partition was seen offline. */
+  public Set<Integer> offlineEpochs(TopicPartition id) {
+    return outages.getOrDefault(id, List.of()).stream()
+        .map(one -> one.outage().leaderEpoch())
+        .collect(Collectors.toSet());
+  }
+
   /** Names something that the report does not cover. */
   public void omits(String what) {
     unread.add(what);
@@ -131,10 +147,25 @@ public final class IncidentHistory {
                 id.topic(),
                 name ->
                     new IncidentReport.Topic(
-                        name, new ArrayList<>(), new ArrayList<>(), new ArrayList<>()));
+                        name,
+                        new ArrayList<>(),
+                        new ArrayList<>(),
+                        new ArrayList<>(),
+                        new ArrayList<>()));
     outages.forEach((id, all) -> all.forEach(one -> topic.apply(id).outages().add(one.outage())));
-    saved.forEach(one -> topic.apply(one.span().partition()).saved().add(one));
-    restored.forEach(one -> topic.apply(one.span().partition()).restored().add(one));
+    Set<TopicPartition> concerned = new TreeSet<>(outages.keySet());
+    concerned.addAll(salvage.partitions());
+    for (TopicPartition id : concerned) {
+      PartitionLedger ledger = salvage.of(id);
+      SalvageBalance balance =
+          ledger.balance(
+              outages.getOrDefault(id, List.of()).stream().map(OutageTracker::outage).toList());
+      if (!balance.fates().isEmpty() || !balance.gone().isEmpty()) {
+        topic.apply(id).saved().addAll(ledger.saved());
+        topic.apply(id).restored().addAll(ledger.restored());
+        topic.apply(id).balances().add(balance);
+      }
+    }
     if (topics.isEmpty()) {
       return Optional.empty();
     }
@@ -149,6 +180,6 @@ public final class IncidentHistory {
             orders.values().stream().filter(order -> !order.success()).toList(),
             List.copyOf(notes),
             List.copyOf(journals),
-            List.copyOf(unread)));
+            Stream.concat(unread.stream(), salvage.unfinished().stream()).toList()));
   }
 }

@@ -40,7 +40,8 @@ public record IncidentReport(
       String topic,
       List<Outage> outages,
       List<IncidentEvent.Saved> saved,
-      List<IncidentEvent.Restored> restored) {
+      List<IncidentEvent.Restored> restored,
+      List<SalvageBalance> balances) {
     /** The last outage of each partition. */
     public Collection<Outage> latest() {
       Map<Integer, Outage> latest = new TreeMap<>();
@@ -78,10 +79,14 @@ public record IncidentReport(
                 journals,
                 unread));
     for (Topic topic : topics) {
-      ObjectNode node = Json.tree(new Topic(topic.topic, List.of(), topic.saved, topic.restored));
+      ObjectNode node =
+          Json.tree(new Topic(topic.topic, List.of(), topic.saved, topic.restored, List.of()));
       // One tree of 100,000 outages would not fit into the heap.
       topic.outages.forEach(
           outage -> node.withArrayProperty("outages").addRawValue(new RawValue(json(outage))));
+      topic.balances.forEach(
+          balance ->
+              node.withArrayProperty("balances").addRawValue(new RawValue(Json.line(balance))));
       document.withArrayProperty("topics").add(node);
     }
     return Json.text(document);

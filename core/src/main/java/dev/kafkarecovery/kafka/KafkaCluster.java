@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
@@ -34,6 +35,7 @@ public final class KafkaCluster implements Cluster {
 
   private static final Duration METADATA_LIMIT = Duration.ofSeconds(5);
 
+  private final ClientSettings settings;
   private final BrokerClient brokers;
 
   /** Elections can take long, and must not hold up what is read meanwhile. */
@@ -50,6 +52,7 @@ public final class KafkaCluster implements Cluster {
   KafkaCluster(ClientSettings settings, Optional<AddOns> addOns, BrokerDisks disks, Clock clock) {
 
     this.disks = disks;
+    this.settings = settings;
     brokers = new BrokerClient(settings);
     controllerBrokers = new BrokerClient(settings);
     controller = new ControllerClient(controllerBrokers, this::controllerRoute);
@@ -236,6 +239,11 @@ public final class KafkaCluster implements Cluster {
                         .chunk(partition, topicId, offset, maxBytes)),
             deadline)
         .flatMap(chunk -> chunk);
+  }
+
+  @Override
+  public TopicClient topicClient() {
+    return new KafkaTopicClient(settings);
   }
 
   @Override

@@ -71,7 +71,9 @@ final class ManifestReader {
         checkHeader(line.get());
         header = line;
       } else {
-        add(Json.value(versionOne ? SalvageV1.convert(line.get()) : line.get(), SavedRange.class));
+        add(
+            Json.value(versionOne ? SalvageV1.convert(line.get()) : line.get(), SavedRange.class)
+                .in(Optional.empty()));
       }
     } catch (IllegalArgumentException e) {
       throw damaged(number, String.valueOf(e.getMessage()));

@@ -1,13 +1,8 @@
 package dev.kafkarecovery.salvage;
 
 import dev.kafkarecovery.cluster.TopicPartition;
-import java.io.IOException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.Optional;
-import org.apache.kafka.common.record.internal.FileRecords;
-import org.apache.kafka.common.record.internal.Record;
-import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Records of one replica that were saved or restored.
@@ -30,51 +25,6 @@ public record RecordSpan(
     Optional<Instant> time =
         Optional.of(timestampMs).filter(ms -> ms >= 0).map(Instant::ofEpochMilli);
     return new RecordSpan(partition, broker, from, to, records, time, time);
-  }
-
-  /** Reads the first batch of a saved range and the headers of the others. */
-  static Optional<RecordSpan> of(SavedRange saved, Path folder) throws IOException {
-    TruncatedRange range = saved.range();
-    RecordSpan span = null;
-    for (SavedRange.SavedFile file : saved.files()) {
-      try (FileRecords batches =
-          FileRecords.open(folder.resolve(file.name()).toFile(), /* mutable= */ false)) {
-        for (RecordBatch batch : batches.batches()) {
-          Integer count = batch.countOrNull();
-          if (batch.isControlBatch()
-              || batch.lastOffset() < range.from()
-              || batch.baseOffset() >= range.to()) {
-            continue;
-          }
-          if (span != null && count != null) {
-            span =
-                span.plus(
-                    of(
-                        range.partition(),
-                        range.broker(),
-                        batch.baseOffset(),
-                        batch.nextOffset(),
-                        count,
-                        batch.maxTimestamp()));
-            continue;
-          }
-          for (Record record : batch) {
-            if (record.offset() >= range.from()) {
-              RecordSpan one =
-                  of(
-                      range.partition(),
-                      range.broker(),
-                      record.offset(),
-                      record.offset() + 1,
-                      1,
-                      record.timestamp());
-              span = span == null ? one : span.plus(one);
-            }
-          }
-        }
-      }
-    }
-    return Optional.ofNullable(span);
   }
 
   RecordSpan plus(RecordSpan other) {

@@ -3,8 +3,12 @@ package dev.kafkarecovery.salvage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -44,6 +48,67 @@ public record Salvage(
                         .formatted(directory)));
   }
 
+  /**
+   * Reads a directory and the console's run folders in it. If the directory has a manifest of its
+   * own, folders of other clusters are left out.
+   *
+   * @throws SalvageException as {@link #read}, and if the cluster is ambiguous
+   */
+  public static Salvage readAll(Path directory) {
+    List<Salvage> parts = new ArrayList<>();
+    ManifestReader.read(directory).ifPresent(parts::add);
+    Optional<String> cluster =
+        parts.stream().map(Salvage::clusterId).filter(id -> !id.isEmpty()).findFirst();
+    for (Path folder : runFolders(directory)) {
+      ManifestReader.read(folder)
+          .filter(run -> cluster.stream().allMatch(run.clusterId::equals))
+          .ifPresent(parts::add);
+    }
+    return parts.isEmpty() ? read(directory) : combine(directory, parts);
+  }
+
+  /** The run folders in this directory that hold records of another cluster. */
+  public List<Path> foreignFolders() {
+    return runFolders(directory).stream()
+        .filter(
+            folder ->
+                ManifestReader.read(folder)
+                    .filter(run -> !clusterId.isEmpty() && !run.clusterId.equals(clusterId))
+                    .isPresent())
+        .toList();
+  }
+
+  /**
+   * Several directories as one.
+   *
+   * @throws SalvageException if they are of different clusters
+   */
+  public static Salvage combine(Path directory, List<Salvage> parts) {
+    Map<String, Path> clusters = new TreeMap<>();
+    List<SavedRange> ranges = new ArrayList<>();
+    for (Salvage part : parts) {
+      clusters.put(part.clusterId, part.directory);
+      Path folder =
+          part.directory.startsWith(directory)
+              ? directory.relativize(part.directory)
+              : part.directory.toAbsolutePath();
+      part.ranges.forEach(
+          saved ->
+              ranges.add(saved.in(Optional.of(folder.toString()).filter(name -> !name.isEmpty()))));
+    }
+    clusters.remove("");
+    if (clusters.size() > 1) {
+      throw new SalvageException(
+          "%s contains records from several clusters: specify one folder, such as %s"
+              .formatted(
+                  directory,
+                  clusters.entrySet().stream()
+                      .map(one -> "%s (cluster %s)".formatted(one.getValue(), one.getKey()))
+                      .collect(Collectors.joining(" or "))));
+    }
+    return new Salvage(directory, parts.get(0).clusterId, parts.get(0).created, ranges);
+  }
+
   /** The same directory with only these ranges. */
   public Salvage with(List<SavedRange> chosen) {
     return new Salvage(directory, clusterId, created, chosen);
@@ -51,7 +116,7 @@ public record Salvage(
 
   /** Reads the files of a range and compares them with the manifest; gives a sentence per fault. */
   public List<String> verify(SavedRange saved) {
-    Path replica = saved.range().directory(directory);
+    Path replica = saved.directory(directory);
     return saved.files().stream()
         .map(file -> BatchSummary.fault(replica.resolve(file.name()), file))
         .flatMap(Optional::stream)
@@ -68,7 +133,15 @@ public record Salvage(
     }
   }
 
-  static boolean isRunFolder(Path path) {
+  public static boolean isRunFolder(Path path) {
     return String.valueOf(path.getFileName()).matches("\\d{8}T\\d{6}Z-\\d+");
+  }
+
+  /** Throws a {@link SalvageException} that names each damaged file of a range. */
+  public void requireIntact(SavedRange saved) {
+    List<String> faults = verify(saved);
+    if (!faults.isEmpty()) {
+      throw new SalvageException(String.join("; ", faults));
+    }
   }
 }

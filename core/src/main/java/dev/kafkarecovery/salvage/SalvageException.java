@@ -6,11 +6,11 @@ import java.nio.file.FileSystemException;
 public final class SalvageException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  SalvageException(String message) {
+  public SalvageException(String message) {
     super(message);
   }
 
-  SalvageException(String message, Throwable cause) {
+  public SalvageException(String message, Throwable cause) {
     super(message + ": " + reason(cause), cause);
   }
 

@@ -2,7 +2,6 @@ package dev.kafkarecovery.salvage;
 
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -15,6 +14,7 @@ import java.util.regex.Pattern;
  * @param timestampMs in milliseconds since 1970; -1 if it has none
  * @param appendTime whether the timestamp is the broker's (LogAppendTime)
  * @param producerId -1 if it has none
+ * @param compression the name of its batch's codec
  * @param truncated false if it lies before the truncation offset, in a batch that was saved whole:
  *     the elected leader has it too
  */
@@ -24,6 +24,9 @@ public record SalvagedRecord(
     long timestampMs,
     boolean appendTime,
     long producerId,
+    short producerEpoch,
+    int sequence,
+    String compression,
     Optional<ByteBuffer> key,
     Optional<ByteBuffer> value,
     List<Header> headers,
@@ -75,7 +78,7 @@ public record SalvagedRecord(
                           .formatted(text)));
     }
 
-    static Optional<Position> tryParse(String text) {
+    public static Optional<Position> tryParse(String text) {
       Matcher matcher = TEXT.matcher(text);
       if (!matcher.matches()) {
         return Optional.empty();
@@ -89,16 +92,15 @@ public record SalvagedRecord(
 
     @Override
     public int compareTo(Position other) {
-      return Comparator.comparing(Position::partition)
-          .thenComparing(Position::leaderEpoch)
-          .thenComparing(Position::offset)
-          .compare(this, other);
+      int order = partition.compareTo(other.partition);
+      order = order != 0 ? order : Integer.compare(leaderEpoch, other.leaderEpoch);
+      return order != 0 ? order : Long.compare(offset, other.offset);
     }
 
     /** Such as {@code payments-3@7:88431}. */
     @Override
     public String toString() {
-      return "%s@%d:%d".formatted(partition, leaderEpoch, offset);
+      return partition + "@" + leaderEpoch + ":" + offset;
     }
   }
 
@@ -109,5 +111,22 @@ public record SalvagedRecord(
         && timestampMs == other.timestampMs
         && key.equals(other.key)
         && value.equals(other.value);
+  }
+
+  public SalvagedRecord withKind(Kind other) {
+    return new SalvagedRecord(
+        position,
+        broker,
+        timestampMs,
+        appendTime,
+        producerId,
+        producerEpoch,
+        sequence,
+        compression,
+        key,
+        value,
+        headers,
+        other,
+        truncated);
   }
 }

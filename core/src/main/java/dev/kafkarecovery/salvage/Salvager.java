@@ -34,6 +34,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
@@ -50,7 +51,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
   private final LongSupplier freeBytes;
   private final AtomicLong bytesWritten = new AtomicLong();
 
-  private final Queue<RecordSpan> spans = new ConcurrentLinkedQueue<>();
+  private final Queue<SavedContent> contents = new ConcurrentLinkedQueue<>();
+  private volatile Consumer<SavedContent> listener = contents::add;
+  private final Map<TruncatedRange, SavedRange.Election> elections = new ConcurrentHashMap<>();
 
   /** Notes that were given already. */
   private final Set<String> reported = new HashSet<>();
@@ -153,11 +156,31 @@ public final class Salvager implements RecordSaver, AutoCloseable {
   }
 
   /** What was saved since the last call. */
-  public List<RecordSpan> takeSaved() {
-    List<RecordSpan> taken = new ArrayList<>(spans);
-    spans.clear();
-    taken.sort(Comparator.comparing(RecordSpan::partition).thenComparing(RecordSpan::broker));
+  public List<SavedContent> takeContents() {
+    List<SavedContent> taken = new ArrayList<>(contents);
+    contents.clear();
+    taken.sort(
+        Comparator.comparing(
+            SavedContent::span,
+            Comparator.comparing(RecordSpan::partition).thenComparing(RecordSpan::broker)));
     return taken;
+  }
+
+  /** Reports each range as soon as it is saved, on any thread, instead of keeping it. */
+  public void reportTo(Consumer<SavedContent> receiver) {
+    listener = receiver;
+  }
+
+  private static SavedRange.Election election(PartitionState partition, ReplicaLog log) {
+    ReplicaLog newest =
+        partition.replicas().stream()
+            .flatMap(replica -> replica.log().asOptional().stream())
+            .filter(other -> !other.empty())
+            .reduce(
+                log,
+                (one, other) -> one.endsBefore(other.lastEpoch(), other.endOffset()) ? other : one);
+    return new SavedRange.Election(
+        partition.leaderEpoch(), Truncation.divergence(newest, log).orElse(log.endOffset()));
   }
 
   private List<TruncatedRange> ranges(
@@ -194,6 +217,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
           long leaderEnd = leaderLog.map(ReplicaLog::endOffset).orElse(0L);
           ranges.add(
               new TruncatedRange(id, topicId, broker, leader, from.getAsLong(), end, leaderEnd));
+          if (partition.offline()) {
+            elections.put(ranges.get(ranges.size() - 1), election(partition, log.orElseThrow()));
+          }
           long offloaded = Truncation.offloaded(partition, leader, broker);
           if (offloaded > 0) {
             remote.put(ranges.get(ranges.size() - 1), from.getAsLong() + offloaded);
@@ -268,9 +294,16 @@ public final class Salvager implements RecordSaver, AutoCloseable {
                 path, range.topicId(), manifest().files(path), maxFileBytes, bytesWritten)) {
       List<Offsets> deleted = saver.save(range, files);
       String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
-      SavedRange done = new SavedRange(range, now, deleted, files.of(range));
+      SavedRange done =
+          new SavedRange(
+              range,
+              now,
+              deleted,
+              files.of(range),
+              Optional.ofNullable(elections.get(range)),
+              Optional.empty());
       manifest().add(done);
-      RecordSpan.of(done, path).ifPresent(spans::add);
+      listener.accept(SavedContent.read(directory, done));
       replicas.put(path, files);
       for (Offsets gone : deleted) {
         notes.add(

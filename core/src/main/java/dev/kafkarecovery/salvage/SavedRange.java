@@ -1,7 +1,12 @@
 package dev.kafkarecovery.salvage;
 
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 
 /**
  * A truncated range whose records are on disk: a line of the manifest.
@@ -10,11 +15,43 @@ import java.util.Locale;
  * @param deleted offsets that the broker had deleted, or that are damaged on its disk
  * @param files in the order of their offsets. The first can begin before the truncation offset,
  *     because batches are saved whole
+ * @param election what was known at the election; empty if the partition already had a leader
+ * @param folder where its manifest is, if not in the directory that was asked for
  */
 public record SavedRange(
-    TruncatedRange range, String savedAt, List<Offsets> deleted, List<SavedFile> files) {
+    TruncatedRange range,
+    String savedAt,
+    List<Offsets> deleted,
+    List<SavedFile> files,
+    Optional<Election> election,
+    Optional<String> folder) {
+  /**
+   * The election that truncates a range.
+   *
+   * @param offlineEpoch the partition's leader epoch while it was offline
+   * @param abandonedFrom the offset from which an earlier election had dropped the records
+   */
+  public record Election(int offlineEpoch, long abandonedFrom) {}
+
   /** The offsets from one up to, but not including, another. */
-  public record Offsets(long from, long to) {}
+  public record Offsets(long from, long to) {
+    /** The parts that none of the others covers. */
+    public List<Offsets> without(Collection<Offsets> others) {
+      List<Offsets> left = new ArrayList<>();
+      long at = from;
+      for (Offsets other :
+          others.stream().sorted(Comparator.comparingLong(Offsets::from)).toList()) {
+        if (at < Math.min(to, other.from)) {
+          left.add(new Offsets(at, Math.min(to, other.from)));
+        }
+        at = Math.max(at, other.to);
+      }
+      if (at < to) {
+        left.add(new Offsets(at, to));
+      }
+      return left;
+    }
+  }
 
   /**
    * A file of whole record batches.
@@ -44,5 +81,24 @@ public record SavedRange(
   /** Records in all its files. */
   public long records() {
     return files.stream().mapToLong(SavedFile::records).sum();
+  }
+
+  /** The offset from which its records are known to be abandoned; its end if none are. */
+  public long abandonedFrom() {
+    return election.map(Election::abandonedFrom).orElse(range.to());
+  }
+
+  /** The directory with its manifest. */
+  public Path home(Path salvage) {
+    return folder.map(salvage::resolve).orElse(salvage);
+  }
+
+  /** The directory with its files. */
+  public Path directory(Path salvage) {
+    return range.directory(home(salvage));
+  }
+
+  SavedRange in(Optional<String> other) {
+    return new SavedRange(range, savedAt, deleted, files, election, other);
   }
 }

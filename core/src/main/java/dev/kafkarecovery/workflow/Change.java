@@ -15,8 +15,8 @@ import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.salvage.BestEffortSaver;
 import dev.kafkarecovery.salvage.LogSource;
-import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.salvage.Salvager;
+import dev.kafkarecovery.salvage.SavedContent;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -97,10 +97,11 @@ final class Change implements AutoCloseable {
               SalvageTarget where = target.orElseThrow();
               RecordSaver.Saved outcome =
                   (where.bestEffort() ? new BestEffortSaver(one) : one).save(removals, stop);
-              for (RecordSpan span : one.takeSaved()) {
+              for (SavedContent content : one.takeContents()) {
                 saved = true;
                 unwritten.add(
-                    new IncidentEvent.Saved(span, where.directory().toAbsolutePath().toString()));
+                    new IncidentEvent.Saved(
+                        content, where.directory().toAbsolutePath().toString()));
               }
               return outcome;
             });

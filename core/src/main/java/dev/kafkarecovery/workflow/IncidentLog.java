@@ -110,6 +110,11 @@ public final class IncidentLog {
     }
   }
 
+  /** The latest incident, by the journals alone. */
+  public IncidentHistory history() {
+    return IncidentHistory.read(journals().recent(), clusterId);
+  }
+
   /** The report by the journals alone; empty if they record no incident. */
   public Optional<IncidentReport> report() {
     return IncidentHistory.read(journals().recent(), clusterId).report();

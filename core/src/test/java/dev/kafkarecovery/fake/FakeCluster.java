@@ -81,6 +81,8 @@ public final class FakeCluster implements Cluster {
   private String clusterId = ID;
   private int largestRequest = Integer.MAX_VALUE;
 
+  private final FakeTopics topics = new FakeTopics();
+
   public FakeCluster(Clock clock) {
     this.clock = clock;
   }
@@ -530,6 +532,11 @@ public final class FakeCluster implements Cluster {
       int maxBytes,
       Duration timeLimit) {
     return logs.read(partition, broker, offset, maxBytes);
+  }
+
+  @Override
+  public FakeTopics topicClient() {
+    return topics;
   }
 
   @Override

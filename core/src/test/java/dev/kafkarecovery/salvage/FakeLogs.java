@@ -125,7 +125,7 @@ public final class FakeLogs implements LogSource {
     }
 
     /** Leaves a hole, as compaction does. */
-    synchronized Log skip(int offsets) {
+    public synchronized Log skip(int offsets) {
       end += offsets;
       return this;
     }

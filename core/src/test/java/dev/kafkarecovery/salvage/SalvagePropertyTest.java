@@ -14,8 +14,6 @@ import java.util.HashMap;
 import java.util.LinkedList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import net.jqwik.api.Arbitraries;
@@ -105,7 +103,7 @@ final class SalvagePropertyTest {
     try {
       save(logs, directory, 3_000, 0, () -> false);
       Salvage salvage = Salvage.read(directory);
-      assertThat(new SalvagedRecords(salvage, salvage.ranges(), Set.of(), Optional.empty()))
+      assertThat(new SalvagedRecords(salvage, salvage.ranges()))
           .toIterable()
           .extracting(SalvagedRecord::kind)
           .containsExactlyElementsOf(expected);

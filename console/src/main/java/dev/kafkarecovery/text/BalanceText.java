@@ -1,0 +1,138 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.history.SalvageBalance;
+import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.text.TextTable.Align;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.stream.Collectors;
+
+/** The report's account of a topic's lost records: saved, restored and gone. */
+public final class BalanceText {
+  private BalanceText() {}
+
+  /** Follows a count: {@code 20 abandoned by an earlier election}. */
+  public static String fate(Fate fate) {
+    return switch (fate) {
+      case PENDING -> "still to restore";
+      case RESTORED -> "restored";
+      case COPIED -> "produced to another topic";
+      case NOT_TRUNCATED -> "still in the leader's log";
+      case RESENT -> "resent by their producer";
+      case DUPLICATE -> "duplicated on another replica";
+      case ABORTED -> "of aborted transactions";
+      case OPEN_TRANSACTION -> "of transactions without a commit or abort";
+      case ABANDONED -> "abandoned by an earlier election";
+      case POSSIBLY_RESENT -> "possibly resent";
+      case NEWER_VALUE -> "of keys with a newer value";
+      case POSSIBLY_DELETED -> "of keys that may have been deleted since";
+      case INTERNAL -> "of an internal topic";
+    };
+  }
+
+  /**
+   * @param named how many partitions or ranges a sentence names
+   */
+  static List<String> facts(List<SalvageBalance> balances, int named) {
+    if (balances.isEmpty()) {
+      return List.of();
+    }
+    Map<Fate, Long> totals = new EnumMap<>(Fate.class);
+    balances.forEach(
+        one ->
+            one.fates().forEach(range -> totals.merge(range.fate(), range.records(), Long::sum)));
+    boolean interrupted = balances.stream().anyMatch(SalvageBalance::interrupted);
+    List<String> facts = new ArrayList<>();
+    facts.add(
+        "Saved: %s. Restored: %s%s. Gone: %s."
+            .formatted(
+                Words.count(totals.values().stream().mapToLong(Long::longValue).sum(), "record"),
+                interrupted ? "at least " : "",
+                Words.count(totals.getOrDefault(Fate.RESTORED, 0L), "record"),
+                gone(balances.stream().flatMap(one -> one.gone().stream()).toList())));
+    totals.remove(Fate.RESTORED);
+    if (!totals.isEmpty()) {
+      facts.add(
+          totals.entrySet().stream()
+              .map(one -> Words.number(one.getValue()) + " " + fate(one.getKey()))
+              .collect(Collectors.joining(", ", "Saved but not restored: ", ".")));
+    }
+    if (interrupted) {
+      facts.add(
+          "A restore was cut short or is still running. Repeat kafka-salvage produce to finish and count it.");
+    }
+    balances.stream()
+        .flatMap(
+            one ->
+                one
+                    .stoppedBy()
+                    .map(
+                        why ->
+                            "Partition %d: the restore stopped: %s."
+                                .formatted(one.partition(), why))
+                    .stream())
+        .limit(named)
+        .forEach(facts::add);
+    return facts;
+  }
+
+  private static String gone(List<SalvageBalance.Gone> gone) {
+    long counted = gone.stream().mapToLong(one -> one.offsets().orElse(0)).sum();
+    if (gone.stream().allMatch(one -> one.offsets().isPresent())) {
+      return counted == 0 ? "nothing" : Words.count(counted, "offset");
+    }
+    List<Integer> unread =
+        gone.stream().flatMap(one -> one.unreadBrokers().stream()).distinct().toList();
+    return (counted == 0 ? "" : Words.count(counted, "offset") + " + ")
+        + "unknown"
+        + (unread.isEmpty() ? "" : " (%s)".formatted(Words.brokers(unread)));
+  }
+
+  /** A row for each range of original offsets. */
+  static TextTable ranges(List<SalvageBalance> balances) {
+    TextTable table =
+        new TextTable()
+            .column("partition", Align.RIGHT)
+            .column("epoch", Align.RIGHT)
+            .column("original offsets", Align.LEFT)
+            .column("records", Align.RIGHT)
+            .column("outcome", Align.LEFT);
+    for (SalvageBalance balance : balances) {
+      String partition = String.valueOf(balance.partition());
+      for (FateRange range : balance.fates()) {
+        table.row(
+            partition,
+            range.leaderEpoch() < 0 ? "-" : String.valueOf(range.leaderEpoch()),
+            (range.mixed() ? "within " : "") + range.fromOffset() + "-" + (range.toOffset() - 1),
+            Words.number(range.records()),
+            fate(range.fate()));
+      }
+      for (SalvageBalance.Gone gone : balance.gone()) {
+        table.row(
+            partition,
+            "-",
+            offsets(gone),
+            gone.offsets().isPresent()
+                ? "up to " + Words.number(gone.offsets().getAsLong())
+                : "unknown",
+            gone.unreadBrokers().isEmpty()
+                ? "gone: not saved"
+                : "gone unless collected from " + Words.brokers(gone.unreadBrokers()));
+      }
+    }
+    return table;
+  }
+
+  private static String offsets(SalvageBalance.Gone gone) {
+    if (gone.fromOffset().isEmpty()) {
+      return "unknown";
+    }
+    long from = gone.fromOffset().getAsLong();
+    return gone.toOffset().isPresent()
+        ? from + "-" + (gone.toOffset().getAsLong() - 1)
+        : "from " + from;
+  }
+}

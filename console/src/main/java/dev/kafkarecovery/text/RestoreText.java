@@ -1,0 +1,218 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.restore.Obstacle;
+import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.restore.PartitionReview;
+import dev.kafkarecovery.workflow.RestoreProgress;
+import dev.kafkarecovery.workflow.RestoreProposal;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** What a restore is about to do, and what it did. */
+public final class RestoreText {
+  private static final int OBSTACLES_SHOWN = 10;
+
+  private RestoreText() {}
+
+  /** The command's question: each class of records with its count. */
+  public static List<String> review(RestoreProposal proposal, boolean dryRun) {
+    List<String> lines = new ArrayList<>();
+    if (proposal.internalRanges() > 0) {
+      lines.add(
+          "Skipped: %s of internal topics."
+              .formatted(Words.count(proposal.internalRanges(), "range")));
+    }
+    lines.add(
+        (dryRun ? "Dry run: %s of %s would be produced to %s." : "%s of %s to produce to %s.")
+            .formatted(
+                Words.count(proposal.records(), "record"),
+                proposal.topics().isEmpty() ? "all topics" : Words.few(proposal.topics()),
+                proposal.options().topic().orElse("their source partitions")));
+    Map<Fate, Long> skipped = proposal.skipped();
+    if (!skipped.isEmpty()) {
+      lines.add(
+          skipped.entrySet().stream()
+              .map(one -> Words.number(one.getValue()) + " " + skippedAs(one.getKey()))
+              .collect(Collectors.joining(", ", "Skipped: ", ".")));
+    }
+    if (skipped.containsKey(Fate.POSSIBLY_DELETED)) {
+      lines.add(reason(Fate.POSSIBLY_DELETED) + " --with-possibly-deleted restores them anyway.");
+    }
+    if (proposal.sending().keySet().stream().anyMatch(fate -> fate != Fate.PENDING)) {
+      lines.add("Included:");
+      proposal
+          .sending()
+          .forEach(
+              (fate, count) ->
+                  lines.add(
+                      "  %s %s%s".formatted(Words.number(count), sentAs(fate), exclusion(fate))));
+    }
+    return lines;
+  }
+
+  private static String exclusion(Fate fate) {
+    String option =
+        switch (fate) {
+          case ABANDONED -> "--skip-abandoned";
+          case POSSIBLY_RESENT -> "--skip-possibly-resent";
+          case OPEN_TRANSACTION -> "--skip-open-transactions";
+          default -> "";
+        };
+    return option.isEmpty() ? "." : ". %s %s leaves them out.".formatted(reason(fate), option);
+  }
+
+  /** The risk of restoring a doubtful class. */
+  public static String reason(Fate fate) {
+    return switch (fate) {
+      case ABANDONED -> "Applications have gone on without them.";
+      case POSSIBLY_RESENT ->
+          "The leader has the same key and value, or its log no longer reaches back.";
+      case OPEN_TRANSACTION -> "They may have been aborted, and would become visible.";
+      case POSSIBLY_DELETED ->
+          "The log was cleaned since the election, so a tombstone may be gone.";
+      default -> "";
+    };
+  }
+
+  public static String sentAs(Fate fate) {
+    return fate == Fate.PENDING ? "lost from the topic" : BalanceText.fate(fate);
+  }
+
+  public static String skippedAs(Fate fate) {
+    return switch (fate) {
+      case PENDING -> "up to --resume-after";
+      case RESTORED -> "that are there already";
+      default -> BalanceText.fate(fate);
+    };
+  }
+
+  public static List<String> warnings(RestoreProposal proposal) {
+    List<String> lines = new ArrayList<>();
+    long renewed = proposal.partitions().stream().mapToLong(PartitionReview::renewed).sum();
+    if (renewed > 0) {
+      lines.add(
+          "New timestamps for %s; the header salvage.timestamp keeps the original."
+              .formatted(Words.count(renewed, "record")));
+    }
+    List<String> overfull =
+        proposal.partitions().stream()
+            .filter(PartitionReview::exceedsRetention)
+            .map(one -> one.task().target().toString())
+            .toList();
+    if (!overfull.isEmpty()) {
+      lines.add(
+          "%s: the records exceed retention.bytes, so Kafka may delete current and restored records. Raise it first."
+              .formatted(Words.few(overfull)));
+    }
+    return lines;
+  }
+
+  /** The partitions that cannot take all their records, with the next steps. */
+  public static List<String> blocked(RestoreProposal proposal, Function<Cause, String> advice) {
+    if (proposal.obstacles().isEmpty()) {
+      return List.of();
+    }
+    boolean counted = proposal.partitions().stream().allMatch(one -> one.blocked().isPresent());
+    List<String> lines = new ArrayList<>();
+    lines.add(
+        "Cannot be restored now: %s of %s."
+            .formatted(
+                counted
+                    ? Words.count(
+                        proposal.partitions().stream()
+                            .mapToLong(one -> one.blocked().orElseThrow())
+                            .sum(),
+                        "record")
+                    : "records",
+                Words.count(proposal.obstacles().size(), "partition")));
+    lines.addAll(obstacles(proposal.obstacles(), advice));
+    return lines;
+  }
+
+  /** Each obstacle once with its partitions, and each cause's next step. */
+  public static List<String> obstacles(
+      Map<TopicPartition, Obstacle> obstacles, Function<Cause, String> advice) {
+    Map<Cause, Map<String, List<String>>> grouped = new EnumMap<>(Cause.class);
+    obstacles.forEach(
+        (id, one) ->
+            grouped
+                .computeIfAbsent(one.cause(), any -> new LinkedHashMap<>())
+                .computeIfAbsent(one.detail(), any -> new ArrayList<>())
+                .add(id.toString()));
+    List<String> lines = new ArrayList<>();
+    grouped.forEach(
+        (cause, details) -> {
+          details.entrySet().stream()
+              .limit(OBSTACLES_SHOWN)
+              .forEach(
+                  one -> lines.add("%s: %s.".formatted(Words.few(one.getValue()), one.getKey())));
+          if (details.size() > OBSTACLES_SHOWN) {
+            lines.add(
+                "... and %s more like these."
+                    .formatted(Words.number(details.size() - OBSTACLES_SHOWN)));
+          }
+          Optional.of(advice.apply(cause))
+              .filter(next -> !next.isEmpty())
+              .ifPresent(next -> lines.add("  " + next));
+        });
+    return lines;
+  }
+
+  /**
+   * The next step for a user of the command.
+   *
+   * @param connection the connection options as they were typed
+   */
+  public static String advice(Cause cause, String connection) {
+    return switch (cause) {
+      case NO_TOPIC -> "Create the topic, or grant DESCRIBE on it.";
+      case NO_LEADER -> "Elect a leader first: bin/kafka-recovery-console " + connection;
+      case BELOW_MIN_ISR -> "acks=all writes fail. Next: bin/kafka-repair check " + connection;
+      case HANGING_TRANSACTION ->
+          "Abort it first; its committed records are then restored too. Next: bin/kafka-repair check "
+              + connection;
+      case PERMISSION -> "A restore needs READ, WRITE and DESCRIBE_CONFIGS on the topic.";
+      case TOO_LARGE -> "Raise that limit on the topic with kafka-configs.sh.";
+      case NO_KEY -> "Produce these records to a topic that is not compacted, with --to-topic.";
+      case TIMESTAMP_REJECTED ->
+          "Add --new-timestamps, which keeps the original in a header, or raise that limit.";
+      case TIMESTAMP_EXPIRED ->
+          "Add --new-timestamps, which keeps the original in a header, raise retention.ms, or accept it with --keep-timestamps.";
+      case KEY_IN_TRANSACTION -> "Try again when that transaction has ended.";
+      case OVERWROTE_NEWER_VALUE ->
+          "Write those newer values again, and pause the topic's producers before you continue.";
+      case LOG_CHANGED ->
+          "Check for another restore of a copy of these records, or a new unclean election.";
+      case DAMAGED_FILE -> "kafka-salvage list --verify names every damaged file.";
+      case UNREACHABLE -> "Check that the broker is running and reachable from here.";
+      case BROKER_ERROR -> "The leader's server log may say more.";
+      case LOCAL_FAILURE, STOPPED -> "";
+    };
+  }
+
+  public static String progress(RestoreProgress progress, long total) {
+    return "%s of %s%s"
+        .formatted(
+            Words.number(progress.acknowledged()),
+            Words.count(total, "record"),
+            progress.throttled() ? ", throttled by a quota" : "");
+  }
+
+  public static String result(long acknowledged, long total, boolean whole) {
+    return "Produced %s of %s, acknowledged by all in-sync replicas.%s"
+        .formatted(
+            Words.number(acknowledged),
+            Words.count(total, "record"),
+            whole && acknowledged != total
+                ? " The topics changed after the review; the report accounts for each record."
+                : "");
+  }
+}

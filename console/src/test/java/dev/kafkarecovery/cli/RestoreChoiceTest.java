@@ -1,0 +1,296 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.cli.RestoreRig.PAY;
+import static dev.kafkarecovery.cli.RestoreRig.WRITTEN_MS;
+import static dev.kafkarecovery.cli.RestoreRig.idempotent;
+import static dev.kafkarecovery.cli.RestoreRig.marker;
+import static dev.kafkarecovery.cli.RestoreRig.pay;
+import static dev.kafkarecovery.cli.RestoreRig.plain;
+import static dev.kafkarecovery.cli.RestoreRig.transactional;
+import static org.apache.kafka.common.record.internal.ControlRecordType.ABORT;
+import static org.apache.kafka.common.record.internal.ControlRecordType.COMMIT;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.FakeTopics;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.history.Unrestored;
+import dev.kafkarecovery.workflow.IncidentLog;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.utils.Utils;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Which salvaged records a restore writes, and what it says about the others. */
+final class RestoreChoiceTest {
+  @TempDir private Path folder;
+  private RestoreRig incident;
+  private FakeTopics leader;
+
+  @BeforeEach
+  void start() throws IOException {
+    incident = new RestoreRig(folder);
+    leader = incident.leader;
+  }
+
+  private long unrestored() {
+    IncidentLog log =
+        new IncidentLog(
+            new JournalStore(
+                Optional.empty(),
+                folder.resolve("state/kafka-recovery-console"),
+                folder,
+                Clock.fixed(Instant.ofEpochMilli(WRITTEN_MS), ZoneOffset.UTC)),
+            FakeCluster.ID);
+    return log.history().unrestored().stream().mapToLong(Unrestored::records).sum();
+  }
+
+  @Test
+  void resent_batches_are_matched_by_sequence_even_if_split() throws Exception {
+    incident.lose(idempotent(0, 10, 7, 0, "b"), idempotent(0, 11, 7, 1, "b c"));
+    incident.leaderGets(idempotent(9, 10, 7, 1, "b"), idempotent(9, 11, 7, 2, "c"));
+
+    assertThat(incident.produce("--skip-possibly-resent").out())
+        .contains("2 resent by their producer");
+    assertThat(incident.restored()).isEqualTo("b");
+    assertThat(incident.report())
+        .contains(
+            "Saved: 3 records. Restored: 1 record. Gone: nothing.",
+            "| 11-12 | 2 | resent by their producer");
+  }
+
+  @Test
+  void equal_content_from_another_session_is_possibly_resent() throws Exception {
+    incident.lose(plain(0, 10, "a b"), idempotent(0, 12, 7, 0, "c d"));
+    incident.leaderGets(plain(9, 10, "b"), idempotent(9, 11, 8, 0, "d"));
+
+    assertThat(incident.produce("--dry-run").out())
+        .contains("Dry run: 4 records", "2 lost from the topic", "2 possibly resent");
+    assertThat(unrestored()).isEqualTo(4);
+    incident.produce("--skip-possibly-resent");
+    assertThat(incident.restored()).isEqualTo("a c");
+    assertThat(unrestored()).isZero();
+  }
+
+  @Test
+  void records_that_the_leader_kept_after_all_are_not_restored() throws Exception {
+    incident.lose(plain(0, 10, "a"), plain(0, 11, "b"));
+    incident.leaderGets(plain(0, 10, "a"));
+
+    assertThat(incident.produce().out()).contains("1 still in the leader's log");
+    assertThat(incident.restored()).isEqualTo("b");
+  }
+
+  @Test
+  void abandoned_records_are_counted_and_a_copy_in_both_histories_comes_once() throws Exception {
+    incident.holds(2, plain(0, 10, "dropped"), idempotent(0, 11, 7, 0, "retried"));
+    incident.holds(3, idempotent(1, 10, 7, 0, "retried"), plain(1, 11, "lost"));
+    incident.elect(pay().alive(1, "0:10").onDisk(2, "0:12").onDisk(3, "0:10 1:12").isr(3));
+
+    assertThat(unrestored()).isEqualTo(2);
+    assertThat(incident.produce("--dry-run").out())
+        .contains("Dry run: 3 records", "2 abandoned", "--skip-abandoned");
+    forget("election");
+    incident.produce("--skip-abandoned");
+    assertThat(incident.restored()).isEqualTo("retried lost");
+    incident.produce();
+    assertThat(incident.restored()).isEqualTo("retried lost dropped");
+  }
+
+  /** Makes the manifest like that of an earlier release. */
+  private void forget(String field) throws IOException {
+    Path manifest = folder.resolve("saved/manifest.jsonl");
+    assertThat(manifest).content().contains(field);
+    Files.writeString(manifest, Files.readString(manifest).replace(field, "no" + field));
+  }
+
+  @Test
+  void replicas_count_once_and_any_of_them_can_end_a_transaction() throws Exception {
+    MemoryRecords[] shared = {plain(0, 10, "a"), transactional(0, 11, 7, "aborted")};
+    incident.holds(2, shared);
+    incident.holds(3, shared[0], shared[1], marker(0, 12, 7, ABORT), plain(0, 13, "b"));
+    incident.elect(pay().alive(1, "0:10").onDisk(2, "0:12").onDisk(3, "0:14").isr(3));
+
+    assertThat(unrestored()).isEqualTo(2);
+    incident.produce("--broker", "2");
+    assertThat(incident.restored()).isEqualTo("a");
+    assertThat(unrestored()).isEqualTo(1);
+  }
+
+  @Test
+  void markers_on_the_new_leader_end_salvaged_transactions() throws Exception {
+    incident.lose(
+        transactional(0, 10, 7, "aborted"),
+        transactional(0, 11, 8, "committed"),
+        transactional(0, 12, 9, "open"));
+    incident.leaderGets(marker(9, 10, 7, ABORT), marker(9, 11, 8, COMMIT));
+
+    incident.produce("--skip-open-transactions");
+    assertThat(incident.restored()).isEqualTo("committed");
+    incident.produce();
+    assertThat(incident.restored()).isEqualTo("committed open");
+    assertThat(leader.produced(PAY).get(1).headers())
+        .contains(new RecordHeader("salvage.transaction", Utils.utf8("open")));
+  }
+
+  @Test
+  void committed_transaction_that_the_election_cut_is_restored_whole() throws Exception {
+    incident.leaderGets(transactional(0, 8, 7, "first"), plain(0, 9, "kept"));
+    incident.lose(transactional(0, 10, 7, "second"), marker(0, 11, 7, COMMIT));
+    leader.hanging.put(7L, 8L);
+    assertThat(incident.produce().err()).contains("open since offset 8", "kafka-repair check");
+
+    leader.hanging.clear();
+    leader.aborted.put(7L, 8L);
+    incident.leaderGets(marker(9, 10, 7, ABORT));
+    incident.produce();
+    incident.produce();
+    assertThat(incident.restored()).isEqualTo("first second");
+  }
+
+  @Test
+  void only_a_committed_write_is_a_newer_value() throws Exception {
+    leader.config.put("cleanup.policy", "compact");
+    incident.lose(plain(0, 10, "x=x1 y=y1 z=z1 z= w=w1 v=v1"));
+    incident.leaderGets(
+        transactional(9, 10, 7, "x=no"),
+        transactional(9, 11, 8, "y=y2"),
+        marker(9, 12, 7, ABORT),
+        marker(9, 13, 8, COMMIT),
+        transactional(9, 14, 7, "w=open"));
+
+    assertThat(incident.produce().err())
+        .contains("an open transaction has written the key of pay-0@0:14");
+    assertThat(incident.restored()).isEqualTo("x1 z1 null");
+  }
+
+  @Test
+  void key_whose_tombstone_may_be_cleaned_is_left_out() throws Exception {
+    leader.config.putAll(Map.of("cleanup.policy", "compact", "delete.retention.ms", "86400000"));
+    incident.leaderGets(plain(0, 9, "alive=0"));
+    incident.lose(plain(0, 10, "deleted=1 alive=2"));
+    forget("election");
+    incident.leaderGets(plain(9, 11, "other=3"));
+    assertThat(incident.produce("--dry-run").out()).contains("Dry run: 2 records");
+
+    leader.config.put("delete.retention.ms", "1000");
+    assertThat(incident.produce().out())
+        .contains("1 of keys that may have been deleted", "tombstone");
+    assertThat(incident.restored()).isEqualTo("2");
+  }
+
+  @Test
+  void without_the_leaders_end_in_the_manifest_epochs_tell_newer_values() throws Exception {
+    leader.config.put("cleanup.policy", "compact");
+    incident.leaderGets(plain(0, 4, "x=older"));
+    incident.holds(3, plain(0, 20, "x=x1 y=y1"));
+    incident.elect(
+        pay()
+            .alive(1, "0:5")
+            .replica(3, Replica.State.ON_DISK, Observed.known(Partitions.log(20, "0:22")))
+            .isr(3));
+    forget("election");
+    forget("leaderEnd");
+    incident.leaderGets(plain(9, 5, "y=newer"));
+
+    assertThat(incident.produce().out()).contains("1 of keys with a newer value");
+    assertThat(incident.restored()).isEqualTo("x1");
+  }
+
+  @Test
+  void value_written_during_the_restore_is_kept_or_reported() throws Exception {
+    leader.config.putAll(Map.of("cleanup.policy", "compact", "max.message.bytes", "400"));
+    incident.lose(plain(0, 10, "x=x1 y=y1 z=z1"));
+    for (String racing : List.of("y=y2", "z=z2")) {
+      leader.script.add(
+          (id, batch) -> {
+            incident.leaderGets(plain(9, leader.logEnd(id), racing));
+            return leader.write(id, batch);
+          });
+    }
+
+    Rig.Run run = incident.produce();
+    assertThat(incident.restored()).isEqualTo("x1 z1");
+    assertThat(run.status()).isEqualTo(1);
+    assertThat(run.err()).contains("replaced values written just before, at offsets 12-12");
+  }
+
+  @Test
+  void records_that_retention_deleted_after_their_restore_stay_restored() throws Exception {
+    incident.lose(plain(0, 10, "a b"));
+    incident.produce();
+    leader.logStart = 12;
+
+    assertThat(incident.produce().out()).contains("2 that are there already");
+  }
+
+  @Test
+  void headers_of_the_first_release_are_recognized() throws Exception {
+    incident.lose(plain(0, 10, "a b"));
+    Header[] headers =
+        Map.of("topic", "pay", "partition", "0", "epoch", "0", "offset", "10").entrySet().stream()
+            .map(one -> new RecordHeader("salvage." + one.getKey(), Utils.utf8(one.getValue())))
+            .toArray(Header[]::new);
+    incident.leaderGets(
+        MemoryRecords.withRecords(
+            10L, Compression.NONE, 9, new SimpleRecord(1, null, Utils.utf8("a"), headers)));
+
+    incident.produce();
+    assertThat(incident.restored()).isEqualTo("b");
+  }
+
+  @Test
+  void loss_on_an_unread_broker_stays_unknown() throws Exception {
+    incident.holds(2, plain(0, 10, "a b"));
+    incident.elect(pay().alive(1, "0:10").onDisk(2, "0:12").dead(3).isr(3));
+    incident.produce();
+
+    assertThat(incident.report()).contains("Gone: unknown (broker 3).", "| from 12 | unknown |");
+  }
+
+  @Test
+  void many_keys_and_alternating_fates_are_counted_exactly() throws Exception {
+    leader.config.put("cleanup.policy", "compact");
+    incident.lose(
+        plain(
+            0,
+            10,
+            IntStream.range(0, 60_000)
+                .mapToObj(key -> key + "=old")
+                .collect(Collectors.joining(" "))));
+    incident.leaderGets(
+        plain(
+            9,
+            10,
+            IntStream.range(0, 30_000)
+                .mapToObj(key -> 2 * key + "=new")
+                .collect(Collectors.joining(" "))));
+    incident.produce();
+
+    assertThat(leader.produced(PAY))
+        .hasSize(30_000)
+        .allMatch(record -> Integer.parseInt(Utils.utf8(record.key())) % 2 == 1);
+    assertThat(incident.report())
+        .contains("Saved: 60,000 records. Restored: 30,000 records.", "within ");
+    assertThat(unrestored()).isZero();
+  }
+}

@@ -1,0 +1,296 @@
+package dev.kafkarecovery.history;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.history.IncidentEvent.Restored;
+import dev.kafkarecovery.history.IncidentEvent.Saved;
+import dev.kafkarecovery.history.SalvageBalance.Gone;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.RecordSpan;
+import dev.kafkarecovery.salvage.SavedContent;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.IntPredicate;
+
+/** The salvage events of one partition, and what follows from them. */
+final class PartitionLedger {
+  private final TopicPartition id;
+  private final Set<Saved> saved = new LinkedHashSet<>();
+
+  /** Newest first. */
+  private final Deque<IncidentEvent.Accounted> accounts = new ArrayDeque<>();
+
+  private final Set<String> directories = new LinkedHashSet<>();
+
+  /** Brokers whose disks were compared with the leader in full. */
+  private final Set<Integer> collected = new HashSet<>();
+
+  PartitionLedger(TopicPartition id) {
+    this.id = id;
+  }
+
+  void add(Saved event) {
+    saved.add(event);
+    directories.add(event.directory());
+  }
+
+  void add(IncidentEvent.Accounted event) {
+    accounts.addFirst(event);
+    directories.addAll(event.directories());
+  }
+
+  void add(Restored event) {
+    add(
+        new IncidentEvent.Accounted(
+            id,
+            event.topic(),
+            List.of(),
+            whole(Fate.RESTORED, event.span()),
+            /* running= */ false,
+            Optional.empty()));
+  }
+
+  void collected(int broker) {
+    collected.add(broker);
+  }
+
+  private static List<FateRange> whole(Fate fate, RecordSpan span) {
+    return List.of(
+        new FateRange(
+            fate,
+            span.broker(),
+            FateLayers.ANY_EPOCH,
+            span.fromOffset(),
+            span.toOffset(),
+            span.records(),
+            /* mixed= */ false));
+  }
+
+  Set<String> directories() {
+    return directories;
+  }
+
+  /** Without their details, which {@link #balance} sums up. */
+  List<Saved> saved() {
+    return saved.stream()
+        .filter(one -> one.span().records() > 0)
+        .map(one -> new Saved(one.span(), one.directory()))
+        .distinct()
+        .toList();
+  }
+
+  private FateLayers accountsOf(String topic) {
+    FateLayers layers = new FateLayers();
+    accounts.stream()
+        .filter(one -> one.topic().equals(topic))
+        .forEach(one -> layers.addBelow(one.fates()));
+    return layers;
+  }
+
+  List<FateRange> restoredTo(String topic) {
+    return accountsOf(topic).toList().stream()
+        .filter(range -> range.fate() == Fate.RESTORED)
+        .toList();
+  }
+
+  private List<String> targets() {
+    return accounts.stream().map(IncidentEvent.Accounted::topic).distinct().toList();
+  }
+
+  List<Restored> restored() {
+    List<Restored> restored = new ArrayList<>();
+    for (String topic : targets()) {
+      for (FateRange range : restoredTo(topic)) {
+        restored.add(new Restored(span(range), topic));
+      }
+    }
+    return restored;
+  }
+
+  /** Write times are known only for whole saved ranges. */
+  private RecordSpan span(FateRange range) {
+    return saved.stream()
+        .map(Saved::span)
+        .filter(
+            span ->
+                span.broker() == range.broker()
+                    && span.fromOffset() == range.fromOffset()
+                    && span.records() == range.records())
+        .findFirst()
+        .orElseGet(
+            () ->
+                new RecordSpan(
+                    id,
+                    range.broker(),
+                    range.fromOffset(),
+                    range.toOffset(),
+                    range.records(),
+                    Optional.empty(),
+                    Optional.empty()));
+  }
+
+  List<FateRange> fates() {
+    FateLayers source = accountsOf(id.topic());
+    FateLayers layers = new FateLayers();
+    List<String> others = targets().stream().filter(topic -> !topic.equals(id.topic())).toList();
+    if (!others.isEmpty()) {
+      layers.addBelow(
+          source.toList().stream().filter(range -> range.fate() != Fate.PENDING).toList());
+      others.forEach(
+          topic ->
+              layers.addBelow(
+                  restoredTo(topic).stream().map(range -> range.withFate(Fate.COPIED)).toList()));
+    }
+    layers.addBelow(source.toList());
+    others.forEach(
+        topic ->
+            layers.addBelow(
+                accountsOf(topic).toList().stream()
+                    .filter(range -> range.fate() != Fate.PENDING && range.fate() != Fate.RESTORED)
+                    .toList()));
+    // The longest replica knows best how transactions ended.
+    saved.stream()
+        .sorted(Comparator.comparingLong(PartitionLedger::end).reversed())
+        .forEach(
+            one ->
+                layers.addBelow(
+                    one.detail()
+                        .map(SavedContent.Detail::fates)
+                        .orElseGet(
+                            () ->
+                                whole(id.internal() ? Fate.INTERNAL : Fate.PENDING, one.span()))));
+    return layers.toList();
+  }
+
+  private static long end(Saved one) {
+    return covered(one).stream().mapToLong(Offsets::to).reduce(one.span().toOffset(), Math::max);
+  }
+
+  private static List<Offsets> covered(Saved one) {
+    return one.detail()
+        .map(SavedContent.Detail::covered)
+        .orElseGet(() -> List.of(new Offsets(one.span().fromOffset(), one.span().toOffset())));
+  }
+
+  SalvageBalance balance(List<Outage> outages) {
+    List<Gone> gone = new ArrayList<>();
+    List<FateRange> fates = fates();
+    int previousEpoch = Integer.MIN_VALUE;
+    for (Outage outage : outages) {
+      int after = previousEpoch;
+      outage
+          .impact()
+          .ifPresent(
+              impact ->
+                  gone.addAll(
+                      gone(
+                          impact,
+                          fates,
+                          epoch ->
+                              epoch < 0
+                                  || outage.leaderEpoch() < 0
+                                  || (epoch > after && epoch <= outage.leaderEpoch()))));
+      previousEpoch =
+          outage.impact().filter(impact -> !impact.loss().none()).isPresent()
+              ? outage.leaderEpoch()
+              : after;
+    }
+    Optional<IncidentEvent.Accounted> last = accounts.stream().findFirst();
+    return new SalvageBalance(
+        id.partition(),
+        fates,
+        gone,
+        interrupted(),
+        last.flatMap(IncidentEvent.Accounted::stoppedBy));
+  }
+
+  /**
+   * @param epochs those in which the history that this election cut was written
+   */
+  private List<Gone> gone(Impact impact, List<FateRange> fates, IntPredicate epochs) {
+    List<Saved> own =
+        saved.stream()
+            .filter(
+                one ->
+                    one.detail().stream()
+                        .flatMap(detail -> detail.fates().stream())
+                        .mapToInt(FateRange::leaderEpoch)
+                        .max()
+                        .stream()
+                        .allMatch(epochs))
+            .toList();
+    List<Offsets> covered = new ArrayList<>();
+    own.forEach(one -> covered.addAll(covered(one)));
+    fates.stream()
+        .filter(
+            range ->
+                range.fate() != Fate.ABANDONED && epochs.test(range.leaderEpoch()) && own.isEmpty())
+        .forEach(range -> covered.add(new Offsets(range.fromOffset(), range.toOffset())));
+    DataLoss loss = impact.loss();
+    List<Integer> unread =
+        loss.unreadBrokers().stream().filter(broker -> !collected.contains(broker)).toList();
+    OptionalLong none = OptionalLong.empty();
+    if (impact.fromOffset().isEmpty()) {
+      OptionalLong offsets = unread.isEmpty() && covered.isEmpty() ? loss.lost() : none;
+      return unread.isEmpty() && loss.lost().equals(OptionalLong.of(0))
+          ? List.of()
+          : List.of(new Gone(none, none, offsets, unread));
+    }
+    List<Gone> gone = new ArrayList<>();
+    long from = impact.fromOffset().getAsLong();
+    long tail = loss.lost().orElse(0) - loss.older();
+    long to =
+        impact
+            .toOffset()
+            .orElseGet(
+                () -> covered.stream().mapToLong(Offsets::to).reduce(from + tail, Math::max));
+    if (loss.older() > 0) {
+      gone.add(new Gone(none, none, OptionalLong.of(loss.older()), List.of()));
+    }
+    for (Offsets hole : new Offsets(from, to).without(covered)) {
+      gone.add(
+          new Gone(
+              OptionalLong.of(hole.from()),
+              OptionalLong.of(hole.to()),
+              OptionalLong.of(hole.to() - hole.from()),
+              List.of()));
+    }
+    if (!unread.isEmpty()) {
+      gone.add(new Gone(OptionalLong.of(to), none, none, unread));
+    }
+    return gone;
+  }
+
+  /** The last directory in which these records were saved. */
+  Optional<String> directoryOf(FateRange range) {
+    return saved.stream()
+        .filter(
+            one ->
+                one.span().broker() == range.broker()
+                    && one.span().fromOffset() < range.toOffset()
+                    && range.fromOffset() < one.span().toOffset())
+        .map(Saved::directory)
+        .reduce((earlier, later) -> later)
+        .or(() -> directories.stream().findFirst());
+  }
+
+  /** A run that could not read the target does not settle what a killed one wrote. */
+  private boolean interrupted() {
+    return accounts.stream()
+        .filter(one -> one.running() || !one.fates().isEmpty() || one.stoppedBy().isEmpty())
+        .findFirst()
+        .filter(IncidentEvent.Accounted::running)
+        .isPresent();
+  }
+}

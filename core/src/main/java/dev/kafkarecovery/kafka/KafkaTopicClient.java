@@ -1,0 +1,503 @@
+package dev.kafkarecovery.kafka;
+
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.TopicClient;
+import dev.kafkarecovery.cluster.TopicClient.Failure;
+import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.errors.RetriableException;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeProducersRequestData;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData;
+import org.apache.kafka.common.message.ProduceRequestData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.common.requests.DescribeProducersRequest;
+import org.apache.kafka.common.requests.DescribeProducersResponse;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.apache.kafka.common.requests.FetchResponse;
+import org.apache.kafka.common.requests.InitProducerIdRequest;
+import org.apache.kafka.common.requests.InitProducerIdResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ListOffsetsResponse;
+import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
+import org.apache.kafka.common.requests.ProduceRequest;
+import org.apache.kafka.common.requests.ProduceResponse;
+import org.jspecify.annotations.Nullable;
+
+/** A {@link TopicClient} with connections of its own, so that a quota delays nothing else. */
+final class KafkaTopicClient implements TopicClient {
+  private static final int FETCH_BYTES = 2 * 1024 * 1024;
+  private static final int FETCH_WAIT_MS = 500;
+
+  /** The last version of Fetch and of Produce that names topics. */
+  private static final short BY_NAME = 12;
+
+  private record Route(Node leader, int leaderEpoch, Uuid topicId) {}
+
+  private final ClientSettings settings;
+  private final BrokerClient brokers;
+  private final Duration timeLimit;
+  private final Map<TopicPartition, Route> routes = new HashMap<>();
+
+  /** Each topic's ID when it was first seen, to notice that it was recreated. */
+  private final Map<String, Uuid> topicIds = new HashMap<>();
+
+  /** Until when a broker does not read from this client. */
+  private Deadline throttled = Deadline.after(Duration.ZERO);
+
+  KafkaTopicClient(ClientSettings settings) {
+    this.settings = settings;
+    brokers = new BrokerClient(settings);
+    timeLimit =
+        Duration.ofMillis(settings.config().getInt(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG));
+  }
+
+  @Override
+  public Optional<String> property(String name) {
+    return Optional.ofNullable(settings.config().originals().get(name))
+        .map(value -> value.toString().strip());
+  }
+
+  @Override
+  public Map<String, TopicInfo> describe(Set<String> topics) throws InterruptedException {
+    Map<String, TopicInfo> found = new HashMap<>();
+    Map<String, Map<String, String>> configs = configs(topics);
+    for (var topic : metadata(topics).data().topics()) {
+      Errors error = Errors.forCode(topic.errorCode());
+      if (error == Errors.UNKNOWN_TOPIC_OR_PARTITION
+          || error == Errors.TOPIC_AUTHORIZATION_FAILED
+          || error == Errors.INVALID_TOPIC_EXCEPTION) {
+        continue;
+      }
+      check(topic.errorCode(), null);
+      int allowed = topic.topicAuthorizedOperations();
+      List<String> denied = new ArrayList<>();
+      Stream.of(AclOperation.READ, AclOperation.WRITE)
+          .filter(
+              right ->
+                  allowed != MetadataResponse.AUTHORIZED_OPERATIONS_OMITTED
+                      && (allowed & (1 << right.code())) == 0)
+          .forEach(right -> denied.add(right.name()));
+      if (!configs.containsKey(topic.name())) {
+        denied.add(AclOperation.DESCRIBE_CONFIGS.name());
+      }
+      found.put(
+          topic.name(),
+          new TopicInfo(
+              topic.topicId().toString(),
+              topic.partitions().stream()
+                  .sorted(Comparator.comparingInt(one -> one.partitionIndex()))
+                  .map(
+                      one ->
+                          new PartitionInfo(
+                              one.leaderId() < 0
+                                  ? OptionalInt.empty()
+                                  : OptionalInt.of(one.leaderId()),
+                              one.replicaNodes().size(),
+                              one.isrNodes().size()))
+                  .toList(),
+              configs.getOrDefault(topic.name(), Map.of()),
+              denied));
+    }
+    return found;
+  }
+
+  private Map<String, Map<String, String>> configs(Set<String> topics) throws InterruptedException {
+    DescribeConfigsRequestData request = new DescribeConfigsRequestData();
+    topics.forEach(
+        topic ->
+            request
+                .resources()
+                .add(
+                    new DescribeConfigsResource()
+                        .setResourceType(ConfigResource.Type.TOPIC.id())
+                        .setResourceName(topic)
+                        .setConfigurationKeys(null)));
+    Map<String, Map<String, String>> configs = new HashMap<>();
+    for (var topic :
+        askAny(new DescribeConfigsRequest.Builder(request), DescribeConfigsResponse.class)
+            .data()
+            .results()) {
+      if (topic.errorCode() == Errors.NONE.code()) {
+        configs.put(
+            topic.resourceName(),
+            topic.configs().stream()
+                .filter(one -> one.value() != null)
+                .collect(Collectors.toMap(one -> one.name(), one -> one.value())));
+      }
+    }
+    return configs;
+  }
+
+  private MetadataResponse metadata(Set<String> topics) throws InterruptedException {
+    MetadataResponse response =
+        askAny(
+            Requests.of(
+                new MetadataRequestData()
+                    .setTopics(MetadataRequest.convertToMetadataRequestTopic(topics))
+                    .setAllowAutoTopicCreation(false)
+                    .setIncludeTopicAuthorizedOperations(true)),
+            MetadataResponse.class);
+    brokers.live(List.copyOf(response.brokers()));
+    for (var topic : response.data().topics()) {
+      for (var partition : topic.partitions()) {
+        Node leader = response.brokersById().get(partition.leaderId());
+        if (leader != null) {
+          routes.put(
+              new TopicPartition(topic.name(), partition.partitionIndex()),
+              new Route(leader, partition.leaderEpoch(), topic.topicId()));
+        }
+      }
+    }
+    return response;
+  }
+
+  private Route route(TopicPartition partition) throws InterruptedException {
+    if (!routes.containsKey(partition)) {
+      metadata(Set.of(partition.topic()))
+          .data()
+          .topics()
+          .forEach(topic -> check(topic.errorCode(), null));
+    }
+    Route route = routes.get(partition);
+    if (route == null) {
+      throw new Failure(
+          Errors.LEADER_NOT_AVAILABLE.name(), /* retriable= */ true, "it has no leader");
+    }
+    if (!topicIds
+        .computeIfAbsent(partition.topic(), name -> route.topicId())
+        .equals(route.topicId())) {
+      throw new Failure(
+          Errors.INCONSISTENT_TOPIC_ID.name(), /* retriable= */ false, "its topic was recreated");
+    }
+    return route;
+  }
+
+  @Override
+  public long logStart(TopicPartition partition) throws InterruptedException {
+    return offset(partition, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+  }
+
+  @Override
+  public long logEnd(TopicPartition partition) throws InterruptedException {
+    return offset(partition, ListOffsetsRequest.LATEST_TIMESTAMP);
+  }
+
+  /** The leader epoch keeps a deposed leader from answering. */
+  private long offset(TopicPartition partition, long timestamp) throws InterruptedException {
+    ListOffsetsRequestData request =
+        new ListOffsetsRequestData()
+            .setReplicaId(Requests.DEBUGGING_REPLICA)
+            .setTopics(
+                List.of(
+                    new ListOffsetsTopic()
+                        .setName(partition.topic())
+                        .setPartitions(
+                            List.of(
+                                new ListOffsetsPartition()
+                                    .setPartitionIndex(partition.partition())
+                                    .setCurrentLeaderEpoch(route(partition).leaderEpoch())
+                                    .setTimestamp(timestamp)))));
+    var answer =
+        only(
+            only(ask(partition, Requests.of(request), ListOffsetsResponse.class).topics())
+                .partitions());
+    check(answer.errorCode(), null);
+    return answer.offset();
+  }
+
+  @Override
+  public OptionalLong epochEnd(TopicPartition partition, int leaderEpoch)
+      throws InterruptedException {
+    var topics = new OffsetForLeaderEpochRequestData.OffsetForLeaderTopicCollection();
+    topics.add(
+        new OffsetForLeaderEpochRequestData.OffsetForLeaderTopic()
+            .setTopic(partition.topic())
+            .setPartitions(
+                List.of(
+                    new OffsetForLeaderEpochRequestData.OffsetForLeaderPartition()
+                        .setPartition(partition.partition())
+                        .setLeaderEpoch(leaderEpoch))));
+    var answer =
+        only(
+            only(ask(
+                        partition,
+                        OffsetsForLeaderEpochRequest.Builder.forConsumer(topics),
+                        OffsetsForLeaderEpochResponse.class)
+                    .data()
+                    .topics())
+                .partitions());
+    check(answer.errorCode(), null);
+    return answer.endOffset() < 0 ? OptionalLong.empty() : OptionalLong.of(answer.endOffset());
+  }
+
+  @Override
+  public Fetched fetch(TopicPartition partition, long offset) throws InterruptedException {
+    FetchResponseData.PartitionData data =
+        consume(partition, offset, FETCH_BYTES, IsolationLevel.READ_UNCOMMITTED);
+    if (data.errorCode() == Errors.OFFSET_OUT_OF_RANGE.code()) {
+      return new Fetched(ByteBuffer.allocate(0), logStart(partition), 0);
+    }
+    check(data.errorCode(), null);
+    if (FetchResponse.recordsOrFail(data) instanceof MemoryRecords records
+        && records.sizeInBytes() > 0) {
+      return new Fetched(records.buffer(), data.logStartOffset(), data.highWatermark());
+    }
+    // Only a consumer is served from tiered storage, and only a replica above the high watermark.
+    Route route = route(partition);
+    Deadline deadline = deadline();
+    LogChunk chunk =
+        known(
+            route,
+            BrokerClient.await(
+                    brokers.ask(
+                        route.leader(),
+                        broker ->
+                            new ReplicaLogReader(broker, deadline)
+                                .chunk(partition, route.topicId().toString(), offset, FETCH_BYTES)),
+                    deadline)
+                .flatMap(answer -> answer));
+    if (chunk.startOffset() > offset) {
+      throw new Failure(
+          Errors.OFFSET_MOVED_TO_TIERED_STORAGE.name(),
+          /* retriable= */ true,
+          "tiered storage did not return offset " + offset);
+    }
+    return new Fetched(chunk.batches(), data.logStartOffset(), data.highWatermark());
+  }
+
+  @Override
+  public Map<Long, Long> abortedAt(TopicPartition partition, long offset)
+      throws InterruptedException {
+    FetchResponseData.PartitionData data =
+        consume(partition, offset, 1, IsolationLevel.READ_COMMITTED);
+    Map<Long, Long> aborted = new HashMap<>();
+    if (data.errorCode() != Errors.OFFSET_OUT_OF_RANGE.code()) {
+      check(data.errorCode(), null);
+      if (data.abortedTransactions() != null) {
+        data.abortedTransactions().stream()
+            .filter(one -> one.firstOffset() < offset)
+            .forEach(one -> aborted.put(one.producerId(), one.firstOffset()));
+      }
+    }
+    return aborted;
+  }
+
+  private FetchResponseData.PartitionData consume(
+      TopicPartition partition, long offset, int maxBytes, IsolationLevel isolation)
+      throws InterruptedException {
+    Route route = route(partition);
+    FetchRequest.Builder request =
+        FetchRequest.Builder.forConsumer(
+                BY_NAME,
+                FETCH_WAIT_MS,
+                /* minBytes= */ 1,
+                Map.of(
+                    new org.apache.kafka.common.TopicPartition(
+                        partition.topic(), partition.partition()),
+                    new FetchRequest.PartitionData(
+                        route.topicId(),
+                        offset,
+                        FetchRequest.INVALID_LOG_START_OFFSET,
+                        maxBytes,
+                        Optional.of(route.leaderEpoch()))))
+            .setMaxBytes(maxBytes)
+            .isolationLevel(isolation);
+    FetchResponse response;
+    do {
+      response = ask(partition, request, FetchResponse.class);
+      check(response.data().errorCode(), null);
+    } while (response.throttleTimeMs() > 0 && response.data().responses().isEmpty());
+    return only(only(response.data().responses()).partitions());
+  }
+
+  @Override
+  public Map<Long, ProducerState> producers(TopicPartition partition) throws InterruptedException {
+    DescribeProducersRequestData request = new DescribeProducersRequestData();
+    request
+        .topics()
+        .add(
+            new DescribeProducersRequestData.TopicRequest()
+                .setName(partition.topic())
+                .setPartitionIndexes(List.of(partition.partition())));
+    var answer =
+        only(
+            only(ask(
+                        partition,
+                        new DescribeProducersRequest.Builder(request),
+                        DescribeProducersResponse.class)
+                    .data()
+                    .topics())
+                .partitions());
+    check(answer.errorCode(), answer.errorMessage());
+    Map<Long, ProducerState> producers = new HashMap<>();
+    answer
+        .activeProducers()
+        .forEach(
+            one ->
+                producers.put(
+                    one.producerId(),
+                    new ProducerState(
+                        one.lastSequence(),
+                        one.currentTxnStartOffset() < 0
+                            ? OptionalLong.empty()
+                            : OptionalLong.of(one.currentTxnStartOffset()))));
+    return producers;
+  }
+
+  @Override
+  public long newProducerId() throws InterruptedException {
+    var answer =
+        askAny(
+                new InitProducerIdRequest.Builder(
+                    new InitProducerIdRequestData()
+                        .setTransactionalId(null)
+                        .setTransactionTimeoutMs(Integer.MAX_VALUE)),
+                InitProducerIdResponse.class)
+            .data();
+    check(answer.errorCode(), null);
+    return answer.producerId();
+  }
+
+  @Override
+  public Appended append(TopicPartition partition, ByteBuffer batch) throws InterruptedException {
+    ProduceRequestData request =
+        new ProduceRequestData().setAcks((short) -1).setTimeoutMs((int) timeLimit.toMillis());
+    request
+        .topicData()
+        .add(
+            new ProduceRequestData.TopicProduceData()
+                .setName(partition.topic())
+                .setPartitionData(
+                    List.of(
+                        new ProduceRequestData.PartitionProduceData()
+                            .setIndex(partition.partition())
+                            .setRecords(MemoryRecords.readableRecords(batch)))));
+    ProduceResponse response =
+        ask(
+            partition,
+            new ProduceRequest.Builder(ApiKeys.PRODUCE.oldestVersion(), BY_NAME, request),
+            ProduceResponse.class);
+    var answer = only(only(response.data().responses()).partitionResponses());
+    check(
+        answer.errorCode(),
+        answer.recordErrors().isEmpty()
+            ? answer.errorMessage()
+            : answer.recordErrors().get(0).batchIndexErrorMessage());
+    return new Appended(answer.baseOffset(), Duration.ofMillis(response.throttleTimeMs()));
+  }
+
+  private Deadline deadline() {
+    return Deadline.after(timeLimit.plus(throttled.remaining()));
+  }
+
+  private <T extends AbstractResponse> T ask(
+      TopicPartition partition, AbstractRequest.Builder<?> request, Class<T> type)
+      throws InterruptedException {
+    Route route = route(partition);
+    Deadline deadline = deadline();
+    T response =
+        known(
+            route,
+            BrokerClient.await(
+                brokers.ask(route.leader(), broker -> broker.send(request, type, deadline)),
+                deadline));
+    throttled =
+        Deadline.after(
+            Duration.ofMillis(Math.max(throttled.remainingMs(), response.throttleTimeMs())));
+    return response;
+  }
+
+  private <T extends AbstractResponse> T askAny(AbstractRequest.Builder<?> request, Class<T> type)
+      throws InterruptedException {
+    Deadline deadline = deadline();
+    try {
+      return brokers.askAny(broker -> broker.send(request, type, deadline), deadline);
+    } catch (ClusterException e) {
+      throw new Failure(
+          Errors.NETWORK_EXCEPTION.name(),
+          e.kind() == ClusterException.Kind.CONNECTION,
+          String.valueOf(e.getMessage()));
+    }
+  }
+
+  private <T> T known(Route route, Observed<T> answer) {
+    if (answer instanceof Observed.Known<T> known) {
+      return known.value();
+    }
+    routes.clear();
+    Observed.Unknown<T> why = answer.why().orElseThrow();
+    throw new Failure(
+        Errors.NETWORK_EXCEPTION.name(),
+        why.reason() != Reason.NOT_AUTHORIZED && why.reason() != Reason.UNSUPPORTED,
+        "broker %d: %s"
+            .formatted(route.leader().id(), why.detail().isEmpty() ? why.reason() : why.detail()));
+  }
+
+  private void check(short code, @Nullable String message) {
+    Errors error = Errors.forCode(code);
+    if (error != Errors.NONE) {
+      routes.clear();
+      throw new Failure(
+          error.name(),
+          error.exception() instanceof RetriableException,
+          "the broker returned "
+              + error.name()
+              + (message == null || message.isEmpty() ? "" : " (%s)".formatted(message)));
+    }
+  }
+
+  private static <T> T only(Collection<T> answers) {
+    if (answers.isEmpty()) {
+      throw new Failure(
+          Errors.UNKNOWN_SERVER_ERROR.name(),
+          /* retriable= */ true,
+          "it is missing from the broker's response");
+    }
+    return answers.iterator().next();
+  }
+
+  @Override
+  public void close() {
+    brokers.close();
+  }
+}

@@ -1,0 +1,29 @@
+package dev.kafkarecovery.salvage;
+
+/** What became of a salvaged record. */
+public enum Fate {
+  /** Missing from its topic, and still to be restored. */
+  PENDING,
+  RESTORED,
+  /** Produced to another topic than its own. */
+  COPIED,
+  /** The leader has it at its original offset. */
+  NOT_TRUNCATED,
+  /** Its producer sent it again: producer ID, epoch, sequence and content match. */
+  RESENT,
+  /** Another salvaged record is a later or earlier copy of it. */
+  DUPLICATE,
+  ABORTED,
+  /** Neither the salvage nor the leader has the end of its transaction. */
+  OPEN_TRANSACTION,
+  /** An earlier election had already dropped it. */
+  ABANDONED,
+  /** The leader has equal content from another producer session, or cannot be compared. */
+  POSSIBLY_RESENT,
+  /** Its key has a newer value in the compacted topic. */
+  NEWER_VALUE,
+  /** A newer tombstone of its key may have been cleaned from the compacted topic. */
+  POSSIBLY_DELETED,
+  /** It belongs to one of Kafka's own topics, which are never restored. */
+  INTERNAL
+}

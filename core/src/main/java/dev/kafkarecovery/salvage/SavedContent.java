@@ -1,0 +1,100 @@
+package dev.kafkarecovery.salvage;
+
+import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import java.nio.file.Path;
+import java.util.List;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the journal says about a saved range, read from its batch headers.
+ *
+ * @param span its records, without markers and without those before the truncation offset
+ */
+public record SavedContent(RecordSpan span, Detail detail) {
+  /**
+   * @param covered the offsets of the partition's lost history that are saved, markers included
+   * @param fates the records, as far as the range alone tells what they are
+   */
+  public record Detail(List<Offsets> covered, List<FateRange> fates) {}
+
+  static SavedContent read(Path salvage, SavedRange saved) {
+    try (Reader reader = new Reader(salvage, saved)) {
+      SavedBatches.forEach(salvage, saved, reader::add);
+      return reader.content();
+    }
+  }
+
+  private static final class Reader implements AutoCloseable {
+    private final SavedRange saved;
+    private final TruncatedRange range;
+    private final RangeKinds kinds;
+    private final FateRanges fates = new FateRanges();
+    private @Nullable RecordSpan span;
+
+    Reader(Path salvage, SavedRange saved) {
+      this.saved = saved;
+      range = saved.range();
+      kinds = new RangeKinds(salvage, saved);
+    }
+
+    void add(RecordBatch batch) {
+      if (batch.isControlBatch()
+          || batch.lastOffset() < range.from()
+          || batch.baseOffset() >= range.to()) {
+        return;
+      }
+      Integer count = batch.countOrNull();
+      if (span != null && count != null && count == batch.nextOffset() - batch.baseOffset()) {
+        add(batch, batch.baseOffset(), count, batch.maxTimestamp());
+        return;
+      }
+      for (Record record : batch) {
+        if (record.offset() >= range.from()) {
+          add(batch, record.offset(), 1, record.timestamp());
+        }
+      }
+    }
+
+    private void add(RecordBatch batch, long from, int records, long timestampMs) {
+      RecordSpan more =
+          RecordSpan.of(
+              range.partition(), range.broker(), from, from + records, records, timestampMs);
+      span = span == null ? more : span.plus(more);
+      fates.add(
+          fate(batch, from),
+          range.broker(),
+          batch.partitionLeaderEpoch(),
+          from,
+          from + records,
+          records);
+    }
+
+    private Fate fate(RecordBatch batch, long offset) {
+      if (range.partition().internal()) {
+        return Fate.INTERNAL;
+      }
+      if (kinds.of(batch) == Kind.ABORTED) {
+        return Fate.ABORTED;
+      }
+      return offset >= saved.abandonedFrom() ? Fate.ABANDONED : Fate.PENDING;
+    }
+
+    SavedContent content() {
+      return new SavedContent(
+          span != null
+              ? span
+              : RecordSpan.of(range.partition(), range.broker(), range.from(), range.to(), 0, -1),
+          new Detail(
+              new Offsets(range.from(), saved.abandonedFrom()).without(saved.deleted()),
+              fates.toList()));
+    }
+
+    @Override
+    public void close() {
+      kinds.close();
+    }
+  }
+}

@@ -1,0 +1,53 @@
+package dev.kafkarecovery.salvage.restore;
+
+import dev.kafkarecovery.salvage.SalvagedRecord.Position;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableSet;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Tells which salvaged records of a partition an earlier election had dropped: those that the
+ * newest log at the time of their outage did not have.
+ */
+final class Abandonment {
+  /** Up to which offset each epoch's records were current. */
+  private final Map<Integer, Long> currentEnds = new HashMap<>();
+
+  /**
+   * @param journalled the leader epochs at which the partition was seen offline
+   * @param leaderEpochs the epochs in which the leader's log was written after the logs diverged
+   */
+  Abandonment(
+      List<RangeOutline> ranges, Set<Integer> journalled, NavigableSet<Integer> leaderEpochs) {
+    NavigableSet<Integer> outages = new TreeSet<>(journalled);
+    ranges.forEach(
+        range -> range.saved.election().ifPresent(one -> outages.add(one.offlineEpoch())));
+    for (RangeOutline range : ranges) {
+      Integer outage = outages.ceiling(range.lastEpoch());
+      RangeOutline newest =
+          ranges.stream()
+              .filter(other -> outage == null || other.lastEpoch() <= outage)
+              .reduce(range, (one, other) -> other.lastEpoch() > one.lastEpoch() ? other : one);
+      Integer leader = outage == null ? null : leaderEpochs.floor(outage);
+      boolean leaderIsNewest = leader != null && leader > newest.lastEpoch();
+      range.epochEnds.forEach(
+          (epoch, end) -> {
+            long shared =
+                newest.epochEnds.getOrDefault(
+                    epoch,
+                    epoch < newest.firstEpoch() ? newest.saved.files().get(0).firstOffset() : 0);
+            currentEnds.merge(
+                epoch,
+                leaderIsNewest ? 0 : Math.min(Math.min(end, shared), range.saved.abandonedFrom()),
+                Math::max);
+          });
+    }
+  }
+
+  boolean covers(Position position) {
+    return position.offset() >= currentEnds.getOrDefault(position.leaderEpoch(), Long.MAX_VALUE);
+  }
+}

@@ -1,0 +1,175 @@
+package dev.kafkarecovery.salvage.restore;
+
+import dev.kafkarecovery.salvage.SalvagedRecord;
+import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.restore.RestoreOptions.Timestamps;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.CompressionType;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
+import org.apache.kafka.common.utils.Utils;
+
+/** Turns salvaged records into batches that their target topic accepts. */
+final class BatchEncoder {
+  private static final int BATCH_BYTES = 1024 * 1024;
+
+  /** More than a record's framing and origin headers take, apart from the topic's name. */
+  private static final int OVERHEAD_BYTES = 320;
+
+  private static final int STRONG_ZSTD = 19;
+  private static final int STRONG_GZIP = 9;
+
+  private final TopicRules rules;
+  private final RestoreOptions options;
+  private final Optional<String> codec;
+  private final long limit;
+
+  BatchEncoder(RestoreTask task, TopicRules rules) {
+    this.rules = rules;
+    options = task.options();
+    codec = rules.codec().or(task::codec);
+    limit = rules.maxBatchBytes();
+  }
+
+  /** How many bytes by {@link #weight} to gather for a batch. */
+  long batchWeight() {
+    return Math.min(BATCH_BYTES, limit);
+  }
+
+  /** An upper bound of a record's uncompressed size. */
+  static int weight(SalvagedRecord record) {
+    int bytes =
+        OVERHEAD_BYTES
+            + 2 * record.position().partition().topic().length()
+            + size(record.key())
+            + size(record.value());
+    for (SalvagedRecord.Header header : record.headers()) {
+      bytes += 10 + 3 * header.key().length() + size(header.value());
+    }
+    return bytes;
+  }
+
+  private static int size(Optional<ByteBuffer> bytes) {
+    return bytes.isPresent() ? bytes.get().remaining() : 0;
+  }
+
+  boolean renews(SalvagedRecord record, long nowMs) {
+    return options.timestamps() == Timestamps.RENEW
+        && rules.unfit(record.timestampMs(), nowMs, Timestamps.RENEW).isPresent();
+  }
+
+  /** Why the topic would not accept this record, or not keep it. */
+  Optional<Obstacle> refusal(SalvagedRecord record, long nowMs) {
+    if (rules.compacted() && record.key().isEmpty()) {
+      return Optional.of(
+          new Obstacle(
+              Cause.NO_KEY,
+              "the topic is compacted, and %s has no key".formatted(record.position())));
+    }
+    // Compression can make a record slightly larger.
+    if (weight(record) > limit / 4 * 3) {
+      ByteBuffer alone = encode(List.of(record), 0, 0, nowMs);
+      if (!fits(alone)) {
+        return Optional.of(
+            new Obstacle(
+                Cause.TOO_LARGE,
+                "%s needs %d bytes, and %s is %d"
+                    .formatted(record.position(), alone.remaining(), rules.sizeSetting(), limit)));
+      }
+    }
+    return options.timestamps() == Timestamps.RENEW
+        ? Optional.empty()
+        : rules.unfit(record.timestampMs(), nowMs, options.timestamps());
+  }
+
+  boolean fits(ByteBuffer batch) {
+    return batch.remaining() <= limit;
+  }
+
+  /**
+   * Encodes records with the codec that they had. A single record that is too large then is
+   * compressed harder, and at last keeps only the headers that a restore depends on.
+   */
+  ByteBuffer encode(List<SalvagedRecord> records, long producerId, int sequence, long nowMs) {
+    String name =
+        codec.orElseGet(
+            () ->
+                records.stream()
+                    .map(SalvagedRecord::compression)
+                    .filter(one -> !one.equals("none"))
+                    .findFirst()
+                    .orElse("none"));
+    Compression usual = Compression.of(name).build();
+    ByteBuffer best = build(records, usual, /* described= */ true, producerId, sequence, nowMs);
+    for (boolean described : List.of(true, false)) {
+      if (records.size() == 1 && !fits(best)) {
+        for (Compression other : List.of(usual, strongest(usual))) {
+          ByteBuffer batch = build(records, other, described, producerId, sequence, nowMs);
+          best = batch.remaining() < best.remaining() ? batch : best;
+        }
+      }
+    }
+    return best;
+  }
+
+  private Compression strongest(Compression usual) {
+    if (usual.type() == CompressionType.ZSTD) {
+      return Compression.zstd().level(STRONG_ZSTD).build();
+    }
+    return usual.type() == CompressionType.GZIP || rules.codec().isEmpty()
+        ? Compression.gzip().level(STRONG_GZIP).build()
+        : usual;
+  }
+
+  private ByteBuffer build(
+      List<SalvagedRecord> records,
+      Compression compression,
+      boolean described,
+      long producerId,
+      int sequence,
+      long nowMs) {
+    int room =
+        DefaultRecordBatch.RECORD_BATCH_OVERHEAD
+            + records.stream().mapToInt(BatchEncoder::weight).sum();
+    try (MemoryRecordsBuilder batch =
+        MemoryRecords.builder(
+            ByteBuffer.allocate(room),
+            compression,
+            0,
+            producerId,
+            (short) 0,
+            sequence,
+            /* isTransactional= */ false)) {
+      List<Header> headers = new ArrayList<>();
+      for (SalvagedRecord record : records) {
+        headers.clear();
+        for (SalvagedRecord.Header own : record.headers()) {
+          headers.add(new RecordHeader(own.key(), own.value().map(Utils::toArray).orElse(null)));
+        }
+        if (!options.plain()) {
+          headers.add(OriginHeaders.of(OriginHeaders.POSITION, record.position()));
+          if (described) {
+            OriginHeaders.describe(record, headers);
+          }
+        }
+        boolean renewed = renews(record, nowMs);
+        if (renewed) {
+          headers.add(OriginHeaders.of(OriginHeaders.TIMESTAMP, record.timestampMs()));
+        }
+        batch.append(
+            renewed || record.timestampMs() < 0 ? nowMs : record.timestampMs(),
+            record.key().orElse(null),
+            record.value().orElse(null),
+            headers.toArray(Header[]::new));
+      }
+      return batch.build().buffer();
+    }
+  }
+}

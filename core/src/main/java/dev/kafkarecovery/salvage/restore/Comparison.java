@@ -1,0 +1,67 @@
+package dev.kafkarecovery.salvage.restore;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.SalvagedRecord;
+import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/** A task's salvaged records beside the present log of their target. */
+final class Comparison implements AutoCloseable {
+  final TopicRules rules;
+  final BatchEncoder encoder;
+  final TargetLog log;
+
+  private final RestoreTask task;
+  private final Map<TopicPartition, List<RangeOutline>> outlines = new HashMap<>();
+
+  /** {@link TargetLog#scan} comes next. */
+  Comparison(RetryingClient client, RestoreTask task, OptionalLong producerId) {
+    this.task = task;
+    rules = new TopicRules(task.topic().orElseThrow());
+    encoder = new BatchEncoder(task, rules);
+    for (RestoreTask.Source source : task.sources()) {
+      outlines.put(
+          source.id(),
+          source.salvage().ranges().stream()
+              .map(saved -> new RangeOutline(source.salvage().directory(), saved))
+              .toList());
+    }
+    log =
+        new TargetLog(
+            client,
+            task,
+            rules,
+            task.home().map(source -> outlines.get(source.id())).orElse(List.of()),
+            producerId);
+  }
+
+  RecordJudge judge(RestoreTask.Source source) {
+    return new RecordJudge(task, source, outlines.getOrDefault(source.id(), List.of()), log);
+  }
+
+  /** Whether newer values in the target must be preserved. */
+  boolean guardsKeys() {
+    return rules.compacted() && !task.options().included().contains(Fate.NEWER_VALUE);
+  }
+
+  /** Why a record that is to be sent stops its partition. */
+  Optional<Obstacle> obstacle(SalvagedRecord record, long nowMs) {
+    if (guardsKeys() && log.keys.of(record) == KeyVersions.Version.UNDECIDED) {
+      return Optional.of(
+          new Obstacle(
+              Cause.KEY_IN_TRANSACTION,
+              "an open transaction has written the key of " + record.position()));
+    }
+    return encoder.refusal(record, nowMs);
+  }
+
+  @Override
+  public void close() {
+    log.close();
+  }
+}

@@ -1,0 +1,35 @@
+package dev.kafkarecovery.salvage.restore;
+
+import dev.kafkarecovery.salvage.SalvagedRecord;
+import dev.kafkarecovery.salvage.SpillMap;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+
+/** Checksums of a record's key and value. */
+record Fingerprint(long high, long low) {
+  static Fingerprint of(SalvagedRecord record) {
+    return new Fingerprint(checksum(record.key()), checksum(record.value()));
+  }
+
+  /** The same content with the record's producer ID, epoch and sequence. */
+  Fingerprint sentAs(SalvagedRecord record) {
+    return new Fingerprint(
+        SpillMap.mix(high, record.producerId()),
+        SpillMap.mix(low, ((long) record.producerEpoch() << Integer.SIZE) + record.sequence()));
+  }
+
+  /** Two CRCs with different polynomials: both run in hardware, unlike a digest. */
+  private static long checksum(Optional<ByteBuffer> bytes) {
+    if (bytes.isEmpty()) {
+      return -1;
+    }
+    CRC32 first = new CRC32();
+    CRC32C second = new CRC32C();
+    first.update(bytes.get().duplicate());
+    second.update(bytes.get().duplicate());
+    return SpillMap.mix(
+        (first.getValue() << Integer.SIZE) | second.getValue(), bytes.get().remaining());
+  }
+}

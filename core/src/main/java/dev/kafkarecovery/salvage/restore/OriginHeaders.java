@@ -1,0 +1,84 @@
+package dev.kafkarecovery.salvage.restore;
+
+import dev.kafkarecovery.legacy.SalvageV1;
+import dev.kafkarecovery.salvage.SalvagedRecord;
+import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
+import dev.kafkarecovery.salvage.SalvagedRecord.Position;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import org.apache.kafka.common.header.Header;
+import org.apache.kafka.common.header.internals.RecordHeader;
+import org.apache.kafka.common.record.internal.Record;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.Utils;
+
+/** The headers by which restored records are recognized, whichever run or release wrote them. */
+final class OriginHeaders {
+  static final String POSITION = "salvage.position";
+  static final String TIMESTAMP = "salvage.timestamp";
+
+  private OriginHeaders() {}
+
+  /** Adds all but {@link #POSITION} and {@link #TIMESTAMP}. */
+  static void describe(SalvagedRecord record, List<Header> headers) {
+    Position position = record.position();
+    headers.add(of("salvage.broker", record.broker()));
+    // Consumers written for the first release read the position in parts.
+    headers.add(of("salvage.topic", position.partition().topic()));
+    headers.add(of("salvage.partition", position.partition().partition()));
+    headers.add(of("salvage.offset", position.offset()));
+    headers.add(of("salvage.epoch", position.leaderEpoch()));
+    if (record.kind() == Kind.OPEN || record.kind() == Kind.ABORTED) {
+      headers.add(of("salvage.transaction", record.kind().name().toLowerCase(Locale.ROOT)));
+    }
+    if (record.appendTime()) {
+      headers.add(of("salvage.timestamp.type", "LogAppendTime"));
+    }
+  }
+
+  static Header of(String key, Object value) {
+    return new RecordHeader(key, Utils.utf8(value.toString()));
+  }
+
+  /** The positions that a record had before it was restored, oldest first. */
+  static List<Position> read(SalvagedRecord record) {
+    if (record.headers().isEmpty()) {
+      return List.of();
+    }
+    List<Position> origins = new ArrayList<>(1);
+    for (SalvagedRecord.Header header : record.headers()) {
+      if (header.key().equals(POSITION)) {
+        header.value().map(Utils::utf8).flatMap(Position::tryParse).ifPresent(origins::add);
+      }
+    }
+    if (origins.isEmpty()) {
+      SalvageV1.position(name -> last(record, name))
+          .flatMap(Position::tryParse)
+          .ifPresent(origins::add);
+    }
+    return origins;
+  }
+
+  private static Optional<String> last(SalvagedRecord record, String name) {
+    Optional<ByteBuffer> value = Optional.empty();
+    for (SalvagedRecord.Header header : record.headers()) {
+      value = header.key().equals(name) ? header.value() : value;
+    }
+    return value.map(Utils::utf8);
+  }
+
+  /** The position headers in a batch. */
+  static List<Header> positions(RecordBatch batch) {
+    List<Header> positions = new ArrayList<>();
+    for (Record record : batch) {
+      Arrays.stream(record.headers())
+          .filter(header -> header.key().equals(POSITION))
+          .forEach(positions::add);
+    }
+    return positions;
+  }
+}

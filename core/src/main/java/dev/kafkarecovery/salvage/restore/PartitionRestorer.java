@@ -1,0 +1,206 @@
+package dev.kafkarecovery.salvage.restore;
+
+import dev.kafkarecovery.cluster.TopicClient;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.FateRanges;
+import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.salvage.SalvagedRecord;
+import dev.kafkarecovery.salvage.SalvagedRecord.Position;
+import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.common.KafkaException;
+
+/** Writes the missing records of one target partition in order, and stops at the first failure. */
+public final class PartitionRestorer {
+  private static final int ATTEMPTS = 3;
+
+  /** Follows a restore. */
+  public interface Listener {
+    /** The fates of a source's records from its first one on, as far as they are settled. */
+    void settled(TopicPartition source, List<FateRange> fates);
+
+    /** All in-sync replicas have acknowledged a batch that ends with this record. */
+    void acknowledged(int records, Position last, Duration throttle);
+  }
+
+  private final RetryingClient client;
+  private final Comparison comparison;
+  private final SequencedWriter writer;
+  private final long producerId;
+  private final Clock clock;
+  private final Listener listener;
+  private final List<SalvagedRecord> gathered = new ArrayList<>();
+  private long weight;
+  private FateRanges fates = new FateRanges();
+  private boolean lastWasSent;
+  private Duration throttle = Duration.ZERO;
+
+  private PartitionRestorer(
+      RetryingClient client,
+      Comparison comparison,
+      SequencedWriter writer,
+      long producerId,
+      Clock clock,
+      Listener listener) {
+    this.client = client;
+    this.comparison = comparison;
+    this.writer = writer;
+    this.producerId = producerId;
+    this.clock = clock;
+    this.listener = listener;
+  }
+
+  /**
+   * Compares the records with the target again, because it has moved on since the review.
+   *
+   * @return why not everything was written
+   */
+  public static Optional<Obstacle> restore(
+      RetryingClient client,
+      PartitionReview review,
+      RestoreLock.Producer producer,
+      Clock clock,
+      Listener listener) {
+    RestoreTask task = review.task();
+    for (int attempt = 1; ; attempt++) {
+      try (Comparison comparison = new Comparison(client, task, OptionalLong.of(producer.id()))) {
+        // Before the scan: a sequence must never stand for records that the scan has not seen.
+        Optional<TopicClient.ProducerState> known =
+            client.call(
+                topics -> Optional.ofNullable(topics.producers(task.target()).get(producer.id())));
+        comparison.log.scan(clock.millis());
+        int lastSequence =
+            comparison
+                .log
+                .lastSequence()
+                .orElse(known.map(TopicClient.ProducerState::lastSequence).orElse(-1));
+        SequencedWriter writer =
+            new SequencedWriter(
+                client,
+                task.target(),
+                new RestoreLock.Producer(producer.id(), producer.reused() || attempt > 1),
+                lastSequence,
+                comparison.log.end());
+        task.sources()
+            .forEach(
+                new PartitionRestorer(client, comparison, writer, producer.id(), clock, listener)
+                    ::restore);
+        return Optional.empty();
+      } catch (Obstacle.Met met) {
+        if (met.obstacle().cause() != Cause.LOG_CHANGED
+            || attempt == ATTEMPTS
+            || task.options().plain()) {
+          return Optional.of(met.obstacle());
+        }
+      } catch (SalvageException | KafkaException | UncheckedIOException e) {
+        return Optional.of(new Obstacle(Cause.LOCAL_FAILURE, String.valueOf(e.getMessage())));
+      }
+    }
+  }
+
+  private void restore(RestoreTask.Source source) {
+    fates = new FateRanges();
+    try (RecordJudge judge = comparison.judge(source)) {
+      judge.forEachRecord(
+          record -> {
+            int more = BatchEncoder.weight(record);
+            if (weight + more > comparison.encoder.batchWeight()) {
+              flush(judge);
+            }
+            gathered.add(record);
+            weight += more;
+          });
+      flush(judge);
+    }
+  }
+
+  private void flush(RecordJudge judge) {
+    client.pause(throttle);
+    throttle = Duration.ZERO;
+    if (comparison.guardsKeys()) {
+      comparison.log.catchUp();
+    }
+    long nowMs = clock.millis();
+    List<Verdict> verdicts = new ArrayList<>(gathered.size());
+    for (SalvagedRecord record : gathered) {
+      Verdict verdict = judge.judge(record);
+      Optional<Obstacle> obstacle =
+          verdict.send() ? comparison.obstacle(record, nowMs) : Optional.empty();
+      if (obstacle.isPresent()) {
+        write(verdicts);
+        throw new Obstacle.Met(obstacle.get());
+      }
+      verdicts.add(verdict);
+    }
+    write(verdicts);
+    gathered.clear();
+    weight = 0;
+  }
+
+  private void write(List<Verdict> verdicts) {
+    List<SalvagedRecord> records =
+        verdicts.stream().filter(Verdict::send).map(Verdict::record).toList();
+    if (records.isEmpty()) {
+      settle(verdicts);
+      return;
+    }
+    ByteBuffer batch =
+        comparison.encoder.encode(records, producerId, writer.sequence(), clock.millis());
+    if (records.size() > 1 && !comparison.encoder.fits(batch)) {
+      write(verdicts.subList(0, verdicts.size() / 2));
+      write(verdicts.subList(verdicts.size() / 2, verdicts.size()));
+      return;
+    }
+    TopicClient.Appended appended = writer.append(batch);
+    throttle = appended.throttle();
+    settle(verdicts);
+    listener.acknowledged(records.size(), records.get(records.size() - 1).position(), throttle);
+    if (comparison.guardsKeys()) {
+      checkRace(records, appended.baseOffset());
+    }
+  }
+
+  /** Kafka has no conditional write, so a value can slip in between the last scan and a batch. */
+  private void checkRace(List<SalvagedRecord> records, long baseOffset) {
+    long scanned = comparison.log.end();
+    if (!comparison.log.skip(baseOffset, records.size())) {
+      comparison.log.readUpTo(baseOffset);
+      Set<KeyVersions.Version> newer =
+          EnumSet.of(KeyVersions.Version.NEWER, KeyVersions.Version.UNDECIDED);
+      long hits =
+          records.stream().filter(record -> newer.contains(comparison.log.keys.of(record))).count();
+      if (hits > 0) {
+        throw new Obstacle.Met(
+            Cause.OVERWROTE_NEWER_VALUE,
+            "%d of the records restored at offsets %d-%d replaced values written just before, at offsets %d-%d"
+                .formatted(
+                    hits, baseOffset, baseOffset + records.size() - 1, scanned, baseOffset - 1));
+      }
+    }
+  }
+
+  private void settle(List<Verdict> verdicts) {
+    for (Verdict verdict : verdicts) {
+      if (verdict.send() != lastWasSent) {
+        // The journal subtracts these ranges from those of the review, which break here too.
+        fates.split();
+        lastWasSent = verdict.send();
+      }
+      verdict.addTo(fates, verdict.send() ? Fate.RESTORED : verdict.fate());
+    }
+    if (!verdicts.isEmpty()) {
+      listener.settled(verdicts.get(0).record().position().partition(), fates.toList());
+    }
+  }
+}

@@ -1,0 +1,76 @@
+package dev.kafkarecovery.salvage.restore;
+
+import dev.kafkarecovery.salvage.SalvagedRecord.Position;
+import dev.kafkarecovery.salvage.SavedBatches;
+import dev.kafkarecovery.salvage.SavedRange;
+import java.nio.file.Path;
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.TreeMap;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/** What the batch headers of one saved range say. */
+final class RangeOutline {
+  /** A transaction that has no marker in the range. */
+  record Unfinished(Position first, int lastLeaderEpoch, short producerEpoch, int lastSequence) {}
+
+  final SavedRange saved;
+
+  /** The offset after each leader epoch's last batch. */
+  final TreeMap<Integer, Long> epochEnds = new TreeMap<>();
+
+  final Map<Long, Unfinished> unfinished = new HashMap<>();
+
+  private long maxTimestampMs = -1;
+  private boolean hasMarkers;
+
+  RangeOutline(Path salvage, SavedRange saved) {
+    this.saved = saved;
+    SavedBatches.forEach(salvage, saved, this::add);
+  }
+
+  private void add(RecordBatch batch) {
+    int epoch = batch.partitionLeaderEpoch();
+    epochEnds.put(epoch, batch.nextOffset());
+    maxTimestampMs = Math.max(maxTimestampMs, batch.maxTimestamp());
+    if (batch.isControlBatch()) {
+      hasMarkers = true;
+      unfinished.remove(batch.producerId());
+    } else if (batch.isTransactional()) {
+      Unfinished known = unfinished.get(batch.producerId());
+      Position first =
+          known != null
+              ? known.first()
+              : new Position(saved.range().partition(), epoch, batch.baseOffset());
+      unfinished.put(
+          batch.producerId(),
+          new Unfinished(first, epoch, batch.producerEpoch(), batch.lastSequence()));
+    }
+  }
+
+  boolean hasMarkers() {
+    return hasMarkers;
+  }
+
+  int firstEpoch() {
+    return epochEnds.isEmpty() ? -1 : epochEnds.firstKey();
+  }
+
+  int lastEpoch() {
+    return epochEnds.isEmpty() ? -1 : epochEnds.lastKey();
+  }
+
+  /** A time that is not after the election. */
+  long beforeElectionMs() {
+    try {
+      long savedAt = Instant.parse(saved.savedAt()).toEpochMilli();
+      return saved.election().isPresent() && saved.abandonedFrom() >= saved.range().to()
+          ? savedAt
+          : Math.min(savedAt, maxTimestampMs);
+    } catch (DateTimeException e) {
+      return maxTimestampMs;
+    }
+  }
+}

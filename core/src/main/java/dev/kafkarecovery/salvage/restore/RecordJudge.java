@@ -1,0 +1,173 @@
+package dev.kafkarecovery.salvage.restore;
+
+import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.SalvagedRecord;
+import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
+import dev.kafkarecovery.salvage.SalvagedRecord.Position;
+import dev.kafkarecovery.salvage.SalvagedRecords;
+import dev.kafkarecovery.salvage.SpillMap;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/** Decides about the salvaged records of one source partition, which it must see in order. */
+final class RecordJudge implements AutoCloseable {
+  private final RestoreTask task;
+  private final RestoreTask.Source source;
+  private final TargetLog log;
+  private final boolean home;
+  private final Abandonment abandonment;
+
+  /** A record can be saved twice if it was resent or restored in a later leader epoch. */
+  private final boolean severalEpochs;
+
+  private final PositionSet takenPositions = new PositionSet();
+  private final SpillMap takenSequences = new SpillMap();
+  private final List<Fate> doubts = new ArrayList<>();
+
+  RecordJudge(
+      RestoreTask task, RestoreTask.Source source, List<RangeOutline> ranges, TargetLog log) {
+    this.task = task;
+    this.source = source;
+    this.log = log;
+    home = task.home().equals(Optional.of(source));
+    abandonment =
+        new Abandonment(
+            ranges, source.outages(), home ? log.epochEnds.navigableKeySet() : new TreeSet<>());
+    severalEpochs =
+        ranges.stream().flatMap(range -> range.epochEnds.keySet().stream()).distinct().count() > 1;
+  }
+
+  /** Visits the records in the order of a restore; returns how many replicas' copies it merged. */
+  long forEachRecord(Consumer<SalvagedRecord> visitor) {
+    if (severalEpochs && !log.restored.isEmpty()) {
+      try (SalvagedRecords records = SalvagedRecords.ofVerified(source.salvage())) {
+        records.forEachRemaining(
+            record -> {
+              if (log.restored.contains(record.position())) {
+                take(record);
+              }
+            });
+      }
+    }
+    log.split.filter(any -> home).ifPresent(split -> split.forEachHidden(visitor));
+    try (SalvagedRecords records = SalvagedRecords.ofVerified(source.salvage())) {
+      while (records.hasNext()) {
+        SalvagedRecord record = records.next();
+        if (record.truncated() && !record.kind().marker()) {
+          visitor.accept(home ? log.markers.resolve(record) : record);
+        }
+      }
+      return records.duplicates();
+    }
+  }
+
+  Verdict judge(SalvagedRecord record) {
+    Fate found = find(record);
+    if (found != Fate.PENDING && found != Fate.POSSIBLY_RESENT) {
+      return new Verdict(record, found, /* send= */ false);
+    }
+    collectDoubts(record, found);
+    for (Fate doubt : doubts) {
+      if (!task.options().included().contains(doubt)) {
+        return new Verdict(record, doubt, /* send= */ false);
+      }
+    }
+    Optional<Position> resumeAfter = task.options().resumeAfter();
+    if (resumeAfter.isPresent() && record.position().compareTo(resumeAfter.get()) <= 0) {
+      return new Verdict(
+          record, journalled(record) ? Fate.RESTORED : Fate.PENDING, /* send= */ false);
+    }
+    if (!task.selects(record.broker())) {
+      return new Verdict(record, Fate.PENDING, /* send= */ false);
+    }
+    if (severalEpochs) {
+      take(record);
+    }
+    return new Verdict(record, doubts.isEmpty() ? Fate.PENDING : doubts.get(0), /* send= */ true);
+  }
+
+  /** How the target already has this record; PENDING if it does not. */
+  private Fate find(SalvagedRecord record) {
+    Position position = record.position();
+    if (log.restored.contains(position) || (log.incomplete() && journalled(record))) {
+      return Fate.RESTORED;
+    }
+    if (home
+        && position.leaderEpoch() >= 0
+        && position.offset() < log.epochEnds.getOrDefault(position.leaderEpoch(), 0L)
+        && log.split.filter(split -> split.hides(record)).isEmpty()) {
+      return Fate.NOT_TRUNCATED;
+    }
+    if (duplicate(record)) {
+      return Fate.DUPLICATE;
+    }
+    return home ? log.resends.orElseThrow().judge(record) : Fate.PENDING;
+  }
+
+  private void collectDoubts(SalvagedRecord record, Fate found) {
+    doubts.clear();
+    if (record.kind() == Kind.ABORTED) {
+      doubts.add(Fate.ABORTED);
+    }
+    KeyVersions.Version version = log.keys.of(record);
+    if (version == KeyVersions.Version.NEWER) {
+      doubts.add(Fate.NEWER_VALUE);
+    } else if (version == KeyVersions.Version.NONE && log.tombstonesMayBeGone()) {
+      doubts.add(Fate.POSSIBLY_DELETED);
+    }
+    if (abandonment.covers(record.position())) {
+      doubts.add(Fate.ABANDONED);
+    }
+    if (record.kind() == Kind.OPEN) {
+      doubts.add(Fate.OPEN_TRANSACTION);
+    }
+    if (found == Fate.POSSIBLY_RESENT || (home && log.deletedSince())) {
+      doubts.add(Fate.POSSIBLY_RESENT);
+    }
+  }
+
+  private boolean journalled(SalvagedRecord record) {
+    Position at = record.position();
+    for (FateRange range : source.restored()) {
+      if (range.leaderEpoch() == at.leaderEpoch()
+          && range.fromOffset() <= at.offset()
+          && at.offset() < range.toOffset()) {
+        return !range.mixed()
+            || (record.kind() != Kind.ABORTED && log.keys.of(record) != KeyVersions.Version.NEWER);
+      }
+    }
+    return false;
+  }
+
+  private boolean duplicate(SalvagedRecord record) {
+    for (Position origin : OriginHeaders.read(record)) {
+      if (origin.partition().equals(source.id())
+          && (log.restored.contains(origin) || takenPositions.contains(origin))) {
+        return true;
+      }
+    }
+    if (!severalEpochs || record.producerId() < 0) {
+      return false;
+    }
+    Fingerprint sent = Fingerprint.of(record).sentAs(record);
+    return takenSequences.get(sent.high(), sent.low()) != 0;
+  }
+
+  private void take(SalvagedRecord record) {
+    takenPositions.add(record.position());
+    if (record.producerId() >= 0) {
+      Fingerprint sent = Fingerprint.of(record).sentAs(record);
+      takenSequences.put(sent.high(), sent.low(), 1);
+    }
+  }
+
+  @Override
+  public void close() {
+    takenPositions.close();
+    takenSequences.close();
+  }
+}

@@ -1,0 +1,107 @@
+package dev.kafkarecovery.salvage.restore;
+
+import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.salvage.SavedRange;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.apache.kafka.common.record.internal.CompressionType;
+
+/**
+ * The salvaged records that go to one partition.
+ *
+ * @param topic the target's; empty if it does not exist
+ * @param codec the compression that the client properties ask for
+ */
+public record RestoreTask(
+    TopicPartition target,
+    Optional<TopicInfo> topic,
+    List<Source> sources,
+    RestoreOptions options,
+    Optional<String> codec) {
+  /**
+   * A source partition, with what the journal knows about it.
+   *
+   * @param salvage its saved ranges
+   * @param outages the leader epochs at which it was offline
+   * @param restored what earlier runs wrote to the target topic
+   */
+  public record Source(
+      TopicPartition id, Salvage salvage, Set<Integer> outages, List<FateRange> restored) {
+    public List<Path> directories() {
+      return salvage.ranges().stream()
+          .map(saved -> saved.home(salvage.directory()).toAbsolutePath())
+          .distinct()
+          .toList();
+    }
+  }
+
+  public RestoreTask {
+    if (codec
+        .filter(
+            name ->
+                Arrays.stream(CompressionType.values()).noneMatch(type -> type.name.equals(name)))
+        .isPresent()) {
+      throw new SalvageException(
+          "compression.type in the client properties must be none, gzip, snappy, lz4 or zstd");
+    }
+  }
+
+  public OptionalInt leader() {
+    return topic
+        .map(known -> known.partitions().get(target.partition()).leader())
+        .orElse(OptionalInt.empty());
+  }
+
+  /** The source whose history the target continues. */
+  Optional<Source> home() {
+    return sources.stream()
+        .filter(
+            source ->
+                source.id().equals(target)
+                    && source.salvage().ranges().stream()
+                        .allMatch(
+                            saved -> saved.range().topicId().equals(topic.orElseThrow().topicId())))
+        .findFirst();
+  }
+
+  boolean selects(int broker) {
+    return options.broker().orElse(broker) == broker;
+  }
+
+  /**
+   * Compares the files with the manifest. The ranges of brokers that were not chosen are only
+   * evidence: they come last, and are dropped if damaged.
+   *
+   * @throws SalvageException if a chosen range is damaged
+   */
+  RestoreTask verified() {
+    List<Source> checked = new ArrayList<>();
+    for (Source source : sources) {
+      Salvage salvage = source.salvage();
+      List<SavedRange> ranges =
+          new ArrayList<>(
+              salvage.ranges().stream().filter(saved -> selects(saved.range().broker())).toList());
+      ranges.forEach(salvage::requireIntact);
+      salvage.ranges().stream()
+          .filter(saved -> !selects(saved.range().broker()) && salvage.verify(saved).isEmpty())
+          .forEach(ranges::add);
+      if (ranges.stream().map(saved -> saved.range().topicId()).distinct().count() > 1) {
+        throw new SalvageException(
+            "%s was saved from different topics of that name: restore one folder at a time"
+                .formatted(source.id()));
+      }
+      checked.add(
+          new Source(source.id(), salvage.with(ranges), source.outages(), source.restored()));
+    }
+    return new RestoreTask(target, topic, checked, options, codec);
+  }
+}

@@ -1,0 +1,97 @@
+package dev.kafkarecovery.salvage.restore;
+
+import dev.kafkarecovery.cluster.TopicClient;
+import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Works on several partitions at once, each thread with connections of its own. */
+public final class RestoreWorkers {
+  /** The work on one partition. */
+  public interface Job<T> {
+    /** Does it; returns what stopped it. */
+    Optional<Obstacle> run(RetryingClient client, T item);
+  }
+
+  private final Supplier<TopicClient> clients;
+  private final int threads;
+  private final BooleanSupplier stop;
+  private final Map<OptionalInt, Obstacle> unreachable = new ConcurrentHashMap<>();
+  private volatile boolean abandoned;
+
+  public RestoreWorkers(Supplier<TopicClient> clients, int threads, BooleanSupplier stop) {
+    this.clients = clients;
+    this.threads = threads;
+    this.stop = () -> abandoned || stop.getAsBoolean();
+  }
+
+  /**
+   * Returns when no thread works any more. An unreachable leader is waited for only once.
+   *
+   * @param skipped told of each item that is not begun, and why
+   */
+  public <T> void run(
+      List<T> items, Function<T, RestoreTask> task, Job<T> job, BiConsumer<T, Obstacle> skipped)
+      throws InterruptedException {
+    Queue<T> queue = new ConcurrentLinkedQueue<>(items);
+    Runnable work =
+        () -> {
+          try (TopicClient topics = clients.get()) {
+            RetryingClient client = new RetryingClient(topics, stop);
+            for (T item = queue.poll(); item != null; item = queue.poll()) {
+              OptionalInt leader = task.apply(item).leader();
+              Obstacle known =
+                  stop.getAsBoolean()
+                      ? new Obstacle(Cause.STOPPED, "it was interrupted")
+                      : unreachable.get(leader);
+              if (known != null) {
+                skipped.accept(item, known);
+              } else {
+                job.run(client, item)
+                    .filter(obstacle -> obstacle.cause() == Cause.UNREACHABLE)
+                    .ifPresent(obstacle -> unreachable.put(leader, obstacle));
+              }
+            }
+          }
+        };
+    CompletableFuture<Void> all =
+        CompletableFuture.allOf(
+            Stream.generate(() -> CompletableFuture.runAsync(work, RestoreWorkers::start))
+                .limit(Math.min(threads, items.size()))
+                .toArray(CompletableFuture<?>[]::new));
+    try {
+      all.get();
+    } catch (InterruptedException e) {
+      // Interrupting the threads would close their files.
+      abandoned = true;
+      all.join();
+      throw e;
+    } catch (ExecutionException e) {
+      if (e.getCause() instanceof RuntimeException failure) {
+        throw failure;
+      }
+      if (e.getCause() instanceof Error error) {
+        throw error;
+      }
+      throw new IllegalStateException(e);
+    }
+  }
+
+  private static void start(Runnable work) {
+    Thread thread = new Thread(work, "restore");
+    thread.setDaemon(true);
+    thread.start();
+  }
+}
