@@ -48,7 +48,7 @@ final class ConsoleArchitectureTest {
         .should()
         .dependOnClassesThat()
         .haveNameMatching(
-            ".*\\.(PlanExecutor|EmptyReplicas|AssignmentOrder|Journal|FileJournal|Salvager|BestEffortSaver)")
+            ".*\\.(PlanExecutor|EmptyReplicas|AssignmentOrder|Journal|FileJournal|Salvager|BestEffortSaver|ClusterRepairs|Reassignments)")
         .orShould()
         .callMethod(Cluster.class, "assign", Map.class)
         .orShould()

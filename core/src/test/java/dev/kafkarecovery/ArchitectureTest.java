@@ -27,8 +27,9 @@ final class ArchitectureTest {
     "legacy, cluster plan",
     "files, cluster plan execute legacy",
     "salvage, cluster plan execute files legacy",
-    "history, cluster plan execute files salvage",
-    "workflow, cluster plan execute files salvage history",
+    "repair, cluster plan salvage",
+    "history, cluster plan execute files salvage repair",
+    "workflow, cluster plan execute files salvage repair history",
     "progress, cluster",
     "disk, cluster",
     "kafka, cluster plan execute progress disk"
@@ -50,7 +51,13 @@ final class ArchitectureTest {
 
   @Test
   void a_library_is_known_where_it_is_needed() {
-    onlyIn("com.fasterxml.jackson..", "..files..", "..legacy..", "..salvage..", "..history..");
+    onlyIn(
+        "com.fasterxml.jackson..",
+        "..files..",
+        "..legacy..",
+        "..salvage..",
+        "..history..",
+        "..repair..");
     onlyIn("org.apache.kafka..", "..kafka..", "..salvage..", "..disk..");
   }
 

@@ -55,4 +55,8 @@ class ChangeOptions {
               .formatted(key.get()));
     }
   }
+
+  boolean readOnly() {
+    return readOnly;
+  }
 }

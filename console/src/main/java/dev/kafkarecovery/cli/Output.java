@@ -82,6 +82,17 @@ final class Output {
     }
   }
 
+  /** The one document, if it is JSON text already. */
+  void rawDocument(String json) {
+    try {
+      JsonEscaper out = new JsonEscaper(environment.out(), environment.ascii());
+      out.write(json);
+      out.flush();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
   /** One of many documents, on a line of its own; false once nobody reads them any longer. */
   boolean jsonLine(Object document) {
     json(document, /* indented= */ false);

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionListener;
@@ -15,6 +16,7 @@ import dev.kafkarecovery.workflow.Applied;
 import dev.kafkarecovery.workflow.BrokerWait;
 import dev.kafkarecovery.workflow.Proposal;
 import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.RepairCheck;
 import dev.kafkarecovery.workflow.Workflow;
 import java.nio.file.Path;
 import java.util.List;
@@ -189,18 +191,40 @@ final class ProposalRunner {
     unprinted.clear();
   }
 
-  /** After a change: writes the incident report, and says what is still offline. */
-  void conclude(RecoveryContext context, ConnectionOptions connection) {
-    journal.ifPresent(
-        file -> {
-          output.line("journal: " + file);
-          context
-              .report()
-              .ifPresent(
-                  incident ->
-                      output.line(
-                          Journals.writeReport(context.log(), incident, connection, output)
-                              .status()));
+  /** After a change: writes the incident report, and says what still blocks applications. */
+  void conclude(RecoveryContext context, ConnectionOptions connection) throws InterruptedException {
+    if (journal.isEmpty()) {
+      return;
+    }
+    output.line("journal: " + journal.get());
+    Optional<FindingsOutput> findings = Optional.empty();
+    try {
+      if (!environment.stop().requested()) {
+        findings =
+            Optional.of(
+                FindingsOutput.of(
+                    new RepairCheck(context).afterChange(), connection, options.journal()));
+      }
+    } catch (ClusterException e) {
+      warn(
+          List.of(
+              "Applications were not checked (%s). Next: bin/kafka-repair check %s"
+                  .formatted(e.getMessage(), connection.asTyped())));
+    }
+    context
+        .report()
+        .ifPresent(
+            incident ->
+                output.line(
+                    Journals.writeReport(context.log(), incident, connection, output).status()));
+    findings.ifPresent(
+        found -> {
+          // The released JSON has no place for findings.
+          if (options.format() == Output.Format.json) {
+            found.sentences().forEach(output::error);
+          } else {
+            found.print(output, /* details= */ false);
+          }
         });
   }
 

@@ -162,7 +162,7 @@ final class BrokersPane {
     }
   }
 
-  private static void gauge(Canvas canvas, double part) {
+  static void gauge(Canvas canvas, double part) {
     int eighths = (int) (part * canvas.width() * 8);
     canvas.put(0, 0, "░".repeat(canvas.width()), Role.GAUGE_REST);
     canvas.put(0, 0, "█".repeat(eighths / 8), Role.GAUGE_DONE);

@@ -85,15 +85,18 @@ final class Changes {
                               /* folderPerRun= */ true,
                               setup.settings().electWithoutSalvage())),
               ExecutionSettings.DEFAULT);
+      session.repairs().connect(context);
     }
     RecoveryContext current = context();
     List<IncidentEvent.Offline> outages = current.log().observe(snapshot);
     if (first || !outages.isEmpty() || !returned.isEmpty()) {
       background.execute(() -> witness(current, outages, returned, snapshot.takenAt(), name));
+    } else if (!electing()) {
+      session.repairs().refresh();
     }
   }
 
-  private RecoveryContext context() {
+  RecoveryContext context() {
     return Objects.requireNonNull(context);
   }
 
@@ -151,10 +154,21 @@ final class Changes {
     runs.add(run);
     going.put(run, screen);
     incident.electing(proposal.plan());
+    Runnable conclude = conclusion();
+    background.execute(() -> run.run(workflow, () -> stopped, conclude));
+    app.open(screen);
+  }
+
+  /** What follows each change, on its thread: a new check and a new report. */
+  Runnable conclusion() {
     RecoveryContext current = context();
     String name = session.clusterName();
-    background.execute(() -> run.run(workflow, () -> stopped, () -> writeReport(current, name)));
-    app.open(screen);
+    return () -> {
+      if (!stopped) {
+        session.repairs().check(/* afterChange= */ true);
+      }
+      writeReport(current, name);
+    };
   }
 
   private void takeResults() {
@@ -187,6 +201,7 @@ final class Changes {
     } catch (FileException e) {
       app.post(() -> incident.event(ReportText.notRecorded(e)));
     }
+    session.repairs().refresh();
     if (!returned.isEmpty() && !current.readOnly()) {
       writeReport(current, name);
     } else {
@@ -221,10 +236,18 @@ final class Changes {
 
   /** Whether anything was begun from this console. */
   boolean any() {
-    return !runs.isEmpty();
+    return !runs.isEmpty() || session.repairs().any();
   }
 
   boolean running() {
+    return electing() || session.repairs().running();
+  }
+
+  boolean stopped() {
+    return stopped;
+  }
+
+  boolean electing() {
     return runs.stream().anyMatch(RunningChange::running);
   }
 
@@ -238,6 +261,7 @@ final class Changes {
     Map<TopicPartition, ElectionResult> last = new HashMap<>();
     runs.forEach(run -> last.putAll(run.results()));
     return !runs.stream().allMatch(RunningChange::clean)
+        || session.repairs().failed()
         || last.values().stream().anyMatch(one -> !one.code().outcome().success());
   }
 }

@@ -218,7 +218,7 @@ public final class ConsoleProgram {
     session.changes().stop();
     onTerminal(display::close);
     if (session.changes().running()) {
-      onTerminal(() -> shell.println("Stopping; elections in flight are being verified ..."));
+      onTerminal(() -> shell.println("Stopping; changes in flight are being verified ..."));
     }
     awaitElections(VERIFY);
     background.shutdownNow();

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.screen.TextScreen.Line;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
@@ -8,11 +9,13 @@ import java.util.List;
 
 /** How elections go, and their report. */
 final class ElectionScreen extends TextScreen {
+  private final App app;
   private final Session session;
   private final RunningChange run;
 
   ElectionScreen(App app, Session session, RunningChange run) {
     super(app, () -> title(session, run), width -> lines(session, run, width));
+    this.app = app;
     this.session = session;
     this.run = run;
   }
@@ -48,6 +51,15 @@ final class ElectionScreen extends TextScreen {
               "elect the rest (%s)".formatted(Words.number(left)),
               "review the partitions that are still offline",
               () -> session.reviewInstead(this, session.electable())));
+    }
+    if (!run.running() && left == 0 && !session.steps().isEmpty()) {
+      bindings.add(
+          1,
+          Binding.of(
+              'c',
+              "continue with the repairs",
+              "go to what still blocks applications",
+              () -> app.close(this)));
     }
     return bindings;
   }

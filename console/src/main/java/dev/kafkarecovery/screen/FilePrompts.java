@@ -8,6 +8,7 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.MoveWorkflow;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -47,6 +48,17 @@ final class FilePrompts {
         file -> {
           PlanFile.write(file, plan, /* overwrite= */ false);
           incident.saved(plan);
+          return "Written: " + file.toAbsolutePath();
+        });
+  }
+
+  void export(MoveWorkflow move) {
+    askFile(
+        "Write a plan for kafka-reassign-partitions.sh",
+        NEW_FILE,
+        "reassignment.json",
+        file -> {
+          move.export(file);
           return "Written: " + file.toAbsolutePath();
         });
   }

@@ -32,14 +32,14 @@ final class MainScreen extends Screen {
   private final PartitionTable table;
   private Optional<LineInput> filter = Optional.empty();
   private int changesDrawn;
-  private final TablePane tablePane;
+  private final RecoveryTable whole;
 
   MainScreen(App app, Session session) {
     this.app = app;
     this.session = session;
     this.incident = session.incident();
     this.table = new PartitionTable(incident);
-    this.tablePane = new TablePane(incident, table);
+    this.whole = new RecoveryTable(session, table);
   }
 
   @Override
@@ -93,6 +93,8 @@ final class MainScreen extends Screen {
             "filter",
             "filter the partitions",
             () -> filter = Optional.of(new LineInput(table.filter()))));
+    whole.step().ifPresent(step -> whole.bindStep(app, step, bindings));
+    bindings.add(session.repairs().lowerMinIsr(whole.step()));
     bindings.add(Binding.of('?', "help", "this help", () -> app.open(HelpScreen.of(app, this))));
     bindings.add(Binding.of('q', "quit", "quit", session::quit));
     bindings.add(
@@ -125,13 +127,12 @@ final class MainScreen extends Screen {
     bindings.add(DiagnosisPane.binding(app, incident).unless(this::noSnapshot));
     bindings.add(
         Binding.of(Key.Kind.ESCAPE, "", "clear the filter and the selection", this::clear));
-    bindings.add(Binding.move(Key.Kind.DOWN, () -> table.move(1)).or(Key.of('j')));
-    bindings.add(Binding.move(Key.Kind.UP, () -> table.move(-1)).or(Key.of('k')));
-    bindings.add(Binding.move(Key.Kind.PAGE_DOWN, () -> table.move(10)));
-    bindings.add(Binding.move(Key.Kind.PAGE_UP, () -> table.move(-10)));
-    bindings.add(
-        Binding.move(Key.Kind.HOME, () -> table.move(-table.rows().size())).or(Key.of('g')));
-    bindings.add(Binding.move(Key.Kind.END, () -> table.move(table.rows().size())).or(Key.of('G')));
+    bindings.add(Binding.move(Key.Kind.DOWN, () -> whole.move(1)).or(Key.of('j')));
+    bindings.add(Binding.move(Key.Kind.UP, () -> whole.move(-1)).or(Key.of('k')));
+    bindings.add(Binding.move(Key.Kind.PAGE_DOWN, () -> whole.move(10)));
+    bindings.add(Binding.move(Key.Kind.PAGE_UP, () -> whole.move(-10)));
+    bindings.add(Binding.move(Key.Kind.HOME, whole::home).or(Key.of('g')));
+    bindings.add(Binding.move(Key.Kind.END, whole::end).or(Key.of('G')));
     return bindings;
   }
 
@@ -169,7 +170,9 @@ final class MainScreen extends Screen {
   }
 
   private Optional<String> nothingHere() {
-    return table.hasTargets() ? Optional.empty() : Optional.of("No offline partition is selected.");
+    return whole.step().isEmpty() && table.hasTargets()
+        ? Optional.empty()
+        : Optional.of("No offline partition is selected.");
   }
 
   private Optional<String> notElectable() {
@@ -264,6 +267,9 @@ final class MainScreen extends Screen {
       changesDrawn = incident.changes();
       table.update();
     }
+    if (app.top() == this) {
+      whole.update();
+    }
     drawTitle(canvas);
     Optional<ClusterSnapshot> snapshot = incident.snapshot();
     if (snapshot.isEmpty()) {
@@ -286,7 +292,7 @@ final class MainScreen extends Screen {
     int pane = canvas.height() - diagnosis < 20 ? 0 : PANE_ROWS + (canvas.height() > 35 ? 4 : 1);
     int rows = canvas.height() - 1 - above - pane;
     boolean live = session.live(app.clock().instant(), OLD);
-    tablePane.draw(canvas.part(0, 1 + above, canvas.width(), rows), filter, live);
+    whole.draw(canvas.part(0, 1 + above, canvas.width(), rows), filter, live);
     if (pane > 0) {
       drawPane(canvas.part(0, canvas.height() - pane, canvas.width(), pane));
     }
@@ -301,11 +307,20 @@ final class MainScreen extends Screen {
     boolean unsure = offline == 0 && !snapshot.map(GapText::unseenPartitions).orElse("").isEmpty();
     String count =
         snapshot.isEmpty() ? "" : Words.number(offline) + (unsure ? " SEEN OFFLINE" : " OFFLINE");
+    long blocked = session.repairs().notWritable();
+    if (offline == 0 && blocked > 0) {
+      count = Words.number(blocked) + " NOT WRITABLE";
+    }
     int x = canvas.put(1, 0, "KAFKA RECOVERY", Role.TITLE) + 2;
     int room = canvas.width() - x - Text.width(count) - Text.width(state) - 6;
     String name = Text.cutMiddle(session.clusterName(), Math.max(6, Math.min(30, room)));
     x = canvas.put(x, 0, name, Role.STRONG) + 3;
-    x = canvas.put(x, 0, count, offline > 0 ? Role.OFFLINE : unsure ? Role.WAITING : Role.DONE);
+    x =
+        canvas.put(
+            x,
+            0,
+            count,
+            offline > 0 || blocked > 0 ? Role.OFFLINE : unsure ? Role.WAITING : Role.DONE);
     if (snapshot.isPresent()) {
       String all = " of " + Words.count(snapshot.get().totalPartitions(), "partition");
       if (x + Text.width(all) + 3 < canvas.width() - Text.width(state)) {
@@ -329,6 +344,10 @@ final class MainScreen extends Screen {
   }
 
   private void drawPane(Canvas canvas) {
+    if (whole.step().isPresent()) {
+      whole.drawDetails(canvas);
+      return;
+    }
     Optional<Row> row = table.cursor();
     Optional<Decision> decision =
         row.flatMap(

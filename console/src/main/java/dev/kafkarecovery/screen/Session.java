@@ -27,6 +27,7 @@ final class Session {
   private final Incident incident = new Incident();
   private final Changes changes;
   private final FilePrompts files;
+  private final Repairs repairs;
   private final ProgressMonitor progress;
 
   private Optional<String> trouble = Optional.empty();
@@ -40,6 +41,7 @@ final class Session {
     this.setup = setup;
     this.background = background;
     changes = new Changes(app, this, setup, background);
+    repairs = new Repairs(app, this, setup.disks(), background);
     files = new FilePrompts(app, incident, setup.settings().snapshotFolder());
     progress = new ProgressMonitor(app, incident, setup.progress(), background);
     setup.lostBrokers().forEach(incident::toggleLost);
@@ -55,6 +57,15 @@ final class Session {
 
   ProgressMonitor progress() {
     return progress;
+  }
+
+  Repairs repairs() {
+    return repairs;
+  }
+
+  /** The steps that follow the elections. */
+  List<StepRow> steps() {
+    return repairs.rows();
   }
 
   FilePrompts files() {
@@ -188,13 +199,16 @@ final class Session {
 
   private void leave(int status) {
     Optional<String> question =
-        changes.running()
+        changes.electing()
             ? Optional.of(
                 "Elections are running. If you quit, no new ones start, and those"
                     + " already sent are verified first. Quit?")
-            : incident.hasUnsavedChoices()
-                ? Optional.of("Quit without saving your overrides and notes?")
-                : Optional.empty();
+            : changes.running()
+                ? Optional.of(
+                    "A repair is running. If you quit, nothing new is sent. Kafka continues the moves under way, and temporary settings stay until you come back. Quit?")
+                : incident.hasUnsavedChoices()
+                    ? Optional.of("Quit without saving your overrides and notes?")
+                    : Optional.empty();
     // Who presses Ctrl-C again at the question means it.
     if (question.isEmpty() || leaving.filter(app::isOpen).isPresent()) {
       app.end(status);

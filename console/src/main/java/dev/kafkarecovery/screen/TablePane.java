@@ -30,8 +30,10 @@ final class TablePane {
   /**
    * @param filter what is being typed to filter the rows
    * @param live whether what is shown is true now
+   * @param focused whether the cursor is here
+   * @return the lines that it used
    */
-  void draw(Canvas canvas, Optional<LineInput> filter, boolean live) {
+  int draw(Canvas canvas, Optional<LineInput> filter, boolean live, boolean focused) {
     int height = Math.max(0, canvas.height() - 1);
     firstRow = Frame.firstRow(firstRow, table.position(), table.rows().size(), height);
     int end = Math.min(table.rows().size(), firstRow + height);
@@ -56,10 +58,10 @@ final class TablePane {
     for (int i = top;
         i < rows.size() && (i == top || y + height(rows.get(i)) <= canvas.height());
         i++) {
-      drawRow(canvas, y, rows.get(i), i == cursor);
+      drawRow(canvas, y, rows.get(i), focused && i == cursor);
       y += height(rows.get(i));
     }
-    drawNothing(canvas, y + 1, live);
+    return drawNothing(canvas, y + 1, live) ? y + 2 : y;
   }
 
   /** Groups outside the window count too, so that scrolling seldom moves the columns. */
@@ -88,7 +90,7 @@ final class TablePane {
     canvas.put(columns.step(), 0, "NEXT STEP", Role.COLUMN_HEAD);
   }
 
-  private void drawNothing(Canvas canvas, int y, boolean live) {
+  private boolean drawNothing(Canvas canvas, int y, boolean live) {
     boolean headless =
         incident.snapshot().filter(seen -> seen.has(Gap.Kind.CONTROLLER)).isPresent();
     boolean uncertain =
@@ -104,6 +106,7 @@ final class TablePane {
     if (nothing && y < canvas.height()) {
       canvas.put(3, y, Text.cut(words, canvas.width() - 3), uncertain ? Role.WAITING : Role.DONE);
     }
+    return nothing;
   }
 
   /** Text at a column, wrapped where cutting it could hide a number or a condition. */

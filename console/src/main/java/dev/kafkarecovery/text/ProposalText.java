@@ -1,5 +1,7 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
@@ -68,7 +70,35 @@ public final class ProposalText {
     if (proposal.lossy() > 0 && proposal.clients().isPresent()) {
       warnings.addAll(clients());
     }
+    proposal.clients().ifPresent(known -> warnings.addAll(afterwards(known)));
     return warnings;
+  }
+
+  /** What the check will find once there are leaders. */
+  private List<String> afterwards(Dependents clients) {
+    List<String> sentences = new ArrayList<>();
+    List<TopicPartition> blocked = proposal.belowMinIsr();
+    if (!blocked.isEmpty()) {
+      sentences.add(
+          "Afterwards %s will be below min.insync.replicas: acks=all writes%s fail until brokers return or replicas are moved."
+              .formatted(
+                  Words.count(blocked.size(), "partition"),
+                  blocked.stream().anyMatch(TopicPartition::internal)
+                      ? ", and the groups or transactions stored there,"
+                      : ""));
+    }
+    List<String> unread =
+        elections.stream()
+            .map(one -> one.id().topic())
+            .distinct()
+            .filter(topic -> !clients.minIsr().containsKey(topic))
+            .toList();
+    if (!unread.isEmpty()) {
+      sentences.add(
+          "min.insync.replicas of %s is unknown: acks=all writes may fail afterwards."
+              .formatted(Words.few(unread, 3)));
+    }
+    return sentences;
   }
 
   private List<String> clients() {
@@ -86,7 +116,7 @@ public final class ProposalText {
     List<String> sentences = new ArrayList<>();
     if (!groups.isEmpty()) {
       sentences.add(
-          "Consumer groups ahead of the new leaders: %s.%s"
+          "Consumer groups past the truncation offset, to rewind afterwards: %s.%s"
               .formatted(
                   Words.few(ImpactText.groups(groups)),
                   proven == 0
@@ -96,7 +126,7 @@ public final class ProposalText {
     }
     if (!open.isEmpty()) {
       sentences.add(
-          "Open transactions in the new leaders' logs of %s: read_committed consumers may stop there (kafka-transactions.sh find-hanging)."
+          "Open transactions in the new leaders' logs of %s: read_committed consumers may stop there until they are aborted."
               .formatted(Words.few(open)));
     }
     if (!proposal.clients().orElseThrow().complete()) {

@@ -65,6 +65,8 @@ public record ReportText(IncidentReport report, String cluster) {
   public List<String> summary() {
     List<String> lines =
         new ArrayList<>(List.of("# " + title(), "", "By the journals, " + status()));
+    lines.addAll(List.of("", "## Applications"));
+    RepairText.facts(report, 2).forEach(fact -> lines.add("- " + fact));
     for (Topic topic : topics()) {
       lines.addAll(List.of("", "## " + topic.topic()));
       facts(topic, 5).forEach(fact -> lines.add("- " + fact));
@@ -83,6 +85,8 @@ public record ReportText(IncidentReport report, String cluster) {
                 status(),
                 "",
                 "Times are UTC. Write times are the records' own timestamps."));
+    lines.addAll(List.of("", "## Applications", ""));
+    RepairText.facts(report, 20).forEach(fact -> lines.add("- " + Markdown.escape(fact)));
     for (Topic topic : topics()) {
       lines.addAll(List.of("", "## " + Markdown.escape(topic.topic()), ""));
       facts(topic, Integer.MAX_VALUE).forEach(fact -> lines.add("- " + Markdown.escape(fact)));
@@ -98,6 +102,10 @@ public record ReportText(IncidentReport report, String cluster) {
         lines.add("");
         lines.addAll(BalanceText.ranges(topic.balances()).markdown());
       }
+    }
+    if (!report.repairs().isEmpty()) {
+      lines.addAll(List.of("", "## Repairs", ""));
+      lines.addAll(RepairText.table(report).markdown());
     }
     lines.addAll(List.of("", "## Notes", ""));
     notes().forEach(note -> lines.add("- " + Markdown.escape(note)));
@@ -286,7 +294,7 @@ public record ReportText(IncidentReport report, String cluster) {
     boolean known = impacts(topic).allMatch(Impact::clientsKnown);
     if (impacts(topic).anyMatch(impact -> !impact.loss().none())) {
       facts.add(
-          "Consumer groups ahead of the new leader: %s."
+          "Consumer groups past the truncation offset at the election: %s."
               .formatted(
                   groups.isEmpty()
                       ? (known ? "none" : "unknown")
@@ -401,7 +409,7 @@ public record ReportText(IncidentReport report, String cluster) {
             .gone();
     if (!lost.isEmpty()) {
       notes.add(
-          "Declared lost: %s. Replace them, or move their replicas. For later runs: --lost-brokers %s"
+          "Declared lost: %s. For later runs: --lost-brokers %s"
               .formatted(
                   Words.brokers(lost),
                   lost.stream().map(String::valueOf).collect(Collectors.joining(","))));

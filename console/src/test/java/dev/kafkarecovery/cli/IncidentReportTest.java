@@ -34,7 +34,7 @@ final class IncidentReportTest {
   }
 
   @Test
-  void summary_adds_a_group_up_and_the_results_are_sorted_and_end_with_what_is_offline() {
+  void summary_adds_a_group_up_and_the_results_are_sorted_and_end_with_the_next_step() {
     rig.cluster.put(
         losing30(10),
         losing30(2),
@@ -48,7 +48,11 @@ final class IncidentReportTest {
         .filteredOn(line -> line.startsWith("t-"))
         .map(line -> line.split(":")[0])
         .containsExactly("t-2", "t-10", "t-11");
-    assertThat(lines).last().asString().contains("3 of 4", "1 is STILL OFFLINE");
+    assertThat(lines)
+        .anySatisfy(line -> assertThat(line).contains("3 of 4", "1 is STILL OFFLINE"))
+        .last()
+        .asString()
+        .contains("bin/kafka-repair replicas");
   }
 
   @Test

@@ -249,6 +249,10 @@ class ConsoleRig implements Display {
   void press(Key key) {
     turn(key);
     turn();
+    // A review that was made in the background is drawn now.
+    if (app.top() instanceof RepairScreen) {
+      turn();
+    }
   }
 
   /** Types all before anything is drawn. */

@@ -8,9 +8,11 @@ import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster.Call;
+import dev.kafkarecovery.fake.FakeRepairs;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 
 /** What is on the screen at some moment of an incident. */
@@ -70,6 +72,19 @@ enum Scene {
       }),
   SAVED(console -> console.atNight().press("down", "c")),
   READ_ONLY(console -> console.atNight().press("c")),
+  REPAIRS(Scene::electWithTwoLost),
+  REPAIR_REVIEW(
+      console -> {
+        electWithTwoLost(console);
+        console.press("c", "y");
+      }),
+  REPAIRED(
+      console -> {
+        electWithTwoLost(console);
+        console.press(
+            "c", "y", "lower 1", "enter", "c", "y", "c", "lower 1", "enter", "c", "abort 1",
+            "enter");
+      }),
   ALL_LED(console -> console.look()),
   NO_CONTROLLER(
       console -> {
@@ -95,6 +110,20 @@ enum Scene {
 
   Scene(Consumer<ConsoleRig> script) {
     this.script = script;
+  }
+
+  private static void electWithTwoLost(ConsoleRig console) {
+    TopicPartition orders = new TopicPartition("orders", 0);
+    console.cluster.put(
+        partition("orders", 0).dead(3).dead(4).alive(1, "0:8000000").isr(3),
+        partition("__consumer_offsets", 0).dead(3).dead(4).alive(2, "0:900").isr(3));
+    FakeRepairs kafka = console.cluster.repairs();
+    kafka.defaultMinIsr = OptionalInt.of(2);
+    kafka.copies = true;
+    kafka.committed("billing", orders, 8_001_204);
+    kafka.transaction("payouts", orders, "CompleteCommit");
+    console.look();
+    console.press("c", "elect 2", "enter", "escape");
   }
 
   private static void electOneInVain(ConsoleRig console) {

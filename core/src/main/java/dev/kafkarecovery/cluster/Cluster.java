@@ -76,6 +76,9 @@ public interface Cluster extends AutoCloseable {
   /** A new client for the records in partitions, which the caller closes. Does not block. */
   TopicClient topicClient();
 
+  /** The reads and changes that follow the elections. Does not block. */
+  ClusterRepairs repairs();
+
   /** The addresses of brokers that have owed an answer for longer than this. Does not block. */
   Set<String> notResponding(Duration time);
 

@@ -9,11 +9,13 @@ import java.util.Map;
  * @param openTransactions how many transactions without an end each online replica's log holds, by
  *     partition and broker; without those that could not be read
  * @param complete false if a part of that could not be read
+ * @param minIsr {@code min.insync.replicas} by topic, where it was read
  */
 public record Dependents(
     Map<TopicPartition, Map<String, Long>> committed,
     Map<TopicPartition, Map<Integer, Integer>> openTransactions,
-    boolean complete) {
+    boolean complete,
+    Map<String, Integer> minIsr) {
   public static final Dependents NONE = new Dependents(Map.of(), Map.of(), /* complete= */ true);
 
   public static final Dependents UNKNOWN =
@@ -22,6 +24,17 @@ public record Dependents(
   public Dependents {
     committed = Map.copyOf(committed);
     openTransactions = Map.copyOf(openTransactions);
+  }
+
+  public Dependents(
+      Map<TopicPartition, Map<String, Long>> committed,
+      Map<TopicPartition, Map<Integer, Integer>> openTransactions,
+      boolean complete) {
+    this(committed, openTransactions, complete, Map.of());
+  }
+
+  public Dependents withMinIsr(Map<String, Integer> byTopic) {
+    return new Dependents(committed, openTransactions, complete, byTopic);
   }
 
   /** Transactions without an end in this replica's log; read-committed consumers stop at them. */

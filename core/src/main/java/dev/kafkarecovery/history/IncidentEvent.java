@@ -12,8 +12,10 @@ import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.files.JournalReader;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.salvage.SavedContent;
@@ -35,6 +37,7 @@ import java.util.Set;
   @JsonSubTypes.Type(name = "restored", value = IncidentEvent.Restored.class),
   @JsonSubTypes.Type(name = "accounted", value = IncidentEvent.Accounted.class),
   @JsonSubTypes.Type(name = "collected", value = IncidentEvent.Collected.class),
+  @JsonSubTypes.Type(name = "repair", value = IncidentEvent.Repairs.class),
   @JsonSubTypes.Type(name = "order", value = IncidentEvent.Order.class),
   @JsonSubTypes.Type(name = "noted", value = IncidentEvent.Noted.class)
 })
@@ -78,6 +81,18 @@ public sealed interface IncidentEvent {
               .filter(seen -> seen.offline() && leader >= 0 && result.code() != ResultCode.ELECTED)
               .map(seen -> Impact.of(seen, leader, loss(result.code(), seen, leader), clients));
       return new Settled(result.id(), at, result.code(), result.leader(), result.detail(), impact);
+    }
+
+    /** The divergence of a leader other than the one decided on. */
+    public static Optional<RepairEvent> divergence(ElectionResult result) {
+      int leader = result.leader().orElse(-1);
+      return result
+          .seen()
+          .filter(seen -> seen.offline() && leader >= 0 && result.code() != ResultCode.ELECTED)
+          .map(
+              seen ->
+                  new RepairEvent.Diverged(
+                      Divergence.of(seen, leader, loss(result.code(), seen, leader))));
     }
 
     private static DataLoss loss(ResultCode code, PartitionState seen, int leader) {
@@ -133,6 +148,13 @@ public sealed interface IncidentEvent {
 
   /** A replica order was left changed, or one that was left has been dealt with. */
   record Order(OrderResult result) implements IncidentEvent {}
+
+  /** Evidence for the repairs after the elections, or one of their changes. */
+  record Repairs(RepairEvent event) implements IncidentEvent {
+    public static List<Repairs> of(List<RepairEvent> events) {
+      return events.stream().map(Repairs::new).toList();
+    }
+  }
 
   /** Something else that a run reported. */
   record Noted(Note note) implements IncidentEvent {}

@@ -6,6 +6,8 @@ import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.history.IncidentEvent.Decided;
 import dev.kafkarecovery.history.IncidentEvent.Offline;
 import dev.kafkarecovery.history.IncidentEvent.Settled;
+import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.RepairHistory;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,6 +31,7 @@ public final class IncidentHistory {
 
   private final String clusterId;
   private final List<String> unread;
+  private final RepairHistory repairs;
   private final Map<TopicPartition, List<OutageTracker>> outages = new TreeMap<>();
   private final SalvageLedger salvage = new SalvageLedger();
   private final Map<TopicPartition, OrderResult> orders = new TreeMap<>();
@@ -37,7 +40,9 @@ public final class IncidentHistory {
   private Instant first = Instant.MAX;
   private Instant last = Instant.EPOCH;
 
-  private IncidentHistory(String clusterId, List<String> unread) {
+  private IncidentHistory(String clusterId, List<String> unread, RepairHistory repairs) {
+    this.repairs = repairs;
+    repairs.newIncident();
     this.clusterId = clusterId;
     this.unread = new ArrayList<>(unread);
   }
@@ -49,9 +54,10 @@ public final class IncidentHistory {
     journals.forEach(journal -> lines.addAll(HistoryReader.read(journal, clusterId, unread::add)));
     lines.sort(Comparator.comparing(HistoryReader.Line::at));
 
-    IncidentHistory history = new IncidentHistory(clusterId, unread);
+    IncidentHistory history = new IncidentHistory(clusterId, unread, new RepairHistory());
     for (HistoryReader.Line line : lines) {
-      history = history.isOver(line) ? new IncidentHistory(clusterId, unread) : history;
+      history =
+          history.isOver(line) ? new IncidentHistory(clusterId, unread, history.repairs) : history;
       history.take(line);
     }
     return history;
@@ -74,8 +80,24 @@ public final class IncidentHistory {
   private void take(HistoryReader.Line line) {
     journals.add(line.journal().toString());
     first = line.at().isBefore(first) ? line.at() : first;
-    last = line.at();
-    line.events().forEach(event -> take(event, line.by()));
+    // A check that is run every day must not keep an incident open.
+    boolean onlyChecks =
+        !line.events().isEmpty()
+            && line.events().stream()
+                .allMatch(
+                    event ->
+                        event instanceof IncidentEvent.Repairs repair
+                            && repair.event() instanceof RepairEvent.Checked);
+    last = onlyChecks ? last : line.at();
+    for (IncidentEvent event : line.events()) {
+      take(event, line.by());
+      if (event instanceof IncidentEvent.Repairs repair) {
+        repairs.take(repair.event(), line.at(), line.by());
+      } else if (event instanceof IncidentEvent.Saved saved) {
+        repairs.salvaged(
+            saved.span().partition(), saved.span().fromOffset(), saved.span().toOffset());
+      }
+    }
     line.sent().forEach(id -> current(id).ifPresent(OutageTracker::sent));
     line.accepted().forEach(id -> current(id).ifPresent(OutageTracker::accepted));
   }
@@ -133,12 +155,16 @@ public final class IncidentHistory {
         .collect(Collectors.toSet());
   }
 
+  public RepairHistory repairs() {
+    return repairs;
+  }
+
   /** Names something that the report does not cover. */
   public void omits(String what) {
     unread.add(what);
   }
 
-  /** Empty if no outage and no salvage is recorded. */
+  /** Empty if no outage, salvage or repair is recorded. */
   public Optional<IncidentReport> report() {
     Map<String, IncidentReport.Topic> topics = new TreeMap<>();
     Function<TopicPartition, IncidentReport.Topic> topic =
@@ -166,7 +192,7 @@ public final class IncidentHistory {
         topic.apply(id).balances().add(balance);
       }
     }
-    if (topics.isEmpty()) {
+    if (topics.isEmpty() && repairs.results().isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -179,6 +205,8 @@ public final class IncidentHistory {
             List.copyOf(topics.values()),
             orders.values().stream().filter(order -> !order.success()).toList(),
             List.copyOf(notes),
+            repairs.results(),
+            repairs.lastCheck(),
             List.copyOf(journals),
             Stream.concat(unread.stream(), salvage.unfinished().stream()).toList()));
   }

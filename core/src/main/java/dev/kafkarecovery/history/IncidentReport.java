@@ -6,6 +6,7 @@ import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.repair.RepairHistory;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.Comparator;
@@ -31,6 +32,8 @@ public record IncidentReport(
     List<Topic> topics,
     List<OrderResult> orders,
     List<Note> notes,
+    List<RepairHistory.Entry> repairs,
+    Optional<RepairHistory.LastCheck> lastCheck,
     List<String> journals,
     List<String> unread) {
   static final int VERSION = 1;
@@ -64,6 +67,22 @@ public record IncidentReport(
             .max(Comparator.naturalOrder());
   }
 
+  /** The same with a check that may not be journalled. */
+  public IncidentReport checked(RepairHistory.LastCheck check) {
+    return new IncidentReport(
+        version,
+        clusterId,
+        begunAt,
+        recoveredAt,
+        topics,
+        orders,
+        notes,
+        repairs,
+        Optional.of(check),
+        journals,
+        unread);
+  }
+
   /** The report as JSON. */
   public String json() {
     ObjectNode document =
@@ -76,6 +95,8 @@ public record IncidentReport(
                 List.of(),
                 orders,
                 notes,
+                repairs,
+                lastCheck,
                 journals,
                 unread));
     for (Topic topic : topics) {

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,9 +26,14 @@ record BrokerStorage(
   static BrokerStorage read(
       BrokerConnection broker, List<PartitionState> partitions, Deadline deadline)
       throws BrokerException, InterruptedException {
+    return readByName(broker, partitions.stream().map(PartitionState::id).toList(), deadline);
+  }
+
+  static BrokerStorage readByName(
+      BrokerConnection broker, Collection<TopicPartition> partitions, Deadline deadline)
+      throws BrokerException, InterruptedException {
     DescribeLogDirsRequestData request = new DescribeLogDirsRequestData();
     partitions.stream()
-        .map(PartitionState::id)
         .collect(
             Collectors.groupingBy(
                 TopicPartition::topic,

@@ -2,6 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.Dependents;
@@ -43,6 +44,7 @@ public final class KafkaCluster implements Cluster {
 
   private final ControllerClient controller;
   private final SnapshotReader snapshots;
+  private final KafkaRepairs repairs;
   private final BrokerDisks disks;
 
   private volatile Map<Integer, Node> live = Map.of();
@@ -66,6 +68,7 @@ public final class KafkaCluster implements Cluster {
             disks,
             clock,
             this::remember);
+    repairs = new KafkaRepairs(this, settings, brokers, snapshots.hiddenTopics());
   }
 
   /**
@@ -214,7 +217,12 @@ public final class KafkaCluster implements Cluster {
       throws InterruptedException {
     return partitions.isEmpty()
         ? Dependents.NONE
-        : new DependentsReader(brokers, Deadline.after(timeLimit)).read(live, partitions);
+        : DependentsReader.read(repairs, brokers, partitions, timeLimit);
+  }
+
+  @Override
+  public ClusterRepairs repairs() {
+    return repairs;
   }
 
   @Override
@@ -258,5 +266,6 @@ public final class KafkaCluster implements Cluster {
     brokers.close();
     controllerBrokers.close();
     snapshots.close();
+    repairs.close();
   }
 }

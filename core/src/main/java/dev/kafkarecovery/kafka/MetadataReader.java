@@ -130,11 +130,6 @@ final class MetadataReader {
         .toList();
   }
 
-  /** Whether a topic has partitions without a leader. */
-  boolean offline(String topic) throws BrokerException, InterruptedException {
-    return !found(metadata(Optional.of(Set.of(topic))), Targets.ALL_OFFLINE).isEmpty();
-  }
-
   /** The leader epoch of every partition without a leader. */
   Map<TopicPartition, Integer> offlineEpochs() throws BrokerException, InterruptedException {
     return found(metadata(Optional.empty()), Targets.ALL_OFFLINE).stream()
@@ -200,7 +195,7 @@ final class MetadataReader {
   }
 
   /** All topics, or these; never creates one. */
-  private MetadataResponseData metadata(Optional<? extends Collection<String>> topics)
+  MetadataResponseData metadata(Optional<? extends Collection<String>> topics)
       throws BrokerException, InterruptedException {
     MetadataRequestData request = new MetadataRequestData().setAllowAutoTopicCreation(false);
     // On the wire a null list is "all topics".

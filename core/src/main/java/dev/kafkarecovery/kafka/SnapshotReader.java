@@ -272,4 +272,8 @@ final class SnapshotReader implements AutoCloseable {
   public void close() {
     checks.close();
   }
+
+  HiddenTopics hiddenTopics() {
+    return hiddenTopics;
+  }
 }

@@ -20,7 +20,7 @@ import java.util.TreeMap;
  * @param writesUntil the time of the last lost record, if every log that matters was read
  * @param atLeast lost offsets that a committed offset proves, where no log shows them
  * @param atRisk see {@link #offloadedAtRisk}
- * @param groups consumer groups by how many offsets they are beyond the new leader's log end
+ * @param groups consumer groups by how many offsets they are past the divergence offset
  * @param openTransactions in the new leader's log, as far as they were read
  * @param clientsKnown false if there may be more groups or transactions
  */
@@ -59,16 +59,14 @@ public record Impact(
     boolean truncates = loss.lost().orElse(0) > loss.older();
     boolean unread = !loss.unreadBrokers().isEmpty();
     boolean losesTail = loss.lost().isPresent() && (truncates || unread);
+    Map<String, Long> committed = clients.committed().getOrDefault(partition.id(), Map.of());
     Map<String, Long> groups = new TreeMap<>();
-    clients
-        .committed()
-        .getOrDefault(partition.id(), Map.of())
-        .forEach(
-            (group, offset) -> {
-              if (offset > kept.endOffset()) {
-                groups.put(group, offset - kept.endOffset());
-              }
-            });
+    if (!committed.isEmpty()) {
+      Divergence divergence = Divergence.of(partition, leader, loss);
+      committed.forEach(
+          (group, offset) ->
+              divergence.rewindTo(offset).ifPresent(to -> groups.put(group, offset - to)));
+    }
     OptionalLong from =
         truncates ? Truncation.offset(kept, newest) : OptionalLong.of(kept.endOffset());
     return new Impact(
@@ -78,7 +76,7 @@ public record Impact(
         // The last record of an abandoned history says nothing about when the lost one began.
         lastWrite(kept).filter(any -> losesTail && loss.revived() == 0 && loss.older() == 0),
         lastWrite(newest).filter(any -> truncates && !unread),
-        unread ? proven(partition, kept, groups) : OptionalLong.empty(),
+        unread ? proven(partition, kept, committed) : OptionalLong.empty(),
         offloadedAtRisk(partition, leader),
         groups,
         clients.openTransactions(partition.id(), leader),
@@ -107,15 +105,15 @@ public record Impact(
    * does one on an empty log: retention may have deleted the records before it long ago.
    */
   private static OptionalLong proven(
-      PartitionState partition, ReplicaLog kept, Map<String, Long> groups) {
+      PartitionState partition, ReplicaLog kept, Map<String, Long> committed) {
     long furthest =
         partition.replicas().stream()
             .flatMap(replica -> replica.log().asOptional().stream())
             .mapToLong(ReplicaLog::endOffset)
             .max()
             .orElse(0);
-    return groups.values().stream()
-        .mapToLong(Long::longValue)
+    return committed.values().stream()
+        .mapToLong(offset -> offset - kept.endOffset())
         .filter(beyond -> !kept.empty() && kept.endOffset() + beyond > furthest)
         .max();
   }

@@ -13,6 +13,7 @@ import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.salvage.BestEffortSaver;
 import dev.kafkarecovery.salvage.LogSource;
 import dev.kafkarecovery.salvage.Salvager;
@@ -87,6 +88,17 @@ final class Change implements AutoCloseable {
             .log()
             .sightings(proposal.snapshot().only(one -> ids.contains(one.id())).partitions()));
     unwritten.addAll(proposal.decided());
+    unwritten.addAll(IncidentEvent.Repairs.of(proposal.evidence()));
+  }
+
+  /**
+   * Journals these events at once.
+   *
+   * @throws UncheckedIOException if it cannot
+   */
+  void record(List<RepairEvent> events) {
+    unwritten.addAll(IncidentEvent.Repairs.of(events));
+    flush();
   }
 
   /** Saves records and journals which; empty without a salvage directory. */
@@ -124,6 +136,8 @@ final class Change implements AutoCloseable {
                 result,
                 context.log().now(),
                 asked.contains(result.id()) ? clients : Dependents.UNKNOWN));
+        IncidentEvent.Settled.divergence(result)
+            .ifPresent(event -> unwritten.add(new IncidentEvent.Repairs(event)));
         listener.onResult(result);
       }
     };

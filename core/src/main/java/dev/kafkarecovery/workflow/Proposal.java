@@ -3,16 +3,20 @@ package dev.kafkarecovery.workflow;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.ReplicaRanking;
 import dev.kafkarecovery.plan.Truncation;
+import dev.kafkarecovery.repair.CommitAudit;
+import dev.kafkarecovery.repair.RepairEvent;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +24,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * New leaders for offline partitions, with what they cost. Making one changes nothing.
@@ -94,6 +99,33 @@ public record Proposal(
     return plan.elections().stream().map(one -> new Removal(state(one), one)).toList();
   }
 
+  /** The partitions that will have too few live replicas for {@code acks=all} writes. */
+  public List<TopicPartition> belowMinIsr() {
+    Map<String, Integer> minIsr = clients.orElse(Dependents.UNKNOWN).minIsr();
+    return plan.elections().stream()
+        .filter(one -> newReplicas.isEmpty())
+        .map(this::state)
+        .filter(
+            state ->
+                state.brokers(Replica::online).size()
+                    < Math.min(state.replicas().size(), minIsr.getOrDefault(state.id().topic(), 0)))
+        .map(PartitionState::id)
+        .toList();
+  }
+
+  /** The divergence offsets and the known commits, which the elections are about to hide. */
+  List<RepairEvent> evidence() {
+    var committed = clients.orElse(Dependents.UNKNOWN).committed();
+    return plan.elections().stream()
+        .flatMap(
+            one ->
+                CommitAudit.before(
+                    Divergence.of(state(one), one.leader(), one.loss()),
+                    committed.getOrDefault(one.id(), Map.of()))
+                    .stream())
+        .toList();
+  }
+
   List<IncidentEvent.Decided> decided() {
     return plan.elections().stream()
         .map(
@@ -126,7 +158,14 @@ public record Proposal(
         overLimit,
         decisions,
         newReplicas,
-        Optional.of(context.clients(lossy)),
+        Optional.of(
+            context
+                .clients(lossy)
+                .withMinIsr(
+                    context.minIsr(
+                        plan.elections().stream()
+                            .map(one -> one.id().topic())
+                            .collect(Collectors.toSet())))),
         salvageDirectory);
   }
 }

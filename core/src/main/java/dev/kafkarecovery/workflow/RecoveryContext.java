@@ -95,8 +95,22 @@ public final class RecoveryContext {
               log.sightings(returned.stream().flatMap(result -> result.seen().stream()).toList()));
       returned.forEach(
           result -> events.add(IncidentEvent.Settled.of(result, at, Dependents.UNKNOWN)));
+      events.addAll(
+          IncidentEvent.Repairs.of(
+              returned.stream()
+                  .flatMap(result -> IncidentEvent.Settled.divergence(result).stream())
+                  .toList()));
       events.addAll(outages);
       log.record(events);
+    }
+  }
+
+  /** Without the topics whose configuration cannot be read. */
+  Map<String, Integer> minIsr(Set<String> topics) throws InterruptedException {
+    try {
+      return topics.isEmpty() ? Map.of() : cluster.repairs().minIsr(topics, settings.readTimeout());
+    } catch (ClusterException e) {
+      return Map.of();
     }
   }
 

@@ -64,6 +64,7 @@ public final class FakeCluster implements Cluster {
   private record Change(Leadership before, long nanoTime) {}
 
   private final Clock clock;
+  private final FakeRepairs repairs = new FakeRepairs(this);
   private final TreeMap<TopicPartition, PartitionState> partitions = new TreeMap<>();
   private final Map<TopicPartition, Change> changes = new HashMap<>();
   private final Set<Integer> frozen = new TreeSet<>();
@@ -546,4 +547,20 @@ public final class FakeCluster implements Cluster {
 
   @Override
   public void close() {}
+
+  @Override
+  public FakeRepairs repairs() {
+    return repairs;
+  }
+
+  /** All partitions, without counting as a call. */
+  synchronized ClusterSnapshot whole() {
+    return new ClusterSnapshot(
+        clusterId,
+        clock.instant(),
+        brokers(),
+        partitions.size(),
+        partitions.values().stream().map(this::seen).toList(),
+        List.of());
+  }
 }

@@ -1,0 +1,303 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.files.TextFile;
+import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.MovePlanner;
+import dev.kafkarecovery.text.RepairReview;
+import dev.kafkarecovery.text.RepairText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.MinIsrWorkflow;
+import dev.kafkarecovery.workflow.MoveWorkflow;
+import dev.kafkarecovery.workflow.OffsetsWorkflow;
+import dev.kafkarecovery.workflow.SettingsWorkflow;
+import dev.kafkarecovery.workflow.TransactionsWorkflow;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.Callable;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.ScopeType;
+
+/** bin/kafka-repair: finds and repairs what blocks applications after the elections. */
+@Command(
+    name = "kafka-repair",
+    description = "Finds and repairs what still blocks applications after the elections.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "Start with check. Every command ends with the next step, in a safe order:",
+      "  bin/kafka-repair check --bootstrap-server b1:9092",
+      "  bin/kafka-repair replicas --lost-brokers 3,4 --throttle 50MiB --bootstrap-server b1:9092",
+      "",
+      Commands.EXIT_STATUS,
+      ""
+    },
+    versionProvider = Commands.Version.class,
+    customSynopsis =
+        "bin/kafka-repair (check | replicas | min-isr | offsets | transactions | report)"
+            + RepairCommand.OPTIONS,
+    scope = ScopeType.INHERIT,
+    sortOptions = false)
+public final class RepairCommand implements Callable<Integer> {
+  static final String OPTIONS = "%n         --bootstrap-server <host:port,...> [options]";
+
+  /** The values of {@code --uncertain}. */
+  enum Choice {
+    rewind,
+    keep
+  }
+
+  private final Environment environment;
+
+  public RepairCommand(Environment environment) {
+    this.environment = environment;
+  }
+
+  public static void main(String[] arguments) {
+    Commands.main(RepairCommand::new, arguments);
+  }
+
+  @Override
+  public Integer call() {
+    throw new UsageException(
+        "specify a command: check, replicas, min-isr, offsets, transactions or report (--help shows more)");
+  }
+
+  @Command(
+      description = {
+        "Shows what blocks applications. Never changes the cluster.",
+        "Exits with 0 only if nothing blocks them and nothing is unknown."
+      },
+      customSynopsis = "bin/kafka-repair check" + OPTIONS)
+  int check(@Mixin RepairRunner run) throws InterruptedException {
+    return run.check(environment);
+  }
+
+  @Command(
+      description = {
+        "Moves replicas from lost brokers to live ones.",
+        "Without --lost-brokers it follows earlier moves and removes their throttle."
+      },
+      customSynopsis = "bin/kafka-repair replicas --lost-brokers <id,...>" + OPTIONS)
+  int replicas(
+      @Mixin LostBrokers lost,
+      @Option(
+              names = "--internal-only",
+              description = "Only Kafka's own topics, so that groups can be rewound first.")
+          boolean internalOnly,
+      @Option(
+              names = "--lower-replication-factor",
+              description = "Keep fewer replicas where too few brokers are live.")
+          boolean lower,
+      @Option(
+              names = "--throttle",
+              paramLabel = "<rate>",
+              description = "Bytes per second and broker, e.g. 50MiB. Removed afterwards.")
+          @Nullable String throttle,
+      @Option(
+              names = "--export",
+              paramLabel = "<file>",
+              description = "Only write the plan, for kafka-reassign-partitions.sh.")
+          @Nullable Path export,
+      @Option(
+              names = "--salvage-dir",
+              paramLabel = "<dir>",
+              description = "Where records from --log-dirs are saved first.")
+          @Nullable Path salvage,
+      @Mixin RepairRunner run)
+      throws InterruptedException {
+    OptionalLong rate = throttle == null ? OptionalLong.empty() : RepairText.rate(throttle);
+    if (throttle != null && rate.isEmpty()) {
+      throw new UsageException(
+          "--throttle takes %s, not '%s'".formatted(RepairText.RATE, throttle));
+    }
+    if (export != null) {
+      TextFile.checkWritable(export, /* overwrite= */ false);
+    }
+    boolean unsaved = String.valueOf(salvage).equals("none");
+    Path directory =
+        salvage == null ? Journals.stateFolder(environment).resolve("salvage") : salvage;
+    return run.repair(
+        environment,
+        Optional.of("moving replicas").filter(any -> export == null),
+        Optional.of(directory),
+        found -> !found.health().cluster().gaps().isEmpty(),
+        (context, found, disks, output) -> {
+          MoveWorkflow move =
+              MoveWorkflow.propose(
+                  context,
+                  found,
+                  new MovePlanner.Request(lost.ids(), internalOnly, lower, rate),
+                  unsaved ? Set.of() : disks.partitions());
+          if (lost.ids().isEmpty() && move.changes().isEmpty() && !found.downBrokers().isEmpty()) {
+            throw new UsageException(
+                "--lost-brokers is required: name those that will not come back (down: %s)"
+                    .formatted(Words.brokers(found.downBrokers())));
+          }
+          if (export != null && !run.dryRun() && !move.plan().moves().isEmpty()) {
+            move.export(export);
+            output.line("Written: " + export);
+          }
+          return RepairReview.of(move);
+        });
+  }
+
+  @Command(
+      name = "min-isr",
+      description = "Lowers min.insync.replicas of blocked topics while replicas are copied.",
+      customSynopsis = "bin/kafka-repair min-isr [--restore]" + OPTIONS)
+  int minIsr(
+      @Option(
+              names = "--topic",
+              paramLabel = "<topic,...>",
+              split = ",",
+              hideParamSyntax = true,
+              description = "Only these topics.")
+          @Nullable Set<String> topics,
+      @Option(
+              names = "--restore",
+              description = "Restore the previous values where replicas have caught up.")
+          boolean restore,
+      @Mixin RepairRunner run)
+      throws InterruptedException {
+    Predicate<String> chosen = topic -> topics == null || topics.contains(topic);
+    return run.repair(
+        environment,
+        Optional.of("changing min.insync.replicas"),
+        Optional.empty(),
+        RepairCommand::incomplete,
+        (context, found, disks, output) -> {
+          refuseUnknown(
+              topics,
+              topic -> !topic.isEmpty() && !found.health().topic(topic).isEmpty(),
+              "--topic: '%s' does not exist, or DESCRIBE permission on it is missing");
+          return restore
+              ? RepairReview.of(
+                  new SettingsWorkflow(
+                      context, found, key -> key.isMinIsr() && chosen.test(key.name())))
+              : RepairReview.of(new MinIsrWorkflow(context, found, chosen));
+        });
+  }
+
+  @Command(
+      description = "Rewinds consumer groups to the offset where the histories diverge.",
+      customSynopsis = "bin/kafka-repair offsets" + OPTIONS)
+  int offsets(
+      @Option(
+              names = "--group",
+              paramLabel = "<group>",
+              description = "Only this group. Can be repeated.")
+          @Nullable Set<String> groups,
+      @Option(
+              names = "--uncertain",
+              paramLabel = "rewind|keep",
+              description =
+                  "For commits that fit both histories: risk repeating records, or skipping them.")
+          @Nullable Choice uncertain,
+      @Mixin RepairRunner run)
+      throws InterruptedException {
+    Predicate<String> chosen = group -> groups == null || groups.contains(group);
+    OffsetsWorkflow.Uncertain choice =
+        uncertain == null
+            ? OffsetsWorkflow.Uncertain.SKIP
+            : uncertain == Choice.keep
+                ? OffsetsWorkflow.Uncertain.KEEP
+                : OffsetsWorkflow.Uncertain.REWIND;
+    return run.repair(
+        environment,
+        Optional.of("rewinding groups"),
+        Optional.empty(),
+        found -> incomplete(found) || unavailable(found, ClusterHealth.OFFSETS),
+        (context, found, disks, output) -> {
+          warnUnmatched(
+              groups,
+              group ->
+                  found.unchecked().containsKey(group)
+                      || found.rewinds().stream().anyMatch(one -> one.group().equals(group)),
+              "No commit of group '%s' was found to need a rewind.",
+              output);
+          return RepairReview.of(
+              new OffsetsWorkflow(
+                  context,
+                  found,
+                  found.rewinds().stream().filter(one -> chosen.test(one.group())).toList(),
+                  found.unchecked().keySet().stream()
+                      .filter(chosen)
+                      .collect(Collectors.toCollection(TreeSet::new)),
+                  choice));
+        });
+  }
+
+  @Command(
+      description = "Aborts hanging transactions.",
+      customSynopsis = "bin/kafka-repair transactions" + OPTIONS)
+  int transactions(
+      @Option(
+              names = "--fence",
+              paramLabel = "<transactional-id>",
+              description =
+                  "Also abort this Ongoing transaction, whose producer is gone. Can be repeated.")
+          @Nullable Set<String> fence,
+      @Mixin RepairRunner run)
+      throws InterruptedException {
+    return run.repair(
+        environment,
+        Optional.of("aborting transactions"),
+        Optional.empty(),
+        RepairCommand::incomplete,
+        (context, found, disks, output) -> {
+          warnUnmatched(
+              fence,
+              id -> found.transactions().stream().anyMatch(one -> one.name().equals(id)),
+              "'%s' has no transaction from before the election, and is not fenced.",
+              output);
+          return RepairReview.of(
+              new TransactionsWorkflow(
+                  context, found, found.transactions(), fence == null ? Set.of() : fence));
+        });
+  }
+
+  @Command(
+      description = "Prints the incident report, with the repairs and a new check.",
+      customSynopsis = "bin/kafka-repair report" + OPTIONS)
+  int report(@Mixin RepairRunner run) throws InterruptedException {
+    return run.report(environment);
+  }
+
+  private static boolean incomplete(Findings found) {
+    return !found.unknown().isEmpty() || !found.health().cluster().gaps().isEmpty();
+  }
+
+  private static boolean unavailable(Findings found, String topic) {
+    return found.health().topic(topic).stream()
+        .anyMatch(
+            one -> one.offline() || one.belowMinIsr() || found.coordinators().contains(one.id()));
+  }
+
+  private static void refuseUnknown(
+      @Nullable Set<String> names, Predicate<String> known, String message) {
+    for (String name : names == null ? Set.<String>of() : names) {
+      if (!known.test(name)) {
+        throw new UsageException(message.replace("%s", name));
+      }
+    }
+  }
+
+  /** Not an error, so that a command can be repeated after it has succeeded. */
+  private static void warnUnmatched(
+      @Nullable Set<String> names, Predicate<String> matched, String message, Output output) {
+    if (names != null) {
+      names.stream()
+          .filter(matched.negate())
+          .forEach(name -> output.error(message.replace("%s", name)));
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package dev.kafkarecovery.screen;
+
+import dev.kafkarecovery.terminal.Canvas;
+import dev.kafkarecovery.terminal.Key;
+import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.text.GapText;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+
+/** The main screen's table: the partitions, then the steps that follow, under one cursor. */
+final class RecoveryTable {
+  private final Session session;
+  private final PartitionTable partitions;
+  private final TablePane pane;
+  private final StepsPane steps;
+  private boolean onSteps;
+  private boolean offline = true;
+
+  RecoveryTable(Session session, PartitionTable partitions) {
+    this.session = session;
+    this.partitions = partitions;
+    pane = new TablePane(session.incident(), partitions);
+    steps = new StepsPane(() -> partitions.filter().isEmpty() ? session.steps() : List.of());
+  }
+
+  /** The cursor goes to the steps when the last partition is online, and back at a new outage. */
+  void update() {
+    steps.update();
+    boolean now = !session.incident().decisions().isEmpty();
+    if (now != offline) {
+      offline = now;
+      onSteps = !now;
+    }
+  }
+
+  /** The step under the cursor; empty while that is on the partitions. */
+  Optional<StepRow> step() {
+    return onSteps || partitions.rows().isEmpty() ? steps.cursor() : Optional.empty();
+  }
+
+  void move(int by) {
+    if (step().isPresent()) {
+      onSteps = steps.position() + by >= 0;
+      steps.moveTo(steps.position() + by);
+      if (!onSteps) {
+        partitions.move(partitions.rows().size());
+      }
+    } else if (by > 0
+        && !steps.isEmpty()
+        && partitions.position() >= partitions.rows().size() - 1) {
+      onSteps = true;
+      steps.moveTo(0);
+    } else {
+      partitions.move(by);
+    }
+  }
+
+  void home() {
+    onSteps = false;
+    partitions.move(-partitions.rows().size());
+  }
+
+  void end() {
+    if (step().isPresent()) {
+      steps.moveTo(Integer.MAX_VALUE);
+    } else {
+      partitions.move(partitions.rows().size());
+    }
+  }
+
+  /** Gives the keys for partitions their meaning on a step. */
+  void bindStep(App app, StepRow step, List<Binding> bindings) {
+    bindings.removeIf(
+        one ->
+            !Collections.disjoint(
+                one.keys(),
+                List.of(
+                    Key.of(' '), Key.of('o'), Key.of('c'), Key.of('/'), Key.of(Key.Kind.ENTER))));
+    Runnable details = () -> app.open(TextScreen.of(app, step.problem(), step.details()));
+    bindings.add(
+        0, Binding.of(Key.Kind.ENTER, "details", "show the details of this step", details));
+    bindings.add(
+        Binding.of(
+            'c',
+            step.review().isPresent() ? "review step" : "",
+            "review this step, then apply it",
+            step.review().orElse(details)));
+  }
+
+  /**
+   * @param live whether what is shown is true now
+   */
+  void draw(Canvas canvas, Optional<LineInput> filter, boolean live) {
+    int width = canvas.width();
+    TextScreen.Line verdict =
+        session.repairs().verdict(session.steps().stream().anyMatch(row -> row.role() != Role.DIM));
+    boolean allSeen =
+        session
+            .incident()
+            .snapshot()
+            .map(GapText::unseenPartitions)
+            .filter(String::isEmpty)
+            .isPresent();
+    List<String> closing =
+        live && allSeen && !offline && partitions.filter().isEmpty()
+            ? Text.wrap(verdict.text(), width - 4)
+            : List.of();
+    int wanted = steps.height(width) + closing.size();
+    // The part with the cursor gets the room.
+    int least = step().isPresent() ? (offline ? 3 : 0) : canvas.height() * 2 / 3;
+    int above = Math.min(canvas.height(), Math.max(least, canvas.height() - wanted));
+    int y =
+        above < 2
+            ? 0
+            : Math.min(
+                above, pane.draw(canvas.part(0, 0, width, above), filter, live, step().isEmpty()));
+    for (String done : session.repairs().done()) {
+      if (y + wanted + 2 < canvas.height()) {
+        canvas.put(3, y++, done, Role.DONE);
+      }
+    }
+    if (!steps.isEmpty() && y + 1 < canvas.height()) {
+      y += y > 0 && y + wanted < canvas.height() ? 1 : 0;
+      int height = Math.min(steps.height(width), canvas.height() - y);
+      steps.draw(canvas.part(0, y, width, height), step().isPresent());
+      y += height + (y + wanted < canvas.height() ? 1 : 0);
+    }
+    for (String line : closing) {
+      canvas.put(3, y++, line, verdict.role());
+    }
+  }
+
+  void drawDetails(Canvas canvas) {
+    steps.drawDetails(canvas);
+  }
+}

@@ -1,0 +1,366 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.repair.BlockingTransaction;
+import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.repair.Finding.Kind;
+import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.workflow.TransactionsWorkflow;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** A finding in words, the same in the tools and in the console. */
+public record FindingText(Finding finding, Findings all) {
+  public static final String UNFINISHED =
+      "Nothing blocks applications, but the recovery is not finished.";
+
+  private static final String REPLICAS = "replicas";
+
+  /** {@code 53 partitions below min ISR}. */
+  public static String problem(Finding finding) {
+    long n = finding.count();
+    return switch (finding.kind()) {
+      case OFFLINE -> Words.count(n, "partition") + " without a leader";
+      case INTERNAL_BELOW_MIN_ISR -> Words.count(n, "internal partition") + " below min ISR";
+      case COORDINATOR_UNAVAILABLE -> Words.count(n, "coordinator") + " unavailable";
+      case GROUPS_WILL_SKIP -> Words.count(n, "group") + " past the truncation offset";
+      case GROUPS_UNCERTAIN -> Words.count(n, "group") + " with uncertain commits";
+      case GROUPS_UNCHECKED -> Words.count(n, "group") + " of an unchecked type";
+      case BELOW_MIN_ISR -> Words.count(n, "partition") + " below min ISR";
+      case HIGH_WATERMARK_BEHIND -> Words.count(n, "high watermark") + " behind";
+      case HANGING_TRANSACTIONS -> Words.count(n, "hanging transaction");
+      case OPEN_TRANSACTIONS -> Words.count(n, "transaction") + " still open";
+      case REPLICAS_OFFLINE -> Words.count(n, "partition") + " with offline replicas";
+      case NOT_RESTORED -> Words.count(n, "salvaged record") + " not restored";
+      case TEMPORARY_SETTINGS -> Words.count(n, "temporary setting");
+      case UNKNOWN -> Words.count(n, "check") + " incomplete";
+      case GROUPS_SET_BACK -> Words.count(n, "group") + " possibly set back";
+      case GROUPS_MOVED_ON -> Words.count(n, "commit") + " replaced before the rewind";
+    };
+  }
+
+  /** The all-clear, or why there is none. */
+  public static String verdict(List<Finding> rows) {
+    Set<Finding.Severity> found =
+        rows.stream().map(row -> row.kind().severity()).collect(Collectors.toSet());
+    if (found.contains(Finding.Severity.BLOCKING)) {
+      return "Applications are still affected.";
+    }
+    if (found.contains(Finding.Severity.UNKNOWN)) {
+      return "It is unknown whether applications work.";
+    }
+    return found.contains(Finding.Severity.PENDING)
+        ? UNFINISHED
+        : "Nothing blocks applications, and no repair is left.";
+  }
+
+  /** What the check could not know without a journal. */
+  public static Optional<String> limit(Findings all) {
+    return all.history().anyElection()
+        ? Optional.empty()
+        : Optional.of(
+            "No election is journalled here, so commits without a leader epoch were only compared with the log end.");
+  }
+
+  public String effect() {
+    return switch (finding.kind()) {
+      case OFFLINE -> "reads and writes fail";
+      case INTERNAL_BELOW_MIN_ISR, COORDINATOR_UNAVAILABLE -> {
+        boolean groups =
+            finding.subjects().stream().anyMatch(id -> id.startsWith(ClusterHealth.OFFSETS));
+        boolean transactions =
+            finding.subjects().stream().anyMatch(id -> id.startsWith(ClusterHealth.TRANSACTIONS));
+        yield groups && transactions
+            ? "groups, transactions fail"
+            : groups
+                ? "groups cannot commit"
+                : transactions ? "transactions fail" : "Kafka's own writes fail";
+      }
+      case GROUPS_WILL_SKIP, GROUPS_UNCERTAIN ->
+          "%s skip %s"
+              .formatted(
+                  finding.kind() == Kind.GROUPS_WILL_SKIP ? "will" : "may",
+                  Words.count(rewinds().stream().mapToLong(Rewind::distance).sum(), "offset"));
+      case GROUPS_UNCHECKED, UNKNOWN -> "unknown";
+      case BELOW_MIN_ISR -> "acks=all writes fail";
+      case HIGH_WATERMARK_BEHIND -> "last records unreadable";
+      case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS -> "read_committed is blocked";
+      case REPLICAS_OFFLINE -> "no copy on " + Words.brokers(all.downBrokers());
+      case NOT_RESTORED -> "missing from their topics";
+      case TEMPORARY_SETTINGS -> lowered() ? "min ISR is lowered" : "replication is throttled";
+      case GROUPS_SET_BACK -> "may read records again";
+      case GROUPS_MOVED_ON -> "may have skipped records";
+    };
+  }
+
+  public String next() {
+    return switch (finding.kind()) {
+      case OFFLINE -> "elect leaders";
+      case INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR, REPLICAS_OFFLINE ->
+          moving()
+              ? "follow the move"
+              : catchingUp()
+                  ? "wait for followers"
+                  : tooFewReplicas() ? "lower min ISR" : "move replicas";
+      case COORDINATOR_UNAVAILABLE -> "wait while they load";
+      case GROUPS_WILL_SKIP ->
+          !active().isEmpty()
+              ? "stop them, then rewind"
+              : waits() ? "rewind, after the move" : "rewind offsets";
+      case GROUPS_UNCERTAIN -> "rewind or keep";
+      case GROUPS_UNCHECKED -> "check by hand, accept";
+      case HIGH_WATERMARK_BEHIND -> "wait for a write";
+      case HANGING_TRANSACTIONS -> waits() ? "abort, after the move" : "abort";
+      case OPEN_TRANSACTIONS ->
+          fenceable().isEmpty()
+              ? "see details"
+              : waits() ? "end, after the move" : "wait, or fence";
+      case NOT_RESTORED -> "restore";
+      case TEMPORARY_SETTINGS ->
+          all.partitions(Kind.REPLICAS_OFFLINE).isEmpty()
+              ? "restore settings"
+              : "restore, after the move";
+      case UNKNOWN -> "see details";
+      case GROUPS_SET_BACK, GROUPS_MOVED_ON -> "tell their owners";
+    };
+  }
+
+  /** Whether nothing can be done about it before an earlier step, or before time has passed. */
+  public boolean waits() {
+    return switch (finding.kind()) {
+      case INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR -> catchingUp() && !moving();
+      case GROUPS_WILL_SKIP ->
+          rewinds().stream()
+              .allMatch(
+                  one ->
+                      all.health()
+                          .coordinator(ClusterHealth.OFFSETS, one.group())
+                          .filter(PartitionHealth::belowMinIsr)
+                          .isPresent());
+      case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS ->
+          transactions().stream()
+              .allMatch(one -> TransactionsWorkflow.unwritable(one, all.health()).isPresent());
+      case COORDINATOR_UNAVAILABLE, HIGH_WATERMARK_BEHIND -> true;
+      default -> false;
+    };
+  }
+
+  /** What it means, then who is affected. */
+  public List<String> details() {
+    List<String> lines = new ArrayList<>(List.of(explanation()));
+    switch (finding.kind()) {
+      case GROUPS_WILL_SKIP, GROUPS_UNCERTAIN ->
+          rewinds()
+              .forEach(
+                  one ->
+                      lines.add(
+                          "%s: committed %d, histories diverge at %d%s"
+                              .formatted(
+                                  one.planned().subject(),
+                                  one.commit().offset(),
+                                  one.to(),
+                                  one.estimated() ? " or earlier" : "")));
+      case GROUPS_UNCHECKED ->
+          all.unchecked()
+              .forEach((group, type) -> lines.add("%s: %s group".formatted(group, type)));
+      case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS ->
+          transactions()
+              .forEach(
+                  one ->
+                      lines.add(
+                          "%s: %s%s"
+                              .formatted(
+                                  one.planned().subject(), one.planned().change(), timeout(one))));
+      case UNKNOWN -> {
+        lines.addAll(GapText.sentences(all.health().cluster()));
+        lines.addAll(all.unknown());
+      }
+      case GROUPS_SET_BACK -> all.setBack().forEach((group, what) -> lines.add(group + " " + what));
+      case GROUPS_MOVED_ON ->
+          all.movedOn().forEach(one -> lines.add(one.subject() + ": " + one.detail()));
+      case COORDINATOR_UNAVAILABLE, NOT_RESTORED, TEMPORARY_SETTINGS ->
+          lines.addAll(finding.subjects());
+      default ->
+          partitions().stream()
+              .collect(
+                  Collectors.groupingBy(
+                      one -> one.id().topic(),
+                      LinkedHashMap::new,
+                      Collectors.mapping(one -> "" + one.id().partition(), Collectors.toList())))
+              .forEach(
+                  (topic, numbers) ->
+                      lines.add(
+                          "%s: %s %s"
+                              .formatted(
+                                  topic,
+                                  numbers.size() == 1 ? "partition" : "partitions",
+                                  Words.few(numbers, 8))));
+    }
+    return lines;
+  }
+
+  private String explanation() {
+    return switch (finding.kind()) {
+      case OFFLINE ->
+          "Groups and transactions that use these partitions can be checked once they have leaders.";
+      case INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR ->
+          catchingUp()
+              ? "Enough replicas are live, but not in sync yet. If catching up takes too long, lower min ISR meanwhile."
+              : tooFewReplicas()
+                  ? "min.insync.replicas is higher than the replica count, which Kafka before 3.7 does not allow for."
+                  : "Too few replicas are live. Start the brokers that are down, or move their replicas if they are lost. If copying takes too long, lower min ISR meanwhile.";
+      case COORDINATOR_UNAVAILABLE ->
+          "These partitions have leaders, but their coordinators are loading or not responding. If it lasts, read those brokers' logs.";
+      case GROUPS_WILL_SKIP ->
+          "These commits belong to truncated records, so new records at those offsets would be skipped. Rewind before the consumers restart."
+              + stop();
+      case GROUPS_UNCERTAIN ->
+          "These commits fit both the truncated and the present history. Rewinding may repeat records; keeping them may skip records."
+              + stop();
+      case GROUPS_UNCHECKED ->
+          "Their positions are not committed offsets. For share groups, compare kafka-share-groups.sh --describe with the lost offsets in the report.";
+      case HIGH_WATERMARK_BEHIND ->
+          "Consumers cannot read the last records until the next write, or until another replica joins the ISR.";
+      case HANGING_TRANSACTIONS ->
+          "Their end markers are missing, and their producers have finished with them.";
+      case OPEN_TRANSACTIONS ->
+          "They are not known to hang. Kafka ends an Ongoing transaction when its producer finishes it or restarts, or at its timeout. Fence it only if its producer is gone.";
+      case REPLICAS_OFFLINE ->
+          "Start %s, or move the replicas if the data is lost for good."
+              .formatted(Words.brokers(all.downBrokers()));
+      case NOT_RESTORED ->
+          "Restore them after the rewinds, once their partitions accept acks=all writes.";
+      case TEMPORARY_SETTINGS -> "This tool changed them. A move restores them when it completes.";
+      case UNKNOWN -> "Problems may be hidden until these can be read:";
+      case GROUPS_SET_BACK ->
+          "__consumer_offsets was elected with possible data loss. A group that is newer than the elected log is gone, and starts by auto.offset.reset.";
+      case GROUPS_MOVED_ON ->
+          "Their present commits are valid in the new history, so they are not rewound.";
+    };
+  }
+
+  /**
+   * The command for the next step.
+   *
+   * @param connection the options that reach this cluster
+   */
+  public Optional<String> command(String connection) {
+    String repair =
+        switch (finding.kind()) {
+          case INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR, REPLICAS_OFFLINE ->
+              moving() ? REPLICAS : catchingUp() ? "check" : tooFewReplicas() ? "min-isr" : move();
+          case GROUPS_WILL_SKIP -> "offsets";
+          case GROUPS_UNCERTAIN -> "offsets --uncertain rewind";
+          case GROUPS_UNCHECKED ->
+              "offsets --uncertain keep"
+                  + finding.subjects().stream()
+                      .map(group -> " --group=" + Words.shell(group))
+                      .collect(Collectors.joining());
+          case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS -> "transactions";
+          case TEMPORARY_SETTINGS -> lowered() ? "min-isr --restore" : REPLICAS;
+          case COORDINATOR_UNAVAILABLE, HIGH_WATERMARK_BEHIND, UNKNOWN -> "check";
+          case OFFLINE, NOT_RESTORED, GROUPS_SET_BACK, GROUPS_MOVED_ON -> "";
+        };
+    String command =
+        switch (finding.kind()) {
+          case OFFLINE ->
+              "bin/kafka-unclean-recovery.sh --all-offline-partitions --show-replica-info";
+          case NOT_RESTORED ->
+              "bin/kafka-salvage produce %s --into-source-topic"
+                  .formatted(Words.path(Path.of(finding.subjects().get(0))));
+          default -> repair.isEmpty() ? "" : "bin/kafka-repair " + repair;
+        };
+    return command.isEmpty() ? Optional.empty() : Optional.of(command + " " + connection);
+  }
+
+  private String move() {
+    long live = all.health().cluster().brokers().stream().filter(Broker::live).count();
+    return "replicas --lost-brokers "
+        + all.downBrokers().stream().map(String::valueOf).collect(Collectors.joining(","))
+        + (finding.kind() == Kind.INTERNAL_BELOW_MIN_ISR ? " --internal-only" : "")
+        + (partitions().stream().anyMatch(one -> one.target().size() > live)
+            ? " --lower-replication-factor"
+            : "");
+  }
+
+  /** The transactional IDs of this finding that their coordinators call Ongoing. */
+  public List<String> fenceable() {
+    return transactions().stream()
+        .filter(one -> one.verdict() == BlockingTransaction.Verdict.ONGOING)
+        .map(BlockingTransaction::name)
+        .distinct()
+        .toList();
+  }
+
+  /** Whether this tool's reassignments cover all its partitions. */
+  public boolean moving() {
+    return partitions().stream()
+        .allMatch(
+            one ->
+                one.reassignment().inFlight()
+                    && all.history().move(one.id()).isPresent()
+                    && Collections.disjoint(one.target(), one.down()));
+  }
+
+  public boolean tooFewReplicas() {
+    return !catchingUp() && partitions().stream().allMatch(one -> one.down().isEmpty());
+  }
+
+  private boolean catchingUp() {
+    return finding.kind() != Kind.REPLICAS_OFFLINE
+        && partitions().stream()
+            .allMatch(
+                one ->
+                    (one.capped() && one.down().isEmpty())
+                        || one.replicas().size() - one.down().size() >= one.minIsr().orElse(1));
+  }
+
+  private String timeout(BlockingTransaction one) {
+    Instant now = all.health().cluster().takenAt();
+    return one.open()
+        .coordinated()
+        .filter(any -> one.needsFencing())
+        .map(
+            known ->
+                "; times out at "
+                    + Words.time(Instant.ofEpochMilli(known.startedMs() + known.timeoutMs()), now)
+                    + "Z")
+        .orElse("");
+  }
+
+  private boolean lowered() {
+    return all.settings().stream().anyMatch(one -> one.key().isMinIsr());
+  }
+
+  private String stop() {
+    return active().isEmpty()
+        ? ""
+        : " Stop these groups first: %s.".formatted(String.join(", ", active()));
+  }
+
+  private List<String> active() {
+    return rewinds().stream().filter(Rewind::active).map(Rewind::group).distinct().toList();
+  }
+
+  private List<PartitionHealth> partitions() {
+    return all.partitions(finding.kind());
+  }
+
+  private List<Rewind> rewinds() {
+    return all.rewinds(finding.kind() == Kind.GROUPS_WILL_SKIP);
+  }
+
+  private List<BlockingTransaction> transactions() {
+    return all.transactions(finding.kind() == Kind.HANGING_TRANSACTIONS);
+  }
+}

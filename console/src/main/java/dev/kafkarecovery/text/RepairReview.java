@@ -1,0 +1,198 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.MovePlanner;
+import dev.kafkarecovery.repair.ReplicaMove;
+import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.workflow.MinIsrWorkflow;
+import dev.kafkarecovery.workflow.MoveWorkflow;
+import dev.kafkarecovery.workflow.OffsetsWorkflow;
+import dev.kafkarecovery.workflow.Repair;
+import dev.kafkarecovery.workflow.SettingsWorkflow;
+import dev.kafkarecovery.workflow.TransactionsWorkflow;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * What the operator reads before agreeing to a repair.
+ *
+ * @param warnings what it risks
+ * @param remarks what else it does
+ */
+public record RepairReview(
+    Repair repair, String action, List<String> warnings, List<String> remarks) {
+  public static RepairReview of(MoveWorkflow move) {
+    MovePlanner.Plan plan = move.plan();
+    List<ReplicaMove> moves = plan.moves();
+    Findings findings = move.findings();
+    List<String> warnings =
+        new ArrayList<>(
+            LostBrokerText.warnings(move.request().lost(), findings.health().cluster()));
+    if (moves.isEmpty()) {
+      return new RepairReview(
+          move,
+          move.planned() > 0 ? "Restore temporary settings" : "Move replicas",
+          warnings,
+          List.of());
+    }
+    if (move.lowered() > 0) {
+      int fewest =
+          moves.stream()
+              .filter(ReplicaMove::lowersReplicationFactor)
+              .mapToInt(one -> one.to().size())
+              .min()
+              .orElseThrow();
+      warnings.add(
+          "LOWERS THE REPLICATION FACTOR of %s to as few as %s, because too few brokers are live. %s It stays lower until you add brokers and reassign."
+              .formatted(
+                  Words.count(move.lowered(), "partition"),
+                  Words.count(fewest, "replica"),
+                  fewest == 1
+                      ? "One more failure then loses data."
+                      : "One more failure may block writes again."));
+    }
+    if (moves.stream()
+        .anyMatch(
+            one ->
+                !one.partition().capped()
+                    && one.to().size() < one.partition().minIsr().orElse(0))) {
+      warnings.add(
+          "Before Kafka 3.7, a partition with fewer replicas than min.insync.replicas still refuses acks=all: lower min ISR too.");
+    }
+    Set<Integer> kept = new TreeSet<>();
+    moves.forEach(
+        one -> one.to().stream().filter(one.partition().down()::contains).forEach(kept::add));
+    if (!kept.isEmpty()) {
+      warnings.add(
+          "Replicas stay on %s (down, not declared lost). Kafka may not complete those moves until they are back."
+              .formatted(Words.brokers(kept)));
+    }
+    if (plan.fewerRacks() > 0) {
+      warnings.add(
+          "%s will have all replicas in one rack."
+              .formatted(Words.count(plan.fewerRacks(), "partition")));
+    }
+    if (!plan.spaceUnknown().isEmpty()) {
+      warnings.add(
+          "Free space is unknown on %s: check it yourself."
+              .formatted(Words.brokers(plan.spaceUnknown())));
+    }
+    if (!move.request().internalOnly() && !findings.rewinds().isEmpty()) {
+      warnings.add(
+          "Keep these groups stopped until they are rewound, or they skip new records: %s."
+              .formatted(
+                  Words.few(findings.rewinds().stream().map(Rewind::group).distinct().toList())));
+    }
+    List<String> remarks = new ArrayList<>();
+    OptionalLong bytes = ReplicaMove.bytes(moves);
+    OptionalLong throttle = move.request().throttle();
+    remarks.add(
+        moves.stream().allMatch(one -> one.added().isEmpty())
+            ? "No new replica is created, so nothing is copied."
+            : "To copy: %s, %s. Internal topics go first, then blocked partitions."
+                .formatted(
+                    bytes.isPresent() ? Words.size(bytes.getAsLong()) : "unknown",
+                    throttle.isPresent()
+                        ? "throttled to %s/s per broker until it completes"
+                            .formatted(Words.size(throttle.getAsLong()))
+                        : "without a new throttle"));
+    long resumed = moves.stream().filter(ReplicaMove::resumed).count();
+    if (resumed > 0) {
+      remarks.add(
+          "Already sent by an earlier run, and only followed: %s."
+              .formatted(Words.count(resumed, "partition")));
+    }
+    if (resumed < moves.size()) {
+      remarks.add(
+          (move.salvagesFirst()
+                  ? "The supplied disks are salvaged first."
+                  : "If a lost broker's disk can be mounted, salvage it before that broker starts.")
+              + " A broker that returns discards the logs that were moved away.");
+    }
+    remarks.add("Temporary settings are restored once the replicas are in sync.");
+    return new RepairReview(
+        move, "Move replicas of " + Words.count(moves.size(), "partition"), warnings, remarks);
+  }
+
+  public static RepairReview of(MinIsrWorkflow lower) {
+    return new RepairReview(
+        lower,
+        "Lower min.insync.replicas of " + Words.count(lower.planned(), "topic"),
+        List.of(
+            "Writes are then acknowledged with fewer copies. With a minimum of 1, losing one more broker loses acknowledged records.",
+            "Kafka forgets the eligible leader replicas (ELR) of these topics. Rewind consumer groups before producers resume."),
+        List.of(
+            "The previous values are journalled. They are restored when a move completes, or on request once the replicas have caught up."));
+  }
+
+  public static RepairReview of(SettingsWorkflow restore) {
+    return new RepairReview(
+        restore,
+        "Restore " + Words.count(restore.planned(), "temporary setting"),
+        List.of(),
+        List.of("A value that somebody else has changed since is left as it is."));
+  }
+
+  public static RepairReview of(OffsetsWorkflow offsets) {
+    List<Rewind> rewinds = offsets.rewinds();
+    List<String> warnings = new ArrayList<>();
+    if (offsets.planned() > rewinds.size()) {
+      warnings.add(
+          "The groups that are kept as they are may skip records. The check stops asking about them, and the report names them.");
+    }
+    if (rewinds.stream().anyMatch(one -> !one.certain())) {
+      warnings.add(
+          "Uncertain commits may be valid. If so, their groups process up to %s twice."
+              .formatted(
+                  Words.count(
+                      rewinds.stream()
+                          .filter(one -> !one.certain())
+                          .mapToLong(Rewind::distance)
+                          .sum(),
+                      "record")));
+    }
+    if (rewinds.stream().anyMatch(Rewind::estimated)) {
+      warnings.add(
+          "Some elections are not journalled here. Their offsets come from the leader's epochs, and the histories may diverge earlier.");
+    }
+    if (rewinds.isEmpty()) {
+      return new RepairReview(
+          offsets,
+          offsets.planned() > 0 ? "Keep these positions" : "Rewind groups",
+          warnings,
+          List.of());
+    }
+    return new RepairReview(
+        offsets,
+        "Rewind " + Words.count(rewinds.stream().map(Rewind::group).distinct().count(), "group"),
+        warnings,
+        List.of(
+            "The groups go back %s in total, to where the histories diverge. Their other commits stay."
+                .formatted(
+                    Words.count(rewinds.stream().mapToLong(Rewind::distance).sum(), "offset")),
+            "Consumers that assign their own partitions do not show as active: stop them too."));
+  }
+
+  public static RepairReview of(TransactionsWorkflow transactions) {
+    List<String> warnings = new ArrayList<>();
+    if (transactions.mayBeLive()) {
+      warnings.add(
+          "AN ONGOING TRANSACTION MAY BE LIVE. Fencing aborts it, and its producer fails if it is still running. Restarting the producer has the same result.");
+    }
+    warnings.add(
+        "An abort cannot be undone. If a transaction had been committed, read_committed consumers never see its records in these partitions, but do see those in others.");
+    return new RepairReview(
+        transactions,
+        "Abort " + Words.count(transactions.count(), "transaction"),
+        warnings,
+        List.of(
+            "Consumers can then read on. Left open, these records would become part of their producer's next commit."));
+  }
+
+  public String question(String confirmation) {
+    return "%s? To continue, type  %s  and press enter:".formatted(action, confirmation);
+  }
+}

@@ -1,0 +1,169 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.repair.RepairResult.Status;
+import dev.kafkarecovery.text.TextTable.Align;
+import dev.kafkarecovery.workflow.MoveProgress;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The changes, progress and results of repairs in words. */
+public final class RepairText {
+  public static final String RATE = "bytes per second, such as 50MiB, and at least 1KiB";
+
+  private static final Pattern BYTES = Pattern.compile("(\\d{1,12})\\h*(?:([kmg])(i?))?b?(?:/s)?");
+
+  private RepairText() {}
+
+  /** Reads a {@link #RATE}; empty for anything else. */
+  public static OptionalLong rate(String text) {
+    Matcher found = BYTES.matcher(text.strip().toLowerCase(Locale.ROOT));
+    if (!found.matches()) {
+      return OptionalLong.empty();
+    }
+    double unit =
+        found.group(2) == null
+            ? 1
+            : Math.pow(found.group(3).isEmpty() ? 1000 : 1024, "kmg".indexOf(found.group(2)) + 1);
+    long rate = (long) (Double.parseDouble(found.group(1)) * unit);
+    return rate < 1024 ? OptionalLong.empty() : OptionalLong.of(rate);
+  }
+
+  /** A line for each change that would be sent. */
+  public static List<String> planned(List<RepairResult> changes) {
+    return changes.stream()
+        .filter(one -> one.status() == Status.PLANNED)
+        .map(one -> one.subject() + ": " + one.change())
+        .toList();
+  }
+
+  /** Each reason for which changes did not succeed, once. */
+  public static List<String> problems(List<RepairResult> results) {
+    record Cause(Status status, String detail) {}
+    Map<Cause, List<String>> subjects = new LinkedHashMap<>();
+    results.stream()
+        .filter(one -> !one.success() && one.status() != Status.PLANNED)
+        .forEach(
+            one ->
+                subjects
+                    .computeIfAbsent(
+                        new Cause(one.status(), one.detail()), any -> new ArrayList<>())
+                    .add(one.subject()));
+    List<String> lines = new ArrayList<>();
+    subjects.forEach(
+        (cause, names) ->
+            lines.add(
+                "%s: %s: %s"
+                    .formatted(
+                        DecisionText.capital(word(cause.status())),
+                        Words.few(names, 3),
+                        cause.detail().endsWith(".") ? cause.detail() : cause.detail() + ".")));
+    return lines;
+  }
+
+  /** {@code Replica moves: 40 done, 3 skipped.} */
+  public static List<String> totals(List<RepairResult> results) {
+    Map<RepairResult.Action, Map<Status, Integer>> counts = new TreeMap<>();
+    results.forEach(
+        one ->
+            counts
+                .computeIfAbsent(one.action(), any -> new TreeMap<>())
+                .merge(one.status(), 1, Integer::sum));
+    List<String> lines = new ArrayList<>();
+    counts.forEach(
+        (action, byStatus) ->
+            lines.add(
+                byStatus.entrySet().stream()
+                    .map(one -> Words.number(one.getValue()) + " " + word(one.getKey()))
+                    .collect(Collectors.joining(", ", title(action) + ": ", "."))));
+    return lines;
+  }
+
+  private static String title(RepairResult.Action action) {
+    return switch (action) {
+      case MOVE -> "Replica moves";
+      case SET -> "Temporary settings";
+      case RESTORE_SETTING -> "Settings restored";
+      case REWIND -> "Offset rewinds";
+      case KEEP -> "Positions kept";
+      case ABORT -> "Aborts, by partition";
+      case FENCE -> "Aborts by fencing, by partition";
+    };
+  }
+
+  private static String word(Enum<?> value) {
+    return value.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+  }
+
+  public static String timeLeft(MoveProgress progress) {
+    return progress.timeLeft().map(Words::about).orElse("");
+  }
+
+  public static String progress(MoveProgress progress) {
+    return "%s of %s moved; left to copy: %s; time left: %s"
+        .formatted(
+            Words.number(progress.done()),
+            Words.count(progress.total(), "partition"),
+            progress.bytesLeft().isPresent()
+                ? Words.size(progress.bytesLeft().getAsLong())
+                : "unknown",
+            progress.timeLeft().map(Words::about).orElse("unknown"));
+  }
+
+  /** The report's part on applications: the last check, and what was repaired. */
+  static List<String> facts(IncidentReport report, int named) {
+    List<String> facts = new ArrayList<>();
+    report
+        .lastCheck()
+        .ifPresentOrElse(
+            check -> {
+              facts.add(
+                  "As of %s: %s"
+                      .formatted(Words.moment(check.at()), FindingText.verdict(check.findings())));
+              for (Finding finding : check.findings()) {
+                List<String> names = finding.subjects().stream().limit(named).toList();
+                facts.add(
+                    "%s: %s%s"
+                        .formatted(
+                            FindingText.problem(finding),
+                            String.join(", ", names),
+                            names.size() < finding.count()
+                                    && finding.kind() != Finding.Kind.NOT_RESTORED
+                                ? ", ..."
+                                : ""));
+              }
+            },
+            () -> facts.add("Not checked yet: bin/kafka-repair check tells whether they work."));
+    facts.addAll(totals(report.repairs().stream().map(RepairHistory.Entry::result).toList()));
+    return facts;
+  }
+
+  static TextTable table(IncidentReport report) {
+    TextTable table = new TextTable();
+    Stream.of("time", "by", "repair", "of", "change", "result")
+        .forEach(title -> table.column(title, Align.LEFT));
+    for (RepairHistory.Entry entry : report.repairs()) {
+      RepairResult one = entry.result();
+      table.row(
+          Words.time(entry.at(), report.begunAt()),
+          entry.by(),
+          word(one.action()),
+          one.subject(),
+          one.change(),
+          word(one.status()) + (one.detail().isEmpty() ? "" : ": " + one.detail()));
+    }
+    return table;
+  }
+}

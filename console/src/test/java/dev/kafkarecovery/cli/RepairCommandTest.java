@@ -1,0 +1,144 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.FakeRepairs;
+import dev.kafkarecovery.screen.HeadlessConsole;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalInt;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The repairs through the tools and through the console. */
+final class RepairCommandTest {
+  private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+  private static final String[] MOVE = {
+    "replicas", "--lost-brokers", "3,4", "--lower-replication-factor"
+  };
+
+  @TempDir Path folder;
+  private WorkflowRig rig;
+
+  @BeforeEach
+  void lose_two_brokers() throws IOException {
+    rig = broken("tools");
+  }
+
+  private WorkflowRig broken(String name) throws IOException {
+    WorkflowRig made = new WorkflowRig(folder.resolve(name));
+    made.cluster.put(
+        partition("orders", 0).dead(3).dead(4).alive(1, "0:100").isr(3),
+        partition("__consumer_offsets", 0).dead(3).dead(4).alive(2, "0:9").isr(3));
+    FakeRepairs kafka = made.cluster.repairs();
+    kafka.defaultMinIsr = OptionalInt.of(2);
+    kafka.copies = true;
+    kafka.committed("billing", ORDERS, 150);
+    kafka.transaction("payouts", ORDERS, "CompleteCommit");
+    return made;
+  }
+
+  private Rig.Run repair(String... arguments) {
+    return rig.tools.run(RepairCommand::new, arguments);
+  }
+
+  @Test
+  void the_printed_commands_and_the_cursor_make_the_same_repairs_in_the_safe_order()
+      throws IOException {
+    Rig.Run run = rig.recover("--lost-brokers", "3,4");
+    assertThat(run.status()).isZero();
+    assertThat(run.err()).contains("2 partitions will be below min.insync.replicas");
+    List<String> followed = new ArrayList<>();
+    for (int step = 0; step < 4; step++) {
+      assertThat(repair("check").status()).isEqualTo(1);
+      String[] next =
+          run.out()
+              .replaceFirst("(?s).*Next[^\n]*: bin/kafka-repair ([^\n]*).*", "$1 --yes")
+              .split(" ", -1);
+      followed.add(next[0]);
+      run = repair(next);
+      assertThat(run.status()).as("%s", run).isZero();
+    }
+    assertThat(followed).containsExactly("replicas", "offsets", "replicas", "transactions");
+    assertThat(repair("check").status()).isZero();
+    assertThat(repair("report", "--output", "markdown").out())
+        .contains("no repair is left", "group billing on orders-0", "COMMITTED");
+
+    WorkflowRig console = broken("console");
+    HeadlessConsole screen = console.console("--lost-brokers", "3,4");
+    assertThat(screen.press("c", "elect 2", "enter", "escape"))
+        .contains("2 NOT WRITABLE", "rewind, after the move")
+        .doesNotContain("no repair is left");
+    screen.press("c", "y", "enter", "escape");
+    assertThat(console.cluster.state(ORDERS).assignment()).hasSize(3);
+    assertThat(
+            screen.press(
+                "c", "lower 1", "enter", "c", "y", "c", "lower 1", "enter", "c", "abort 1",
+                "enter"))
+        .contains("no repair is left");
+    assertThat(console.report().get("repairs")).hasSize(4).isEqualTo(rig.report().get("repairs"));
+  }
+
+  @Test
+  void dry_runs_read_only_runs_and_declined_questions_send_nothing() {
+    rig.recover();
+    String journal = rig.state(".jsonl");
+    for (String[] command : List.of(MOVE, new String[] {"min-isr"})) {
+      assertThat(repair(WorkflowRig.with(command, "--dry-run")).out())
+          .contains("2 changes would be made");
+      assertThat(repair(WorkflowRig.with(command, "--read-only", "--yes")).status()).isEqualTo(2);
+      assertThat(repair(command).err()).contains("no terminal");
+    }
+    rig.tools.terminal = true;
+    rig.tools.input = "y\n";
+    assertThat(repair(MOVE).err()).contains("lower 2", "Not confirmed");
+    assertThat(rig.console("--read-only", "--lost-brokers", "3,4").press("c", "lower 1", "enter"))
+        .contains("read-only");
+    assertThat(rig.state(".jsonl")).isEqualTo(journal);
+    assertThat(rig.cluster.repairs().sent).isEmpty();
+  }
+
+  @Test
+  void exports_the_plan_in_kafkas_format() throws IOException {
+    rig.recover();
+    assertThat(repair(WorkflowRig.with(MOVE, "--internal-only", "--export", "@plan.json")).status())
+        .isZero();
+    assertThat(new ObjectMapper().readTree(rig.tools.read("plan.json")))
+        .hasToString(
+            "{\"version\":1,\"partitions\":[{\"topic\":\"__consumer_offsets\",\"partition\":0,\"replicas\":[2,1]}]}");
+    assertThat(rig.cluster.state(new TopicPartition("__consumer_offsets", 0)).assignment())
+        .containsExactly(3, 4, 2);
+  }
+
+  @Test
+  void finds_the_problems_after_somebody_else_elected() throws IOException {
+    rig.cluster.lead(ORDERS, OptionalInt.of(1));
+    JsonNode document = new ObjectMapper().readTree(repair("check", "--output", "json").out());
+    assertThat(document.findValuesAsText("kind"))
+        .containsExactly("OFFLINE", "BELOW_MIN_ISR", "HANGING_TRANSACTIONS", "REPLICAS_OFFLINE");
+    assertThat(rig.console().press("down", "c"))
+        .contains("acks=all writes fail", "Declare brokers 3 and 4");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "replicas --throttle 50,such as 50MiB",
+    "replicas,--lost-brokers is required",
+    "min-isr --topic ordres,'ordres'' does not exist'"
+  })
+  void refuses_bad_input(String command, String message) {
+    rig.recover();
+    Rig.Run run = repair((command + " --yes").split(" ", -1));
+    assertThat(run.status()).isEqualTo(2);
+    assertThat(run.err()).contains(message);
+  }
+}

@@ -1,0 +1,57 @@
+package dev.kafkarecovery.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * All partitions of a cluster, or of some topics.
+ *
+ * @param cluster its ID, brokers and gaps, without partitions
+ * @param partitions in the order of their names
+ * @param reassignmentsKnown false if reassignments in flight could not be listed
+ * @param silent live brokers that did not answer
+ * @param unknown what else could not be read, and why
+ */
+public record ClusterHealth(
+    ClusterSnapshot cluster,
+    Map<TopicPartition, PartitionHealth> partitions,
+    boolean reassignmentsKnown,
+    Set<Integer> silent,
+    List<String> unknown) {
+  public static final String OFFSETS = "__consumer_offsets";
+  public static final String TRANSACTIONS = "__transaction_state";
+
+  public Optional<PartitionHealth> partition(TopicPartition id) {
+    return Optional.ofNullable(partitions.get(id));
+  }
+
+  public List<PartitionHealth> where(Predicate<PartitionHealth> wanted) {
+    return partitions.values().stream().filter(wanted).toList();
+  }
+
+  public List<PartitionHealth> topic(String name) {
+    List<PartitionHealth> found = new ArrayList<>();
+    PartitionHealth next;
+    while ((next = partitions.get(new TopicPartition(name, found.size()))) != null) {
+      found.add(next);
+    }
+    return found;
+  }
+
+  /** The partition of an internal topic that holds a group or a transactional ID. */
+  public Optional<PartitionHealth> coordinator(String topic, String key) {
+    List<PartitionHealth> all = topic(topic);
+    return all.isEmpty()
+        ? Optional.empty()
+        : Optional.of(all.get(coordinatorIndex(key, all.size())));
+  }
+
+  public static int coordinatorIndex(String key, int partitions) {
+    int hash = key.hashCode();
+    return hash == Integer.MIN_VALUE ? 0 : Math.abs(hash) % partitions;
+  }
+}

@@ -1,0 +1,56 @@
+package dev.kafkarecovery.cluster;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What is read and changed after the elections. The rules of {@link Cluster} apply. A change gives
+ * the cluster's error, which is never a proof of what happened.
+ */
+public interface ClusterRepairs {
+  /** Every partition, as the metadata and its leader describe it. */
+  ClusterHealth health(Duration timeLimit) throws InterruptedException;
+
+  /** These topics by the metadata and the controller alone. */
+  ClusterHealth assignments(Set<String> topics, Duration timeLimit) throws InterruptedException;
+
+  /** {@code min.insync.replicas} of those of these topics whose configuration can be read. */
+  Map<String, Integer> minIsr(Set<String> topics, Duration timeLimit) throws InterruptedException;
+
+  ConsumerGroups groups(ClusterHealth health, Duration timeLimit) throws InterruptedException;
+
+  /** The leaders' logs with the ends of these epochs. One that could not be read is missing. */
+  Map<TopicPartition, LeaderLog> logs(
+      ClusterHealth health, Map<TopicPartition, Set<Integer>> epochs, Duration timeLimit)
+      throws InterruptedException;
+
+  OpenTransactions transactions(
+      ClusterHealth health, Set<TopicPartition> partitions, Duration timeLimit)
+      throws InterruptedException;
+
+  /** By broker. One that did not answer is missing. */
+  Map<Integer, DiskUsage> disks(
+      ClusterHealth health, Set<TopicPartition> partitions, Duration timeLimit)
+      throws InterruptedException;
+
+  /** Each topic's or broker's own value; empty if it inherits one, or if the topic is gone. */
+  Map<SettingKey, Observed<Optional<String>>> settings(Set<SettingKey> keys, Duration timeLimit)
+      throws InterruptedException;
+
+  /** Sets values, and deletes the keys whose value is empty. */
+  Map<SettingKey, String> configure(Map<SettingKey, Optional<String>> values, Duration timeLimit)
+      throws InterruptedException;
+
+  Optional<String> commit(
+      String group, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit)
+      throws InterruptedException;
+
+  /** Writes an abort marker into one partition. */
+  Optional<String> abort(OpenTransaction transaction, Duration timeLimit)
+      throws InterruptedException;
+
+  /** Has the coordinator abort a transaction in all its partitions, and fence its producer. */
+  Optional<String> fence(String transactionalId, Duration timeLimit) throws InterruptedException;
+}

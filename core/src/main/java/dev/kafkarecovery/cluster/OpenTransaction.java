@@ -1,0 +1,56 @@
+package dev.kafkarecovery.cluster;
+
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * A transaction without an end marker in a leader's log.
+ *
+ * @param lastWriteMs the timestamp of its producer's last record
+ * @param coordinator what a coordinator has for this producer ID; known and empty if none has it
+ */
+public record OpenTransaction(
+    TopicPartition id,
+    long producerId,
+    int producerEpoch,
+    int coordinatorEpoch,
+    long startOffset,
+    long lastWriteMs,
+    Observed<Optional<Coordinated>> coordinator) {
+  /**
+   * The coordinator's state of a transactional ID.
+   *
+   * @param state Kafka's name, such as {@code Ongoing} or {@code CompleteCommit}
+   */
+  public record Coordinated(
+      String transactionalId,
+      String state,
+      int producerEpoch,
+      long startedMs,
+      int timeoutMs,
+      Set<TopicPartition> partitions) {
+    public boolean ongoing() {
+      return state.equals("Ongoing");
+    }
+
+    public boolean finished() {
+      return Set.of("Empty", "CompleteCommit", "CompleteAbort", "Dead").contains(state);
+    }
+  }
+
+  /** What tells it from every other transaction. */
+  public record Key(TopicPartition id, long producerId, long startOffset) {}
+
+  public Key key() {
+    return new Key(id, producerId, startOffset);
+  }
+
+  public Optional<Coordinated> coordinated() {
+    return coordinator.asOptional().flatMap(found -> found);
+  }
+
+  public OpenTransaction with(Observed<Optional<Coordinated>> found) {
+    return new OpenTransaction(
+        id, producerId, producerEpoch, coordinatorEpoch, startOffset, lastWriteMs, found);
+  }
+}

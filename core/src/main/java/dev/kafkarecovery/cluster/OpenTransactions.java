@@ -1,0 +1,16 @@
+package dev.kafkarecovery.cluster;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The transactions that were open both before and after their coordinators were asked.
+ *
+ * @param unavailable partitions of {@code __transaction_state} whose coordinator did not answer
+ * @param unread partitions whose producers could not be read, and why
+ */
+public record OpenTransactions(
+    List<OpenTransaction> open,
+    Set<TopicPartition> unavailable,
+    Map<TopicPartition, String> unread) {}

@@ -1,0 +1,70 @@
+package dev.kafkarecovery.cluster;
+
+import java.util.List;
+import java.util.OptionalInt;
+
+/**
+ * A partition as its producers and consumers find it.
+ *
+ * @param leader -1 if there is none
+ * @param down replicas whose broker or log directory is offline
+ * @param minIsr the leader's {@code min.insync.replicas}; empty if it was not read
+ * @param capped whether the leader caps that at the replica count, as Kafka does from 3.7
+ */
+public record PartitionHealth(
+    TopicPartition id,
+    String topicId,
+    int leader,
+    int leaderEpoch,
+    List<Integer> replicas,
+    List<Integer> isr,
+    List<Integer> down,
+    Reassignment reassignment,
+    OptionalInt minIsr,
+    boolean capped,
+    Service service) {
+  /** What the leader answered. */
+  public enum Service {
+    OFFLINE,
+    /** The leader was not asked, or did not answer as the leader. */
+    UNKNOWN,
+    READABLE,
+    /** The last stable offset is before the log end, so a transaction may be open. */
+    UNSTABLE,
+    /** The high watermark has not reached the start of the leader's epoch. */
+    STALLED
+  }
+
+  public boolean offline() {
+    return service == Service.OFFLINE;
+  }
+
+  public boolean served() {
+    return service != Service.OFFLINE && service != Service.UNKNOWN;
+  }
+
+  /** Whether {@code acks=all} writes are known to be refused by its leader. */
+  public boolean belowMinIsr() {
+    return !offline() && minIsr.isPresent() && !satisfies(minIsr.getAsInt());
+  }
+
+  /** Whether the ISR is large enough for this value of {@code min.insync.replicas}. */
+  public boolean satisfies(int minimum) {
+    return isr.size() >= (capped ? Math.min(minimum, replicas.size()) : minimum);
+  }
+
+  /** The replicas once the reassignment in flight, if any, has completed. */
+  public List<Integer> target() {
+    return replicas.stream().filter(broker -> !reassignment.removing().contains(broker)).toList();
+  }
+
+  public PartitionHealth with(Reassignment inFlight) {
+    return new PartitionHealth(
+        id, topicId, leader, leaderEpoch, replicas, isr, down, inFlight, minIsr, capped, service);
+  }
+
+  public PartitionHealth answered(OptionalInt minimum, boolean caps, Service answer) {
+    return new PartitionHealth(
+        id, topicId, leader, leaderEpoch, replicas, isr, down, reassignment, minimum, caps, answer);
+  }
+}

@@ -1,0 +1,114 @@
+package dev.kafkarecovery.kafka;
+
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AdminClientConfig;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.KafkaFuture;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.errors.AuthorizationException;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
+
+/** Kafka's admin client, created at its first use. */
+final class AdminCalls implements AutoCloseable {
+  private final ClientSettings settings;
+  private final BrokerClient brokers;
+  private @Nullable Admin admin;
+
+  AdminCalls(ClientSettings settings, BrokerClient brokers) {
+    this.settings = settings;
+    this.brokers = brokers;
+  }
+
+  synchronized Admin admin() {
+    if (admin == null) {
+      Map<String, Object> config = new HashMap<>(settings.config().originals());
+      List<Node> known = brokers.candidates();
+      List<Node> live = known.stream().filter(node -> node.id() >= 0).toList();
+      config.put(
+          AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
+          (live.isEmpty() ? known : live)
+              .stream().map(node -> Utils.formatAddress(node.host(), node.port())).toList());
+      // A frozen broker must leave time to ask another one.
+      config.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, 4_000);
+      config.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 30_000);
+      config.put(AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
+      try {
+        admin = Admin.create(config);
+      } catch (KafkaException e) {
+        throw new ClusterException(
+            ClusterException.Kind.CONNECTION,
+            "cannot create an admin client; --verbose shows the cause",
+            e);
+      }
+    }
+    return admin;
+  }
+
+  static int millis(Deadline deadline) {
+    return (int) Math.max(1, deadline.remainingMs());
+  }
+
+  static <T> Observed<T> await(KafkaFuture<T> future, Deadline deadline)
+      throws InterruptedException {
+    try {
+      // After the call's own timeout, so that partial results arrive.
+      return Observed.known(future.get(deadline.remainingMs() + 500, TimeUnit.MILLISECONDS));
+    } catch (TimeoutException e) {
+      return Observed.unknown(
+          Observed.Reason.NOT_RESPONDING, "no response within " + deadline.allowedText());
+    } catch (ExecutionException e) {
+      Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      return Observed.unknown(
+          cause instanceof AuthorizationException
+              ? Observed.Reason.NOT_AUTHORIZED
+              : Observed.Reason.FAILED,
+          describe(cause));
+    }
+  }
+
+  /** The error of a change that needs this permission; empty if it was accepted. */
+  static Optional<String> error(KafkaFuture<Void> change, String permission, Deadline deadline)
+      throws InterruptedException {
+    return await(change.thenApply(done -> true), deadline)
+        .why()
+        .map(
+            why ->
+                why.reason() == Observed.Reason.NOT_AUTHORIZED
+                    ? "missing " + permission
+                    : why.detail());
+  }
+
+  static String describe(Throwable failure) {
+    Errors error = Errors.forException(failure);
+    return switch (error) {
+      case UNKNOWN_SERVER_ERROR, INVALID_CONFIG, INVALID_REQUEST, POLICY_VIOLATION ->
+          error.name() + ": " + failure.getMessage();
+      default -> error.name();
+    };
+  }
+
+  static org.apache.kafka.common.TopicPartition toKafka(TopicPartition id) {
+    return new org.apache.kafka.common.TopicPartition(id.topic(), id.partition());
+  }
+
+  @Override
+  public synchronized void close() {
+    if (admin != null) {
+      admin.close(Duration.ZERO);
+    }
+  }
+}

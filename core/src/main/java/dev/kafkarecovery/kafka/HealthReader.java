@@ -1,0 +1,176 @@
+package dev.kafkarecovery.kafka;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.PartitionHealth.Service;
+import dev.kafkarecovery.cluster.Reassignment;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.protocol.Errors;
+
+/** Reads the state of partitions from the metadata, the controller and the leaders. */
+record HealthReader(
+    Cluster cluster, BrokerClient brokers, Supplier<List<Node>> candidates, Duration timeLimit) {
+  /** Empty for all topics. */
+  ClusterHealth assignments(Optional<Set<String>> topics) throws InterruptedException {
+    // Also finds a broker whose metadata is current.
+    ClusterSnapshot seen = cluster.snapshot(Targets.of(Set.of()), timeLimit);
+    Deadline deadline = Deadline.after(timeLimit);
+    MetadataResponseData metadata =
+        brokers.askAny(
+            candidates.get(),
+            broker -> new MetadataReader(broker, deadline).metadata(topics),
+            deadline);
+    List<Gap> gaps = new ArrayList<>(seen.gaps());
+    gaps.removeIf(
+        gap ->
+            Set.of(Gap.Kind.KEEP_DOWN, Gap.Kind.LOG_DIRS, Gap.Kind.LOG_FILE, Gap.Kind.PROGRESS)
+                .contains(gap.kind()));
+    List<String> unknown = new ArrayList<>();
+    Map<Integer, Broker> all = new TreeMap<>();
+    seen.brokers().forEach(broker -> all.put(broker.id(), broker));
+    List<PartitionHealth> found = new ArrayList<>();
+    Map<List<Integer>, List<Integer>> shared = new HashMap<>();
+    for (var topic : metadata.topics()) {
+      String name = String.valueOf(topic.name());
+      String topicId = topic.topicId().toString();
+      Errors error = Errors.forCode(topic.errorCode());
+      if (error == Errors.TOPIC_AUTHORIZATION_FAILED) {
+        gaps.add(new Gap(Gap.Kind.TOPIC, name, ""));
+      } else if (error != Errors.NONE && error != Errors.UNKNOWN_TOPIC_OR_PARTITION) {
+        unknown.add("Topic %s could not be described (%s).".formatted(name, error.name()));
+      }
+      for (var one : topic.partitions()) {
+        boolean offline = one.leaderId() < 0 && one.errorCode() != Errors.LISTENER_NOT_FOUND.code();
+        found.add(
+            new PartitionHealth(
+                new TopicPartition(name, one.partitionIndex()),
+                topicId,
+                one.leaderId(),
+                one.leaderEpoch(),
+                shared.computeIfAbsent(one.replicaNodes(), List::copyOf),
+                shared.computeIfAbsent(one.isrNodes(), List::copyOf),
+                shared.computeIfAbsent(one.offlineReplicas(), List::copyOf),
+                Reassignment.NONE,
+                OptionalInt.empty(),
+                /* capped= */ true,
+                offline ? Service.OFFLINE : Service.UNKNOWN));
+      }
+    }
+    shared.keySet().stream()
+        .flatMap(List::stream)
+        .forEach(id -> all.putIfAbsent(id, new Broker(id, "", 0, "", Broker.State.NOT_LIVE)));
+    found.sort(Comparator.comparing(PartitionHealth::id));
+    Map<TopicPartition, PartitionHealth> partitions = new LinkedHashMap<>();
+    found.forEach(one -> partitions.put(one.id(), one));
+    boolean listed = !seen.has(Gap.Kind.CONTROLLER);
+    if (listed) {
+      // A reassignment completes when all replicas are in sync, so only the others can have one.
+      var inFlight =
+          cluster.reassignments(
+              found.stream()
+                  .filter(one -> one.offline() || one.isr().size() < one.replicas().size())
+                  .map(PartitionHealth::id)
+                  .collect(Collectors.toSet()),
+              timeLimit);
+      inFlight
+          .asOptional()
+          .ifPresent(
+              moves ->
+                  moves.forEach(
+                      (id, move) ->
+                          partitions.computeIfPresent(id, (same, one) -> one.with(move))));
+      inFlight
+          .why()
+          .ifPresent(
+              why ->
+                  unknown.add("Reassignments could not be listed (%s).".formatted(why.detail())));
+      listed = inFlight.isKnown();
+    }
+    return new ClusterHealth(
+        new ClusterSnapshot(
+            seen.clusterId(),
+            seen.takenAt(),
+            List.copyOf(all.values()),
+            found.size(),
+            List.of(),
+            gaps,
+            seen.quorum()),
+        partitions,
+        listed,
+        seen.brokers().stream()
+            .filter(one -> one.live() && !one.serving())
+            .map(Broker::id)
+            .collect(Collectors.toSet()),
+        unknown);
+  }
+
+  /** Asks every live broker: one that only follows can block writes too. */
+  ClusterHealth withLeaders(ClusterHealth health, CompletableFuture<Optional<Gap>> hiddenTopics)
+      throws InterruptedException {
+    Map<Integer, List<PartitionHealth>> led =
+        health.partitions().values().stream()
+            .collect(Collectors.groupingBy(PartitionHealth::leader));
+    Deadline deadline = Deadline.after(timeLimit);
+    Map<TopicPartition, PartitionHealth> partitions = new LinkedHashMap<>(health.partitions());
+    Set<Integer> silent = new TreeSet<>(health.silent());
+    List<String> unknown = new ArrayList<>(health.unknown());
+    brokers
+        .askAll(
+            new Leaders(brokers, health).nodes(),
+            id ->
+                broker ->
+                    new LeaderReader(broker, deadline).describe(led.getOrDefault(id, List.of())),
+            deadline)
+        .forEach(
+            (id, answer) -> {
+              answer
+                  .asOptional()
+                  .ifPresent(described -> described.forEach(one -> partitions.put(one.id(), one)));
+              answer
+                  .why()
+                  .ifPresent(
+                      why -> {
+                        silent.add(id);
+                        unknown.add("Broker %d did not respond (%s).".formatted(id, why.detail()));
+                      });
+            });
+    ClusterSnapshot seen = health.cluster();
+    List<Gap> gaps = Stream.concat(seen.gaps().stream(), hiddenTopics.join().stream()).toList();
+    return new ClusterHealth(
+        new ClusterSnapshot(
+            seen.clusterId(),
+            seen.takenAt(),
+            seen.brokers(),
+            seen.totalPartitions(),
+            List.of(),
+            gaps,
+            seen.quorum()),
+        partitions,
+        health.reassignmentsKnown(),
+        silent,
+        unknown);
+  }
+}

@@ -1,0 +1,227 @@
+package dev.kafkarecovery.kafka;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterRepairs;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.DiskUsage;
+import dev.kafkarecovery.cluster.GroupCommit;
+import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.OpenTransaction;
+import dev.kafkarecovery.cluster.OpenTransactions;
+import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.AbortTransactionOptions;
+import org.apache.kafka.clients.admin.AbortTransactionSpec;
+import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.FenceProducersOptions;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+
+/**
+ * The repairs of a real cluster. It has its own connections, so that it never delays an election.
+ */
+final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
+  private final Cluster cluster;
+  private final BrokerClient known;
+  private final BrokerClient brokers;
+  private final HiddenTopics hiddenTopics;
+  private final AdminCalls calls;
+
+  /**
+   * @param known the cluster's own client, which tracks the live brokers
+   */
+  KafkaRepairs(
+      Cluster cluster, ClientSettings settings, BrokerClient known, HiddenTopics hiddenTopics) {
+    this.cluster = cluster;
+    this.known = known;
+    this.hiddenTopics = hiddenTopics;
+    brokers = new BrokerClient(settings);
+    calls = new AdminCalls(settings, known);
+  }
+
+  @Override
+  public ClusterHealth health(Duration timeLimit) throws InterruptedException {
+    HealthReader reader = new HealthReader(cluster, brokers, known::candidates, timeLimit);
+    ClusterHealth health = reader.assignments(Optional.empty());
+    ClusterSnapshot seen = health.cluster();
+    var metadata =
+        new MetadataReader.ClusterMetadata(
+            seen.clusterId(),
+            -1,
+            seen.brokers().stream().collect(Collectors.toMap(Broker::id, one -> one)),
+            seen.totalPartitions(),
+            List.of(),
+            health.partitions().keySet().stream()
+                .map(TopicPartition::topic)
+                .collect(Collectors.toSet()),
+            List.of(),
+            known.candidates().get(0),
+            leader -> List.of());
+    return reader.withLeaders(
+        health,
+        seen.gaps().isEmpty()
+            ? hiddenTopics.gap(metadata, /* renew= */ false)
+            : CompletableFuture.completedFuture(Optional.empty()));
+  }
+
+  @Override
+  public ClusterHealth assignments(Set<String> topics, Duration timeLimit)
+      throws InterruptedException {
+    return new HealthReader(cluster, brokers, known::candidates, timeLimit)
+        .assignments(Optional.of(topics));
+  }
+
+  @Override
+  public Map<String, Integer> minIsr(Set<String> topics, Duration timeLimit)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    return known.askAny(broker -> new LeaderReader(broker, deadline).minIsr(topics), deadline);
+  }
+
+  @Override
+  public ConsumerGroups groups(ClusterHealth health, Duration timeLimit)
+      throws InterruptedException {
+    return new GroupReader(new Leaders(brokers, health), calls, timeLimit).read();
+  }
+
+  @Override
+  public Map<TopicPartition, LeaderLog> logs(
+      ClusterHealth health, Map<TopicPartition, Set<Integer>> epochs, Duration timeLimit)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    Map<TopicPartition, LeaderLog> logs = new HashMap<>();
+    new Leaders(brokers, health)
+        .ask(
+            epochs.keySet(),
+            (broker, led) -> new LeaderReader(broker, deadline).logs(led, epochs),
+            deadline)
+        .forEach(reply -> reply.value().asOptional().ifPresent(logs::putAll));
+    return logs;
+  }
+
+  @Override
+  public OpenTransactions transactions(
+      ClusterHealth health, Set<TopicPartition> partitions, Duration timeLimit)
+      throws InterruptedException {
+    return new TransactionReader(new Leaders(brokers, health), timeLimit).read(partitions);
+  }
+
+  @Override
+  public Map<Integer, DiskUsage> disks(
+      ClusterHealth health, Set<TopicPartition> partitions, Duration timeLimit)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    Map<Integer, DiskUsage> disks = new TreeMap<>();
+    brokers
+        .askAll(
+            new Leaders(brokers, health).nodes(),
+            id -> broker -> BrokerStorage.readByName(broker, partitions, deadline),
+            deadline)
+        .forEach(
+            (id, answer) ->
+                answer
+                    .asOptional()
+                    .ifPresent(
+                        storage ->
+                            disks.put(
+                                id,
+                                new DiskUsage(
+                                    storage.directories(),
+                                    storage.replicas().entrySet().stream()
+                                        .collect(
+                                            Collectors.toMap(
+                                                Map.Entry::getKey,
+                                                one -> one.getValue().sizeBytes()))))));
+    return disks;
+  }
+
+  @Override
+  public Map<SettingKey, Observed<Optional<String>>> settings(
+      Set<SettingKey> keys, Duration timeLimit) throws InterruptedException {
+    return new DynamicSettings(calls, timeLimit).read(keys);
+  }
+
+  @Override
+  public Map<SettingKey, String> configure(
+      Map<SettingKey, Optional<String>> values, Duration timeLimit) throws InterruptedException {
+    return new DynamicSettings(calls, timeLimit).write(values);
+  }
+
+  @Override
+  public Optional<String> commit(
+      String group, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    var wanted =
+        offsets.entrySet().stream()
+            .collect(
+                Collectors.toMap(
+                    one -> AdminCalls.toKafka(one.getKey()),
+                    one ->
+                        new OffsetAndMetadata(one.getValue().offset(), one.getValue().metadata())));
+    return AdminCalls.error(
+        calls
+            .admin()
+            .alterConsumerGroupOffsets(
+                group,
+                wanted,
+                new AlterConsumerGroupOffsetsOptions().timeoutMs(AdminCalls.millis(deadline)))
+            .all(),
+        "READ permission on the group or its topics",
+        deadline);
+  }
+
+  @Override
+  public Optional<String> abort(OpenTransaction transaction, Duration timeLimit)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    // The coordinator epoch is -1 until a producer's first marker.
+    var spec =
+        new AbortTransactionSpec(
+            AdminCalls.toKafka(transaction.id()),
+            transaction.producerId(),
+            (short) transaction.producerEpoch(),
+            Math.max(0, transaction.coordinatorEpoch()));
+    return AdminCalls.error(
+        calls
+            .admin()
+            .abortTransaction(
+                spec, new AbortTransactionOptions().timeoutMs(AdminCalls.millis(deadline)))
+            .all(),
+        "ALTER permission on the cluster (CLUSTER_ACTION before Kafka 3.8)",
+        deadline);
+  }
+
+  @Override
+  public Optional<String> fence(String transactionalId, Duration timeLimit)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    return AdminCalls.error(
+        calls
+            .admin()
+            .fenceProducers(
+                List.of(transactionalId),
+                new FenceProducersOptions().timeoutMs(AdminCalls.millis(deadline)))
+            .all(),
+        "WRITE permission on the transactional ID",
+        deadline);
+  }
+
+  @Override
+  public void close() {
+    calls.close();
+    brokers.close();
+  }
+}

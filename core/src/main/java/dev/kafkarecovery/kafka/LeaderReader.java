@@ -1,0 +1,223 @@
+package dev.kafkarecovery.kafka;
+
+import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.PartitionHealth.Service;
+import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.Chunks;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.IsolationLevel;
+import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.message.DescribeConfigsRequestData;
+import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.ListOffsetsRequestData;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsPartition;
+import org.apache.kafka.common.message.ListOffsetsRequestData.ListOffsetsTopic;
+import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderPartition;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopic;
+import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopicCollection;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
+import org.apache.kafka.common.requests.DescribeConfigsRequest;
+import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
+import org.apache.kafka.common.requests.ListOffsetsResponse;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochRequest;
+import org.apache.kafka.common.requests.OffsetsForLeaderEpochResponse;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Asks one broker about the partitions that it leads. The admin client cannot do this: it retries
+ * the errors that matter here, has no epoch lookup, and fetches every key of a configuration.
+ */
+final class LeaderReader {
+  private static final int PER_REQUEST = 5_000;
+
+  /** The Fetch version of Kafka 3.7, which began to cap the minimum ISR at the replica count. */
+  private static final int CAPPING_FETCH = 16;
+
+  private final BrokerConnection broker;
+  private final Deadline deadline;
+
+  LeaderReader(BrokerConnection broker, Deadline deadline) {
+    this.broker = broker;
+    this.deadline = deadline;
+  }
+
+  List<PartitionHealth> describe(List<PartitionHealth> led)
+      throws BrokerException, InterruptedException {
+    var fetch =
+        broker
+            .send(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class, deadline)
+            .apiVersion(ApiKeys.FETCH.id);
+    boolean capped = fetch != null && fetch.maxVersion() >= CAPPING_FETCH;
+    Map<String, Integer> minIsr =
+        minIsr(led.stream().map(one -> one.id().topic()).collect(Collectors.toSet()));
+    List<PartitionHealth> described = new ArrayList<>();
+    for (List<PartitionHealth> chunk : Chunks.of(led, PER_REQUEST)) {
+      List<TopicPartition> ids = chunk.stream().map(PartitionHealth::id).toList();
+      // The log end first, so that a later write does not look like an open transaction.
+      var ends = offsets(ids, Requests.DEBUGGING_REPLICA, ListOffsetsRequest.LATEST_TIMESTAMP);
+      var stable =
+          offsets(ids, ListOffsetsRequest.CONSUMER_REPLICA_ID, ListOffsetsRequest.LATEST_TIMESTAMP);
+      for (PartitionHealth one : chunk) {
+        Integer minimum = minIsr.get(one.id().topic());
+        described.add(
+            one.answered(
+                minimum == null ? OptionalInt.empty() : OptionalInt.of(minimum),
+                capped,
+                service(ends.get(one.id()), stable.get(one.id()))));
+      }
+    }
+    return described;
+  }
+
+  private static Service service(
+      @Nullable ListOffsetsPartitionResponse end, @Nullable ListOffsetsPartitionResponse stable) {
+    if (end == null || stable == null || end.errorCode() != Errors.NONE.code()) {
+      return Service.UNKNOWN;
+    }
+    return switch (Errors.forCode(stable.errorCode())) {
+      case NONE -> stable.offset() >= end.offset() ? Service.READABLE : Service.UNSTABLE;
+      case OFFSET_NOT_AVAILABLE -> Service.STALLED;
+      default -> Service.UNKNOWN;
+    };
+  }
+
+  Map<String, Integer> minIsr(Set<String> topics) throws BrokerException, InterruptedException {
+    Map<String, Integer> found = new HashMap<>();
+    for (List<String> chunk : Chunks.of(topics, PER_REQUEST)) {
+      var request = new DescribeConfigsRequestData();
+      chunk.forEach(
+          topic ->
+              request
+                  .resources()
+                  .add(
+                      new DescribeConfigsResource()
+                          .setResourceType(ConfigResource.Type.TOPIC.id())
+                          .setResourceName(topic)
+                          .setConfigurationKeys(List.of(SettingKey.MIN_ISR))));
+      for (var topic :
+          broker
+              .send(
+                  new DescribeConfigsRequest.Builder(request),
+                  DescribeConfigsResponse.class,
+                  deadline)
+              .data()
+              .results()) {
+        topic.configs().stream()
+            .filter(config -> config.name().equals(SettingKey.MIN_ISR) && config.value() != null)
+            .forEach(
+                config -> found.put(topic.resourceName(), Integer.valueOf(config.value().strip())));
+      }
+    }
+    return found;
+  }
+
+  Map<TopicPartition, LeaderLog> logs(
+      List<TopicPartition> ids, Map<TopicPartition, Set<Integer>> epochs)
+      throws BrokerException, InterruptedException {
+    Map<TopicPartition, LeaderLog> logs = new HashMap<>();
+    for (List<TopicPartition> chunk : Chunks.of(ids, PER_REQUEST)) {
+      var ends = offsets(chunk, Requests.DEBUGGING_REPLICA, ListOffsetsRequest.LATEST_TIMESTAMP);
+      // Only a leader answers this one.
+      var starts =
+          offsets(
+              chunk, ListOffsetsRequest.CONSUMER_REPLICA_ID, ListOffsetsRequest.EARLIEST_TIMESTAMP);
+      Map<TopicPartition, Iterator<Integer>> open = new HashMap<>();
+      for (TopicPartition id : chunk) {
+        var start = starts.get(id);
+        var end = ends.get(id);
+        if (start != null
+            && end != null
+            && start.errorCode() == Errors.NONE.code()
+            && end.errorCode() == Errors.NONE.code()) {
+          logs.put(id, new LeaderLog(start.offset(), end.offset(), new HashMap<>()));
+          open.put(id, epochs.getOrDefault(id, Set.of()).iterator());
+        }
+      }
+      // A request takes one epoch for each partition.
+      while (open.values().stream().anyMatch(Iterator::hasNext)) {
+        Map<TopicPartition, Integer> round = new HashMap<>();
+        open.values().removeIf(left -> !left.hasNext());
+        open.forEach((id, left) -> round.put(id, left.next()));
+        lookUp(round, logs);
+      }
+    }
+    return logs;
+  }
+
+  private void lookUp(Map<TopicPartition, Integer> epochs, Map<TopicPartition, LeaderLog> logs)
+      throws BrokerException, InterruptedException {
+    Map<String, OffsetForLeaderTopic> topics = new HashMap<>();
+    epochs.forEach(
+        (id, epoch) ->
+            topics
+                .computeIfAbsent(id.topic(), name -> new OffsetForLeaderTopic().setTopic(name))
+                .partitions()
+                .add(
+                    new OffsetForLeaderPartition()
+                        .setPartition(id.partition())
+                        .setLeaderEpoch(epoch)));
+    var request =
+        OffsetsForLeaderEpochRequest.Builder.forConsumer(
+            new OffsetForLeaderTopicCollection(topics.values().iterator()));
+    for (var topic :
+        broker.send(request, OffsetsForLeaderEpochResponse.class, deadline).data().topics()) {
+      for (var one : topic.partitions()) {
+        TopicPartition id = new TopicPartition(topic.topic(), one.partition());
+        LeaderLog log = logs.get(id);
+        if (one.errorCode() != Errors.NONE.code()) {
+          logs.remove(id);
+        } else if (log != null && one.endOffset() >= 0) {
+          log.epochs()
+              .put(
+                  Objects.requireNonNull(epochs.get(id)),
+                  new EpochEnd(one.leaderEpoch(), one.endOffset()));
+        }
+      }
+    }
+  }
+
+  private Map<TopicPartition, ListOffsetsPartitionResponse> offsets(
+      List<TopicPartition> ids, int replica, long timestamp)
+      throws BrokerException, InterruptedException {
+    Map<String, ListOffsetsTopic> topics = new HashMap<>();
+    ids.forEach(
+        id ->
+            topics
+                .computeIfAbsent(id.topic(), name -> new ListOffsetsTopic().setName(name))
+                .partitions()
+                .add(
+                    new ListOffsetsPartition()
+                        .setPartitionIndex(id.partition())
+                        .setTimestamp(timestamp)));
+    // Brokers apply the isolation level to consumers only.
+    var request =
+        new ListOffsetsRequestData()
+            .setReplicaId(replica)
+            .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
+            .setTopics(List.copyOf(topics.values()));
+    Map<TopicPartition, ListOffsetsPartitionResponse> answers = new HashMap<>();
+    for (var topic :
+        broker.send(Requests.of(request), ListOffsetsResponse.class, deadline).topics()) {
+      topic
+          .partitions()
+          .forEach(one -> answers.put(new TopicPartition(topic.name(), one.partitionIndex()), one));
+    }
+    return answers;
+  }
+}

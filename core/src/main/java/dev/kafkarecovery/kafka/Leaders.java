@@ -1,0 +1,80 @@
+package dev.kafkarecovery.kafka;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.Node;
+
+/** Puts one question to the leaders of partitions, all at once. */
+record Leaders(BrokerClient brokers, ClusterHealth health) {
+  /** A question about the partitions that one broker leads. */
+  interface Question<T> {
+    T ask(BrokerConnection broker, List<TopicPartition> led)
+        throws BrokerException, InterruptedException;
+  }
+
+  /** One broker's answer. */
+  record Reply<T>(List<TopicPartition> led, Observed<T> value) {}
+
+  /** The live brokers that are not known to be silent. */
+  Map<Integer, Node> nodes() {
+    Map<Integer, Node> nodes = new TreeMap<>();
+    health.cluster().brokers().stream()
+        .filter(one -> one.live() && !health.silent().contains(one.id()))
+        .forEach(one -> nodes.put(one.id(), new Node(one.id(), one.host(), one.port())));
+    return nodes;
+  }
+
+  /** Every partition is in one reply, also if it has no leader to ask. */
+  <T> List<Reply<T>> ask(Collection<TopicPartition> ids, Question<T> question, Deadline deadline)
+      throws InterruptedException {
+    Map<Integer, List<TopicPartition>> led =
+        ids.stream()
+            .collect(
+                Collectors.groupingBy(
+                    id -> health.partition(id).map(PartitionHealth::leader).orElse(-1)));
+    Map<Integer, Node> nodes = nodes();
+    nodes.keySet().retainAll(led.keySet());
+    Map<Integer, Observed<T>> answers =
+        brokers.askAll(
+            nodes, id -> broker -> question.ask(broker, led.getOrDefault(id, List.of())), deadline);
+    List<Reply<T>> replies = new ArrayList<>();
+    led.forEach(
+        (id, own) ->
+            replies.add(
+                new Reply<>(
+                    own,
+                    answers.getOrDefault(
+                        id, Observed.unknown(Observed.Reason.NOT_LIVE, "no leader responds")))));
+    return replies;
+  }
+
+  /**
+   * An unused group or transactional ID for each of these partitions of an internal topic. Asking
+   * about it shows whether the coordinator has loaded that partition; an empty listing does not.
+   */
+  Map<String, TopicPartition> probes(List<TopicPartition> ids) {
+    String topic = ids.get(0).topic();
+    int count = health.topic(topic).size();
+    Set<TopicPartition> left = new HashSet<>(ids);
+    Map<String, TopicPartition> probes = new HashMap<>();
+    for (int n = 0; !left.isEmpty(); n++) {
+      String name = "kafka-recovery-console.check-" + n;
+      TopicPartition id = new TopicPartition(topic, ClusterHealth.coordinatorIndex(name, count));
+      if (left.remove(id)) {
+        probes.put(name, id);
+      }
+    }
+    return probes;
+  }
+}

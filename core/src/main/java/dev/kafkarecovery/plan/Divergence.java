@@ -1,0 +1,105 @@
+package dev.kafkarecovery.plan;
+
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/**
+ * Where other histories of a partition part from the log of its new leader.
+ *
+ * @param epoch the leader epoch while it was offline; the new leader writes in later ones
+ * @param leaderEnd the new leader's log end at the election
+ * @param branches empty if no consumer can have read anything that the leader lacks
+ */
+public record Divergence(
+    TopicPartition id, String topicId, int epoch, long leaderEnd, List<Branch> branches) {
+  /**
+   * Offsets at which another log holds, or may hold, records that the leader lacks.
+   *
+   * @param to empty if that log was not read
+   * @param current whether consumers read this history last, rather than the leader's
+   */
+  public record Branch(long from, OptionalLong to, boolean current) {
+    public static Branch unread(long from) {
+      return new Branch(from, OptionalLong.empty(), /* current= */ true);
+    }
+
+    public boolean holds(long committed) {
+      return from < committed && committed <= to.orElse(Long.MAX_VALUE);
+    }
+  }
+
+  /** For an unread leader the log end is a placeholder, which {@link #endingAt} corrects. */
+  public static Divergence of(PartitionState partition, int leader, DataLoss loss) {
+    Optional<ReplicaLog> kept = partition.log(leader);
+    long end = kept.map(ReplicaLog::endOffset).orElse(0L);
+    Set<Branch> branches = new LinkedHashSet<>();
+    for (Replica replica : partition.replicas()) {
+      if (replica.broker() != leader
+          && kept.isPresent()
+          && replica.log() instanceof Observed.Known<ReplicaLog> known) {
+        ReplicaLog other = known.value();
+        long from = Truncation.divergence(kept.get(), other).orElse(end);
+        if (from < other.endOffset()) {
+          branches.add(
+              new Branch(
+                  from,
+                  OptionalLong.of(other.endOffset()),
+                  kept.get().endsBefore(other.lastEpoch(), other.endOffset())));
+        }
+      }
+    }
+    if (loss.lost().isEmpty() || !loss.unreadBrokers().isEmpty()) {
+      // An unread log continues the newest one that was read.
+      branches.add(
+          Branch.unread(
+              branches.stream().filter(Branch::current).mapToLong(Branch::from).min().orElse(end)));
+    }
+    return new Divergence(
+        partition.id(), partition.topicId(), partition.leaderEpoch(), end, List.copyOf(branches));
+  }
+
+  /** Where a commit made before the election has to go; empty if no other history holds it. */
+  public OptionalLong rewindTo(long committed) {
+    OptionalLong from =
+        branches.stream().filter(branch -> branch.holds(committed)).mapToLong(Branch::from).min();
+    return from.isEmpty() && committed > leaderEnd && !branches.isEmpty()
+        ? OptionalLong.of(lowest())
+        : from;
+  }
+
+  /** Whether a commit made before the election cannot belong to the leader's history. */
+  public boolean invalidates(long committed) {
+    return committed > leaderEnd
+        || branches.stream().anyMatch(branch -> branch.current() && branch.holds(committed));
+  }
+
+  /** The first offset that differs in any history. */
+  public long lowest() {
+    return branches.stream().mapToLong(Branch::from).min().orElse(leaderEnd);
+  }
+
+  /** What holds if the present leader's log had this end; another end means another leader. */
+  public Divergence endingAt(long end) {
+    return end == leaderEnd || branches.isEmpty()
+        ? this
+        : new Divergence(id, topicId, epoch, end, List.of(Branch.unread(end)));
+  }
+
+  public Divergence with(Branch branch) {
+    return new Divergence(
+        id,
+        topicId,
+        epoch,
+        leaderEnd,
+        Stream.concat(branches.stream(), Stream.of(branch)).distinct().toList());
+  }
+}

@@ -1,0 +1,135 @@
+package dev.kafkarecovery.repair;
+
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.OpenTransaction;
+import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
+import dev.kafkarecovery.salvage.SalvagedEvidence;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * An open transaction at which {@code read_committed} consumers stop.
+ *
+ * @param marker how it ended in the salvaged history
+ */
+public record BlockingTransaction(
+    OpenTransaction open, Verdict verdict, Optional<SalvagedEvidence.Marker> marker) {
+  /** Kafka's default {@code transaction.max.timeout.ms}. */
+  private static final long LONGEST_MS = Duration.ofMinutes(15).toMillis();
+
+  /** Whether anything will end it. */
+  public enum Verdict {
+    /** No coordinator will write a marker for it. */
+    HANGING,
+    /** It had ended, and its coordinator was set back to before that. */
+    REOPENED,
+    /** Its producer may still commit it. */
+    ONGOING,
+    /** The coordinator is writing its markers. */
+    ENDING,
+    /** Its producer has another transaction with the same epoch, which an abort could hit. */
+    PRODUCER_ACTIVE,
+    UNKNOWN
+  }
+
+  /**
+   * Empty for a transaction that has nothing to do with the incident.
+   *
+   * @param spansElection whether it began before the present leader or coordinator took over
+   */
+  public static Optional<BlockingTransaction> of(
+      OpenTransaction open,
+      boolean spansElection,
+      Optional<SalvagedEvidence.Marker> marker,
+      Instant now) {
+    Verdict verdict = verdict(open, marker);
+    boolean old = spansElection || now.toEpochMilli() - open.lastWriteMs() > LONGEST_MS;
+    boolean blocks =
+        switch (verdict) {
+          case HANGING, REOPENED, PRODUCER_ACTIVE -> true;
+          case ONGOING, ENDING -> spansElection;
+          case UNKNOWN -> old;
+        };
+    if (verdict == Verdict.HANGING && open.coordinated().isEmpty() && !old) {
+      // A DENY rule hides a transactional ID without any sign.
+      return Optional.of(new BlockingTransaction(open, Verdict.UNKNOWN, marker));
+    }
+    return blocks ? Optional.of(new BlockingTransaction(open, verdict, marker)) : Optional.empty();
+  }
+
+  private static Verdict verdict(OpenTransaction open, Optional<SalvagedEvidence.Marker> marker) {
+    if (open.coordinated().isEmpty()) {
+      return open.coordinator().isKnown() ? Verdict.HANGING : Verdict.UNKNOWN;
+    }
+    Coordinated known = open.coordinated().get();
+    if (known.finished() || known.producerEpoch() < open.producerEpoch()) {
+      return Verdict.HANGING;
+    }
+    if (!known.partitions().contains(open.id())) {
+      return known.producerEpoch() > open.producerEpoch()
+          ? Verdict.HANGING
+          : Verdict.PRODUCER_ACTIVE;
+    }
+    if (!known.ongoing()) {
+      return Verdict.ENDING;
+    }
+    // The marker's timestamp is from another broker's clock, so only a newer epoch is a proof.
+    return marker.filter(end -> end.producerEpoch() > known.producerEpoch()).isPresent()
+        ? Verdict.REOPENED
+        : Verdict.ONGOING;
+  }
+
+  public boolean hanging() {
+    return verdict == Verdict.HANGING || verdict == Verdict.REOPENED;
+  }
+
+  /** Whether it is ended through its coordinator instead of by a marker from here. */
+  public boolean needsFencing() {
+    return verdict == Verdict.REOPENED || verdict == Verdict.ONGOING;
+  }
+
+  /** Its transactional ID, or else its producer ID. */
+  public String name() {
+    return open.coordinated()
+        .map(Coordinated::transactionalId)
+        .orElse("producer " + open.producerId());
+  }
+
+  /** What is known about how it ended before the election. */
+  public String outcome() {
+    if (marker.isPresent()) {
+      return marker.get().committed()
+          ? "it was COMMITTED (salvaged marker)"
+          : "it was aborted (salvaged marker)";
+    }
+    if (verdict == Verdict.ONGOING) {
+      return "its coordinator says Ongoing";
+    }
+    // The coordinator keeps only a producer's last transaction, which may be a later one.
+    return open.coordinated()
+        .map(
+            known ->
+                switch (known.state()) {
+                  case "CompleteCommit", "PrepareCommit" ->
+                      "its producer's last transaction was COMMITTED";
+                  case "CompleteAbort", "PrepareAbort" ->
+                      "its producer's last transaction was aborted";
+                  default -> "outcome unknown; its coordinator says " + known.state();
+                })
+        .orElseGet(
+            () ->
+                "outcome unknown; "
+                    + open.coordinator()
+                        .why()
+                        .map(Observed.Unknown::detail)
+                        .orElse("no coordinator lists it"));
+  }
+
+  public RepairResult planned() {
+    return RepairResult.planned(
+        needsFencing() ? RepairResult.Action.FENCE : RepairResult.Action.ABORT,
+        "%s on %s".formatted(name(), open.id()),
+        "from offset %d; %s".formatted(open.startOffset(), outcome()));
+  }
+}

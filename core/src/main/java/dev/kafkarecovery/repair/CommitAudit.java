@@ -1,0 +1,340 @@
+package dev.kafkarecovery.repair;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.ConsumerGroups.Group;
+import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.GroupCommit;
+import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.repair.RepairEvent.CommitSeen;
+import dev.kafkarecovery.repair.RepairHistory.Election;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds the commits that belong to a history that the leader lacks (docs/repair.md, "Offsets"). */
+public final class CommitAudit {
+  /** How the result of a rewind begins if the group committed again first. */
+  public static final String MOVED_ON = "the group moved on";
+
+  /** A group without members is taken not to have run so soon after the election. */
+  private static final Duration EARLY = Duration.ofSeconds(60);
+
+  private final ClusterHealth health;
+  private final RepairHistory history;
+  private final List<Rewind> rewinds = new ArrayList<>();
+  private final List<RepairEvent> evidence = new ArrayList<>();
+  private final Set<TopicPartition> unread = new TreeSet<>();
+
+  /**
+   * @param logs read after the commits, with the epochs of {@link #lookups}
+   */
+  public CommitAudit(
+      ClusterHealth health,
+      ConsumerGroups groups,
+      Map<TopicPartition, LeaderLog> logs,
+      RepairHistory history) {
+    this.health = health;
+    this.history = history;
+    Set<String> examined = new TreeSet<>();
+    for (Group group : groups.groups()) {
+      // A coordinator shows only the commits below its high watermark.
+      boolean current =
+          health
+              .coordinator(ClusterHealth.OFFSETS, group.name())
+              .filter(CommitAudit::stalled)
+              .isEmpty();
+      if (current) {
+        examined.add(group.name());
+      }
+      group
+          .commits()
+          .forEach(
+              (id, commit) ->
+                  health
+                      .partition(id)
+                      .filter(PartitionHealth::served)
+                      .ifPresent(
+                          partition -> {
+                            LeaderLog log = logs.get(id);
+                            if (log == null) {
+                              unread.add(id);
+                            } else {
+                              audit(group, commit, partition, log, current);
+                            }
+                          }));
+    }
+    boolean all =
+        groups.complete()
+            && health.reassignmentsKnown()
+            && health.cluster().gaps().isEmpty()
+            && health.topic(ClusterHealth.OFFSETS).stream().noneMatch(CommitAudit::stalled);
+    List<TopicPartition> fresh =
+        health
+            .where(
+                one ->
+                    one.served()
+                        && !unread.contains(one.id())
+                        && history.elections(one).stream()
+                            .anyMatch(
+                                election ->
+                                    !election.fullyExamined()
+                                        && (all
+                                            || !examined.stream().allMatch(election::examined))))
+            .stream()
+            .map(PartitionHealth::id)
+            .toList();
+    if (!fresh.isEmpty()) {
+      evidence.add(new RepairEvent.Examined(fresh, all ? Set.of() : examined, all));
+    }
+  }
+
+  private static boolean stalled(PartitionHealth partition) {
+    return partition.service() == PartitionHealth.Service.STALLED;
+  }
+
+  /** The partitions with commits, and the epochs whose ends are needed to judge them. */
+  public static Map<TopicPartition, Set<Integer>> lookups(
+      ClusterHealth health, ConsumerGroups groups, RepairHistory history) {
+    Map<TopicPartition, Set<Integer>> epochs = new HashMap<>();
+    for (Group group : groups.groups()) {
+      group
+          .commits()
+          .forEach(
+              (id, commit) ->
+                  health
+                      .partition(id)
+                      .filter(PartitionHealth::served)
+                      .ifPresent(
+                          partition -> {
+                            Set<Integer> wanted =
+                                epochs.computeIfAbsent(id, any -> new TreeSet<>());
+                            wanted.add(commit.epoch().orElse(partition.leaderEpoch() - 1));
+                            history
+                                .elections(partition)
+                                .forEach(election -> wanted.add(election.divergence().epoch()));
+                            wanted.removeIf(epoch -> epoch < 0);
+                          }));
+    }
+    return epochs;
+  }
+
+  /** What to journal before an election: the divergence, and the commits that are known. */
+  public static List<RepairEvent> before(Divergence divergence, Map<String, Long> committed) {
+    List<RepairEvent> events = new ArrayList<>(List.of(new RepairEvent.Diverged(divergence)));
+    committed.forEach(
+        (group, offset) ->
+            divergence
+                .rewindTo(offset)
+                .ifPresent(
+                    to ->
+                        events.add(
+                            new CommitSeen(
+                                group,
+                                divergence.id(),
+                                offset,
+                                to,
+                                divergence.epoch(),
+                                /* predates= */ true))));
+    if (!committed.isEmpty()) {
+      events.add(
+          new RepairEvent.Examined(
+              List.of(divergence.id()), new TreeSet<>(committed.keySet()), /* all= */ false));
+    }
+    return events;
+  }
+
+  public List<Rewind> rewinds() {
+    return rewinds;
+  }
+
+  /** What a later check could no longer find out, and so has to be journalled. */
+  public List<RepairEvent> evidence() {
+    return evidence;
+  }
+
+  /** Partitions with commits whose leader's log could not be read. */
+  public Set<TopicPartition> unread() {
+    return unread;
+  }
+
+  private void audit(
+      Group group, GroupCommit commit, PartitionHealth partition, LeaderLog log, boolean current) {
+    Optional<CommitSeen> earlier = history.seen(group.name(), partition.id());
+    Optional<CommitSeen> same = earlier.filter(seen -> seen.offset() == commit.offset());
+    Case judged = new Case(group, commit, partition, log, same);
+    Optional<Rewind> rewind =
+        judged
+            .verdict()
+            .filter(one -> one.to() < commit.offset())
+            .filter(
+                one ->
+                    one.certain() || !history.kept(group.name(), partition.id(), commit.offset()));
+    if (rewind.isPresent()) {
+      rewinds.add(rewind.get());
+      boolean predates = judged.predates || rewind.get().certain();
+      if (same.isEmpty() || (predates && !same.get().predates())) {
+        evidence.add(
+            new CommitSeen(
+                group.name(),
+                partition.id(),
+                commit.offset(),
+                rewind.get().to(),
+                judged.firstEpoch(),
+                predates));
+      }
+    } else if (earlier.isPresent() && current) {
+      CommitSeen seen = earlier.get();
+      evidence.add(new RepairEvent.CommitClosed(group.name(), partition.id(), Optional.empty()));
+      RepairResult planned =
+          Rewind.planned(group.name(), partition.id(), seen.offset(), seen.rewindTo());
+      if (commit.offset() <= seen.rewindTo()) {
+        evidence.add(
+            new RepairEvent.Reported(
+                planned.as(
+                    RepairResult.Status.NOT_NEEDED, "the group is at offset " + commit.offset())));
+      } else if (same.isEmpty()
+          && commit.epoch().isEmpty()
+          && (history.diverged(partition) || history.elections(partition).isEmpty())) {
+        evidence.add(
+            new RepairEvent.Reported(
+                planned.skipped(
+                    "%s to offset %d before it was rewound, and may have skipped offsets %d-%d"
+                        .formatted(
+                            MOVED_ON,
+                            commit.offset(),
+                            seen.rewindTo(),
+                            Math.min(seen.offset(), commit.offset()) - 1))));
+      }
+    }
+  }
+
+  /** One commit, with the elections that it may be older than. */
+  private final class Case {
+    private final Group group;
+    private final GroupCommit commit;
+    private final PartitionHealth partition;
+    private final LeaderLog log;
+    private final Optional<CommitSeen> seen;
+    private final boolean beyondEnd;
+    private final boolean journalled;
+    private final boolean predates;
+    private final List<Divergence> divergences;
+
+    Case(
+        Group group,
+        GroupCommit commit,
+        PartitionHealth partition,
+        LeaderLog log,
+        Optional<CommitSeen> seen) {
+      this.group = group;
+      this.commit = commit;
+      this.partition = partition;
+      this.log = log;
+      this.seen = seen;
+      beyondEnd = commit.offset() > log.endOffset();
+      List<Election> all = history.elections(partition);
+      int since = seen.map(CommitSeen::epoch).orElse(Integer.MAX_VALUE);
+      List<Election> open =
+          all.stream()
+              .filter(one -> !one.examined(group.name()) || one.divergence().epoch() >= since)
+              .toList();
+      if (open.isEmpty() && beyondEnd && !all.isEmpty()) {
+        open = List.of(all.get(all.size() - 1));
+      }
+      journalled = !all.isEmpty();
+      predates =
+          beyondEnd
+              || seen.map(CommitSeen::predates)
+                  .orElse(
+                      !group.active()
+                          && !open.isEmpty()
+                          && health.cluster().takenAt().isBefore(open.get(0).at().plus(EARLY)));
+      divergences =
+          open.stream()
+              .map(Election::divergence)
+              .map(
+                  one ->
+                      log.endOf(one.epoch()).map(end -> one.endingAt(end.endOffset())).orElse(one))
+              .toList();
+    }
+
+    int firstEpoch() {
+      return divergences.isEmpty()
+          ? seen.map(CommitSeen::epoch).orElse(partition.leaderEpoch() - 1)
+          : divergences.get(0).epoch();
+    }
+
+    Optional<Rewind> verdict() {
+      Optional<EpochEnd> end =
+          commit.epoch().isPresent() ? log.endOf(commit.epoch().getAsInt()) : Optional.empty();
+      return end.isPresent() ? byEpoch(commit.epoch().getAsInt(), end.get()) : byOffset();
+    }
+
+    private Optional<Rewind> byEpoch(int epoch, EpochEnd end) {
+      List<Divergence> later = divergences.stream().filter(one -> one.epoch() >= epoch).toList();
+      // If the leader lacks the epoch, its answer is only an upper bound.
+      long to =
+          end.epoch() == epoch
+              ? end.endOffset()
+              : Math.min(end.endOffset(), target(later).orElse(Long.MAX_VALUE));
+      boolean explained =
+          later.stream().anyMatch(one -> !one.branches().isEmpty() && one.lowest() <= to);
+      if (beyondEnd || explained || (divergences.isEmpty() && predates)) {
+        return rewind(
+            to, /* certain= */ true, /* estimated= */ !journalled && end.epoch() != epoch);
+      }
+      // Some clients keep committing an old epoch with valid offsets. One that tracks epochs goes
+      // back by itself while it runs.
+      return group.active() || (journalled && later.isEmpty())
+          ? Optional.empty()
+          : rewind(to, /* certain= */ false, /* estimated= */ false);
+    }
+
+    private Optional<Rewind> byOffset() {
+      OptionalLong to = target(divergences);
+      if (to.isPresent()) {
+        return rewind(
+            to.getAsLong(),
+            predates && divergences.stream().anyMatch(one -> one.invalidates(commit.offset())),
+            /* estimated= */ false);
+      }
+      if (seen.isPresent() && (beyondEnd || divergences.isEmpty())) {
+        return rewind(seen.get().rewindTo(), predates, /* estimated= */ true);
+      }
+      return beyondEnd
+          ? rewind(
+              log.endOf(partition.leaderEpoch() - 1)
+                  .map(EpochEnd::endOffset)
+                  .orElse(log.startOffset()),
+              /* certain= */ true,
+              /* estimated= */ true)
+          : Optional.empty();
+    }
+
+    private OptionalLong target(List<Divergence> among) {
+      return among.stream().flatMapToLong(one -> one.rewindTo(commit.offset()).stream()).min();
+    }
+
+    private Optional<Rewind> rewind(long to, boolean certain, boolean estimated) {
+      return Optional.of(
+          new Rewind(
+              group.name(),
+              group.active(),
+              partition.id(),
+              commit,
+              Math.max(log.startOffset(), Math.min(to, log.endOffset())),
+              certain,
+              estimated));
+    }
+  }
+}

@@ -1,0 +1,51 @@
+package dev.kafkarecovery.repair;
+
+import java.util.List;
+
+/**
+ * One row of a check.
+ *
+ * @param count of partitions, groups, transactions, settings or records
+ * @param subjects their names; for salvaged records, their directories
+ */
+public record Finding(Kind kind, long count, List<String> subjects) {
+  /** What a finding means for applications. */
+  public enum Severity {
+    BLOCKING,
+    UNKNOWN,
+    /** Applications work, but the recovery is not finished. */
+    PENDING,
+    /** Nothing can be done about it from here. */
+    NOTICE
+  }
+
+  /** In the order in which the repairs are safe. */
+  public enum Kind {
+    OFFLINE(Severity.BLOCKING),
+    INTERNAL_BELOW_MIN_ISR(Severity.BLOCKING),
+    COORDINATOR_UNAVAILABLE(Severity.BLOCKING),
+    GROUPS_WILL_SKIP(Severity.BLOCKING),
+    GROUPS_UNCERTAIN(Severity.UNKNOWN),
+    GROUPS_UNCHECKED(Severity.UNKNOWN),
+    BELOW_MIN_ISR(Severity.BLOCKING),
+    HIGH_WATERMARK_BEHIND(Severity.BLOCKING),
+    HANGING_TRANSACTIONS(Severity.BLOCKING),
+    OPEN_TRANSACTIONS(Severity.BLOCKING),
+    REPLICAS_OFFLINE(Severity.PENDING),
+    NOT_RESTORED(Severity.PENDING),
+    TEMPORARY_SETTINGS(Severity.PENDING),
+    UNKNOWN(Severity.UNKNOWN),
+    GROUPS_SET_BACK(Severity.NOTICE),
+    GROUPS_MOVED_ON(Severity.NOTICE);
+
+    private final Severity severity;
+
+    Kind(Severity severity) {
+      this.severity = severity;
+    }
+
+    public Severity severity() {
+      return severity;
+    }
+  }
+}

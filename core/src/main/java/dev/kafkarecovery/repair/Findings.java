@@ -1,0 +1,127 @@
+package dev.kafkarecovery.repair;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.repair.Finding.Kind;
+import dev.kafkarecovery.repair.Finding.Severity;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * What still keeps applications from working, and what is left to do.
+ *
+ * @param coordinators internal partitions that have a leader but no working coordinator
+ * @param unchecked groups whose type cannot be checked, with that type
+ * @param settings the temporary settings that are, or may be, in force
+ * @param notRestored salvaged records by directory
+ * @param setBack groups that lost commits, each with what is known about it
+ * @param movedOn groups that committed again before they could be rewound
+ * @param unknown what could not be checked, apart from the cluster's gaps
+ */
+public record Findings(
+    ClusterHealth health,
+    RepairHistory history,
+    Set<TopicPartition> coordinators,
+    List<Rewind> rewinds,
+    Map<String, String> unchecked,
+    List<BlockingTransaction> transactions,
+    List<RepairEvent.Setting> settings,
+    Map<Path, Long> notRestored,
+    Map<String, String> setBack,
+    List<RepairResult> movedOn,
+    List<String> unknown) {
+  /** In the order in which the repairs are safe. */
+  public List<Finding> rows() {
+    List<Finding> rows = new ArrayList<>();
+    for (Kind kind : Kind.values()) {
+      List<String> subjects = subjects(kind).map(String::valueOf).distinct().toList();
+      if (!subjects.isEmpty()) {
+        rows.add(
+            new Finding(
+                kind,
+                kind == Kind.NOT_RESTORED
+                    ? notRestored.values().stream().mapToLong(Long::longValue).sum()
+                    : subjects.size(),
+                subjects));
+      }
+    }
+    return rows;
+  }
+
+  private Stream<?> subjects(Kind kind) {
+    return switch (kind) {
+      case OFFLINE,
+          INTERNAL_BELOW_MIN_ISR,
+          BELOW_MIN_ISR,
+          HIGH_WATERMARK_BEHIND,
+          REPLICAS_OFFLINE ->
+          partitions(kind).stream().map(PartitionHealth::id);
+      case COORDINATOR_UNAVAILABLE -> coordinators.stream();
+      case GROUPS_WILL_SKIP, GROUPS_UNCERTAIN ->
+          rewinds(kind == Kind.GROUPS_WILL_SKIP).stream().map(Rewind::group);
+      case GROUPS_UNCHECKED -> unchecked.keySet().stream();
+      case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS ->
+          transactions(kind == Kind.HANGING_TRANSACTIONS).stream().map(BlockingTransaction::name);
+      case NOT_RESTORED -> notRestored.keySet().stream();
+      case TEMPORARY_SETTINGS -> settings.stream().map(RepairEvent.Setting::key);
+      case UNKNOWN ->
+          Stream.concat(
+              health.cluster().gaps().stream()
+                  .map(gap -> (gap.kind() + " " + gap.subject()).strip()),
+              unknown.stream());
+      case GROUPS_SET_BACK -> setBack.keySet().stream();
+      case GROUPS_MOVED_ON -> movedOn.stream().map(RepairResult::subject);
+    };
+  }
+
+  /** The partitions of a finding; none if it is about something else. */
+  public List<PartitionHealth> partitions(Kind kind) {
+    return health.where(
+        one ->
+            switch (kind) {
+              case OFFLINE -> one.offline();
+              case INTERNAL_BELOW_MIN_ISR -> one.belowMinIsr() && one.id().internal();
+              case BELOW_MIN_ISR -> one.belowMinIsr() && !one.id().internal();
+              case HIGH_WATERMARK_BEHIND ->
+                  one.service() == PartitionHealth.Service.STALLED && !one.belowMinIsr();
+              case REPLICAS_OFFLINE -> !one.offline() && !one.down().isEmpty();
+              default -> false;
+            });
+  }
+
+  public List<Rewind> rewinds(boolean certain) {
+    return rewinds.stream().filter(one -> one.certain() == certain).toList();
+  }
+
+  public List<BlockingTransaction> transactions(boolean hanging) {
+    return transactions.stream().filter(one -> one.hanging() == hanging).toList();
+  }
+
+  /** The brokers that have offline replicas of partitions with a leader. */
+  public Set<Integer> downBrokers() {
+    Set<Integer> down = new TreeSet<>();
+    partitions(Kind.REPLICAS_OFFLINE).forEach(one -> down.addAll(one.down()));
+    return down;
+  }
+
+  /** Whether nothing blocks applications and nothing is unknown. */
+  public boolean applicationsWork() {
+    return none(Severity.BLOCKING) && none(Severity.UNKNOWN);
+  }
+
+  /** Whether nothing is left to do either. */
+  public boolean finished() {
+    return applicationsWork() && none(Severity.PENDING);
+  }
+
+  private boolean none(Severity severity) {
+    return Stream.of(Kind.values())
+        .noneMatch(kind -> kind.severity() == severity && subjects(kind).findAny().isPresent());
+  }
+}

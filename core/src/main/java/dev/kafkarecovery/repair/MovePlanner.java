@@ -1,0 +1,234 @@
+package dev.kafkarecovery.repair;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.DiskUsage;
+import dev.kafkarecovery.cluster.LogDirectory;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
+
+/** Replaces the replicas on lost brokers, and no others. */
+public final class MovePlanner {
+  /** The reason for leaving out a partition for which there are too few brokers. */
+  public static final String TOO_FEW_BROKERS =
+      "too few live brokers for its replication factor: add a broker, or allow --lower-replication-factor";
+
+  /**
+   * What the operator asks for.
+   *
+   * @param throttle bytes per second for each broker
+   */
+  public record Request(
+      Set<Integer> lost,
+      boolean internalOnly,
+      boolean lowerReplicationFactor,
+      OptionalLong throttle) {}
+
+  /**
+   * The moves, most urgent first.
+   *
+   * @param spaceUnknown target brokers that did not report their free space
+   * @param fewerRacks how many partitions end up with all replicas in one rack
+   */
+  public record Plan(
+      List<ReplicaMove> moves,
+      List<RepairResult> skipped,
+      Set<Integer> spaceUnknown,
+      int fewerRacks) {}
+
+  private final ClusterHealth health;
+  private final Map<Integer, DiskUsage> disks;
+  private final Request request;
+  private final List<Integer> targets = new ArrayList<>();
+  private final Map<Integer, String> racks = new HashMap<>();
+  private final Map<Integer, Integer> load = new HashMap<>();
+  private final Map<Integer, Long> room = new HashMap<>();
+  private final Map<Integer, Long> largestLog = new HashMap<>();
+  private final List<ReplicaMove> moves = new ArrayList<>();
+  private final List<RepairResult> skipped = new ArrayList<>();
+
+  private MovePlanner(ClusterHealth health, Map<Integer, DiskUsage> disks, Request request) {
+    this.health = health;
+    this.disks = disks;
+    this.request = request;
+    for (Broker broker : health.cluster().brokers()) {
+      racks.put(broker.id(), broker.rack());
+      if (broker.live() && !request.lost().contains(broker.id())) {
+        targets.add(broker.id());
+      }
+    }
+    disks.forEach(this::measure);
+    for (PartitionHealth partition : health.partitions().values()) {
+      partition.replicas().forEach(broker -> load.merge(broker, 1, Integer::sum));
+      for (int broker : partition.reassignment().adding()) {
+        reserve(
+            broker,
+            Math.max(
+                0,
+                size(partition.id(), partition.leader()).orElse(0)
+                    - size(partition.id(), broker).orElse(0)));
+      }
+    }
+  }
+
+  public static Plan plan(
+      ClusterHealth health, Map<Integer, DiskUsage> disks, RepairHistory history, Request request) {
+    MovePlanner planner = new MovePlanner(health, disks, request);
+    health.where(one -> !request.internalOnly() || one.id().internal()).stream()
+        .sorted(Comparator.comparing(ReplicaMove::urgency))
+        .forEach(one -> planner.take(one, history.move(one.id())));
+    Set<Integer> unmeasured = new TreeSet<>();
+    planner.moves.forEach(move -> unmeasured.addAll(move.added()));
+    unmeasured.removeAll(planner.room.keySet());
+    return new Plan(
+        planner.moves,
+        planner.skipped,
+        unmeasured,
+        (int) planner.moves.stream().filter(planner::inOneRack).count());
+  }
+
+  private boolean inOneRack(ReplicaMove move) {
+    return move.to().size() > 1
+        && !rack(move.to().get(0)).isEmpty()
+        && move.to().stream().map(this::rack).distinct().count() == 1;
+  }
+
+  /** Kafka picks a log directory without regard to its space, so the fullest one counts. */
+  private void measure(int broker, DiskUsage usage) {
+    List<LogDirectory> usable =
+        usage.directories().stream().filter(dir -> !dir.offline() && !dir.cordoned()).toList();
+    if (usable.isEmpty()) {
+      targets.remove(Integer.valueOf(broker));
+    } else if (usable.stream().allMatch(dir -> dir.usableBytes().isPresent())) {
+      long free =
+          usable.stream()
+              .mapToLong(dir -> dir.usableBytes().orElseThrow() - dir.totalBytes().orElse(0) / 20)
+              .min()
+              .orElseThrow();
+      // Directories on one volume report about the same free space.
+      long[] sorted =
+          usable.stream().mapToLong(dir -> dir.usableBytes().orElseThrow()).sorted().toArray();
+      long volumes =
+          1
+              + IntStream.range(1, sorted.length)
+                  .filter(i -> sorted[i] - sorted[i - 1] > 64L << 20)
+                  .count();
+      largestLog.put(broker, free);
+      room.put(broker, free * volumes);
+    }
+  }
+
+  private void take(PartitionHealth partition, Optional<RepairEvent.Moving> journalled) {
+    if (partition.down().isEmpty() && journalled.isEmpty()) {
+      return;
+    }
+    Predicate<Integer> lost =
+        broker -> request.lost().contains(broker) && partition.down().contains(broker);
+    List<Integer> from = partition.target();
+    // The metadata can still show a move that the controller has just completed.
+    Optional<RepairEvent.Moving> own =
+        journalled.filter(
+            move ->
+                Set.copyOf(from).equals(Set.copyOf(move.to()))
+                    || (!partition.reassignment().inFlight()
+                        && from.containsAll(move.to())
+                        && from.containsAll(move.from())
+                        && from.size() > move.from().size()));
+    OptionalLong size = size(partition.id(), partition.leader());
+    if (own.isPresent() && own.get().to().stream().noneMatch(lost)) {
+      moves.add(
+          new ReplicaMove(partition, own.get().from(), own.get().to(), size, /* resumed= */ true));
+      return;
+    }
+    if (partition.replicas().stream().noneMatch(lost)) {
+      return;
+    }
+    if (partition.offline()) {
+      skip(partition, "it has no leader: elect one first");
+    } else if (!health.reassignmentsKnown()) {
+      skip(partition, "reassignments in flight could not be listed: run the check for the cause");
+    } else if (partition.reassignment().inFlight() && own.isEmpty()) {
+      skip(
+          partition,
+          from.stream().anyMatch(lost)
+              ? "another reassignment waits for a lost broker: have its owner cancel it (kafka-reassign-partitions.sh --cancel)"
+              : "another reassignment is already moving it");
+    } else {
+      place(partition, from, new ArrayList<>(from.stream().filter(lost.negate()).toList()), size);
+    }
+  }
+
+  private void place(
+      PartitionHealth partition, List<Integer> from, List<Integer> to, OptionalLong size) {
+    List<Integer> free = new ArrayList<>(targets);
+    free.removeAll(to);
+    int factor = Math.min(from.size(), to.size() + free.size());
+    if (factor == 0 || (factor < from.size() && !request.lowerReplicationFactor())) {
+      skip(partition, TOO_FEW_BROKERS);
+      return;
+    }
+    // A broker that is silent or full is no reason to keep fewer replicas.
+    boolean silent = free.removeAll(health.silent());
+    free.removeIf(
+        broker ->
+            size.orElse(0)
+                > Math.min(
+                    room.getOrDefault(broker, Long.MAX_VALUE),
+                    largestLog.getOrDefault(broker, Long.MAX_VALUE)));
+    if (to.size() + free.size() < factor) {
+      skip(
+          partition,
+          silent
+              ? "a broker that it needs is not responding: try again when it does"
+              : "no live broker has enough free space (5 % is kept free): free some, or add a broker");
+      return;
+    }
+    while (to.size() < factor) {
+      Integer next =
+          Collections.min(
+              free,
+              Comparator.comparingLong(
+                      (Integer broker) ->
+                          to.stream().filter(other -> rack(other).equals(rack(broker))).count())
+                  .thenComparing(broker -> load.getOrDefault(broker, 0))
+                  .thenComparing(broker -> broker));
+      free.remove(next);
+      to.add(next);
+      load.merge(next, 1, Integer::sum);
+      reserve(next, size.orElse(0));
+    }
+    moves.add(new ReplicaMove(partition, from, List.copyOf(to), size, /* resumed= */ false));
+  }
+
+  private void skip(PartitionHealth partition, String why) {
+    skipped.add(
+        RepairResult.planned(RepairResult.Action.MOVE, partition.id().toString(), "").skipped(why));
+  }
+
+  private void reserve(int broker, long bytes) {
+    room.computeIfPresent(broker, (same, left) -> left - bytes);
+  }
+
+  private String rack(int broker) {
+    return racks.getOrDefault(broker, "");
+  }
+
+  private OptionalLong size(TopicPartition id, int broker) {
+    return Optional.ofNullable(disks.get(broker))
+        .map(usage -> usage.sizes().get(id))
+        .map(OptionalLong::of)
+        .orElse(OptionalLong.empty());
+  }
+}

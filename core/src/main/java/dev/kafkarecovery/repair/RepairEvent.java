@@ -1,0 +1,83 @@
+package dev.kafkarecovery.repair;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.kafkarecovery.cluster.GroupCommit;
+import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.Divergence;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/** What the journal keeps for the repairs: evidence, what is left to undo, and results. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+@JsonSubTypes({
+  @JsonSubTypes.Type(name = "diverged", value = RepairEvent.Diverged.class),
+  @JsonSubTypes.Type(name = "commit-seen", value = RepairEvent.CommitSeen.class),
+  @JsonSubTypes.Type(name = "commit-closed", value = RepairEvent.CommitClosed.class),
+  @JsonSubTypes.Type(name = "examined", value = RepairEvent.Examined.class),
+  @JsonSubTypes.Type(name = "accepted", value = RepairEvent.Accepted.class),
+  @JsonSubTypes.Type(name = "setting", value = RepairEvent.Setting.class),
+  @JsonSubTypes.Type(name = "setting-closed", value = RepairEvent.SettingClosed.class),
+  @JsonSubTypes.Type(name = "moving", value = RepairEvent.Moving.class),
+  @JsonSubTypes.Type(name = "result", value = RepairEvent.Reported.class),
+  @JsonSubTypes.Type(name = "checked", value = RepairEvent.Checked.class)
+})
+public sealed interface RepairEvent {
+  /** Written before an election, and again if another replica became the leader. */
+  record Diverged(Divergence divergence) implements RepairEvent {}
+
+  /**
+   * A commit that may belong to another history.
+   *
+   * @param epoch that of the first divergence that concerns it
+   * @param predates whether it is known to be older than that election
+   */
+  record CommitSeen(
+      String group, TopicPartition id, long offset, long rewindTo, int epoch, boolean predates)
+      implements RepairEvent {}
+
+  /** That commit was replaced, or the operator chose to keep it. */
+  record CommitClosed(String group, TopicPartition id, Optional<GroupCommit> kept)
+      implements RepairEvent {}
+
+  /**
+   * These groups' commits were compared with these partitions' divergences. What they commit later
+   * belongs to the new history.
+   *
+   * @param all whether there was no other group
+   */
+  record Examined(List<TopicPartition> partitions, Set<String> groups, boolean all)
+      implements RepairEvent {}
+
+  /** The operator accepted that a group cannot be checked. */
+  record Accepted(String group) implements RepairEvent {}
+
+  /**
+   * A temporary setting, written before it is sent.
+   *
+   * @param previous the topic's or broker's own value; empty if it inherited one
+   * @param values every value that was sent since, the newest last
+   * @param minIsr the minimum ISR that was in force, inherited or not
+   */
+  record Setting(SettingKey key, Optional<String> previous, List<String> values, OptionalInt minIsr)
+      implements RepairEvent {
+    public String value() {
+      return values.get(values.size() - 1);
+    }
+  }
+
+  /** A temporary setting is no longer in force. */
+  record SettingClosed(SettingKey key) implements RepairEvent {}
+
+  /** A reassignment of this tool, written before it is sent. */
+  record Moving(TopicPartition id, List<Integer> from, List<Integer> to) implements RepairEvent {}
+
+  /** Replaces an earlier result for the same subject and change. */
+  record Reported(RepairResult result) implements RepairEvent {}
+
+  /** The findings of a check, if they differ from the last ones. */
+  record Checked(List<Finding> findings) implements RepairEvent {}
+}

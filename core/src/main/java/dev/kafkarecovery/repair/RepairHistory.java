@@ -1,0 +1,198 @@
+package dev.kafkarecovery.repair;
+
+import dev.kafkarecovery.cluster.GroupCommit;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.repair.RepairEvent.CommitSeen;
+import dev.kafkarecovery.repair.RepairEvent.Moving;
+import dev.kafkarecovery.repair.RepairEvent.Setting;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** The state that the repair events of a cluster add up to. */
+public final class RepairHistory {
+  /** A result, with when and by whom it was journalled. */
+  public record Entry(Instant at, String by, RepairResult result) {}
+
+  /** What a check found, and since when. */
+  public record LastCheck(Instant at, List<Finding> findings) {}
+
+  /** A divergence, and the groups that were compared with it. */
+  public record Election(Divergence divergence, Instant at, List<RepairEvent.Examined> examined) {
+    public boolean examined(String group) {
+      return examined.stream().anyMatch(one -> one.all() || one.groups().contains(group));
+    }
+
+    public boolean fullyExamined() {
+      return examined.stream().anyMatch(RepairEvent.Examined::all);
+    }
+  }
+
+  private record CommitKey(String group, TopicPartition id) {}
+
+  private final Map<TopicPartition, List<Election>> elections = new HashMap<>();
+  private final Map<CommitKey, CommitSeen> commits = new LinkedHashMap<>();
+  private final Map<CommitKey, GroupCommit> kept = new HashMap<>();
+  private final Set<String> accepted = new HashSet<>();
+  private final Map<SettingKey, Setting> settings = new LinkedHashMap<>();
+  private final Map<String, Moving> moves = new HashMap<>();
+  private final Map<RepairResult, Entry> results = new LinkedHashMap<>();
+  private Optional<LastCheck> lastCheck = Optional.empty();
+
+  public void take(RepairEvent event, Instant at, String by) {
+    if (event instanceof RepairEvent.Diverged one) {
+      List<Election> known =
+          elections.computeIfAbsent(one.divergence().id(), any -> new ArrayList<>(1));
+      known.removeIf(old -> old.divergence().epoch() >= one.divergence().epoch());
+      known.add(new Election(one.divergence(), at, new ArrayList<>()));
+    } else if (event instanceof CommitSeen one) {
+      // The first sighting of a commit knows of the earliest election that concerns it.
+      commits.merge(
+          new CommitKey(one.group(), one.id()),
+          one,
+          (old, next) -> old.offset() == next.offset() && old.epoch() < next.epoch() ? old : next);
+      kept.remove(new CommitKey(one.group(), one.id()));
+    } else if (event instanceof RepairEvent.CommitClosed one) {
+      CommitKey key = new CommitKey(one.group(), one.id());
+      commits.remove(key);
+      one.kept().ifPresent(commit -> kept.put(key, commit));
+    } else if (event instanceof RepairEvent.Examined one) {
+      one.partitions()
+          .forEach(id -> elections(id).forEach(election -> election.examined().add(one)));
+    } else if (event instanceof RepairEvent.Accepted one) {
+      accepted.add(one.group());
+    } else if (event instanceof Setting one) {
+      settings.put(one.key(), one);
+    } else if (event instanceof RepairEvent.SettingClosed one) {
+      settings.remove(one.key());
+    } else if (event instanceof Moving one) {
+      moves.put(one.id().toString(), one);
+      report(
+          ReplicaMove.planned(one.id(), one.from(), one.to())
+              .as(RepairResult.Status.UNVERIFIED, ""),
+          at,
+          by);
+    } else if (event instanceof RepairEvent.Reported one) {
+      report(one.result(), at, by);
+    } else if (event instanceof RepairEvent.Checked one) {
+      lastCheck = Optional.of(new LastCheck(at, one.findings()));
+    }
+  }
+
+  private void report(RepairResult result, Instant at, String by) {
+    // A change that was sent and is now found in place was done by the run that sent it.
+    results.merge(
+        result.as(RepairResult.Status.PLANNED, ""),
+        new Entry(at, by, result),
+        (old, next) ->
+            result.status() == RepairResult.Status.NOT_NEEDED && old.result().sent()
+                ? new Entry(old.at(), old.by(), result.done())
+                : next);
+    if (result.action() == RepairResult.Action.MOVE && result.success()) {
+      moves.remove(result.subject());
+    }
+  }
+
+  /** A disk that was read after the election can show that the histories part earlier. */
+  public void salvaged(TopicPartition id, long from, long to) {
+    List<Election> known = elections(id);
+    if (known.isEmpty()) {
+      return;
+    }
+    Election last = known.get(known.size() - 1);
+    Divergence divergence = last.divergence();
+    if (from < divergence.lowest()
+        && to > divergence.leaderEnd()
+        && divergence.branches().stream().anyMatch(branch -> branch.to().isEmpty())) {
+      known.set(
+          known.size() - 1,
+          new Election(
+              divergence.with(
+                  new Divergence.Branch(from, OptionalLong.of(to), /* current= */ false)),
+              last.at(),
+              last.examined()));
+    }
+  }
+
+  /** Forgets what belongs to the last report. Evidence and what is left to undo stay. */
+  public void newIncident() {
+    results.clear();
+    accepted.clear();
+    lastCheck = Optional.empty();
+  }
+
+  /** Oldest first. */
+  public List<Election> elections(TopicPartition id) {
+    return elections.getOrDefault(id, List.of());
+  }
+
+  /** The elections of this partition, if its topic was not recreated since. */
+  public List<Election> elections(PartitionHealth partition) {
+    List<Election> all = elections(partition.id());
+    return all.isEmpty()
+        ? all
+        : all.stream()
+            .filter(one -> one.divergence().topicId().equals(partition.topicId()))
+            .toList();
+  }
+
+  /** Whether an election may have removed records of this partition that clients had seen. */
+  public boolean diverged(PartitionHealth partition) {
+    return !partition.offline()
+        && elections(partition).stream().anyMatch(one -> !one.divergence().branches().isEmpty());
+  }
+
+  public Optional<Instant> lastElection() {
+    return elections.values().stream()
+        .flatMap(List::stream)
+        .map(Election::at)
+        .max(Comparator.naturalOrder());
+  }
+
+  public Optional<CommitSeen> seen(String group, TopicPartition id) {
+    return Optional.ofNullable(commits.get(new CommitKey(group, id)));
+  }
+
+  public boolean kept(String group, TopicPartition id, long offset) {
+    GroupCommit commit = kept.get(new CommitKey(group, id));
+    return commit != null && commit.offset() == offset;
+  }
+
+  public boolean accepted(String group) {
+    return accepted.contains(group);
+  }
+
+  /** The temporary settings that were not seen to be restored. */
+  public Map<SettingKey, Setting> settings() {
+    return Collections.unmodifiableMap(settings);
+  }
+
+  /** The reassignment that this tool began, if it was not seen to complete. */
+  public Optional<Moving> move(TopicPartition id) {
+    return moves.isEmpty() ? Optional.empty() : Optional.ofNullable(moves.get(id.toString()));
+  }
+
+  public List<Entry> results() {
+    return List.copyOf(results.values());
+  }
+
+  public Optional<LastCheck> lastCheck() {
+    return lastCheck;
+  }
+
+  public boolean anyElection() {
+    return !elections.isEmpty();
+  }
+}

@@ -1,0 +1,60 @@
+package dev.kafkarecovery.repair;
+
+/**
+ * What became of one change.
+ *
+ * @param subject such as a partition, a setting or a group
+ * @param change such as {@code 3,4,1 -> 1,2}
+ * @param detail the cause and the next step, unless it succeeded
+ */
+public record RepairResult(
+    Action action, String subject, String change, Status status, String detail) {
+  /** The kind of change. */
+  public enum Action {
+    MOVE,
+    SET,
+    RESTORE_SETTING,
+    REWIND,
+    KEEP,
+    ABORT,
+    FENCE
+  }
+
+  /** How it ended. */
+  public enum Status {
+    /** Proposed, and not sent. */
+    PLANNED,
+    /** Read back from the cluster. */
+    DONE,
+    NOT_NEEDED,
+    /** Not sent. */
+    SKIPPED,
+    FAILED,
+    /** Sent, and not seen to be complete. */
+    UNVERIFIED
+  }
+
+  public static RepairResult planned(Action action, String subject, String change) {
+    return new RepairResult(action, subject, change, Status.PLANNED, "");
+  }
+
+  public RepairResult as(Status outcome, String why) {
+    return new RepairResult(action, subject, change, outcome, why);
+  }
+
+  public RepairResult done() {
+    return as(Status.DONE, "");
+  }
+
+  public RepairResult skipped(String why) {
+    return as(Status.SKIPPED, why);
+  }
+
+  public boolean success() {
+    return status == Status.DONE || status == Status.NOT_NEEDED;
+  }
+
+  boolean sent() {
+    return status == Status.DONE || status == Status.UNVERIFIED;
+  }
+}

@@ -1,0 +1,73 @@
+package dev.kafkarecovery.repair;
+
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.Collection;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Collectors;
+
+/**
+ * New replicas for a partition.
+ *
+ * @param size of the leader's local log in bytes; empty if unknown
+ * @param resumed whether an earlier run has sent it already
+ */
+public record ReplicaMove(
+    PartitionHealth partition,
+    List<Integer> from,
+    List<Integer> to,
+    OptionalLong size,
+    boolean resumed) {
+  /** Moves are sent in this order. */
+  public enum Urgency {
+    INTERNAL,
+    BLOCKED,
+    OTHER
+  }
+
+  public static Urgency urgency(PartitionHealth partition) {
+    if (partition.id().internal()) {
+      return Urgency.INTERNAL;
+    }
+    return partition.belowMinIsr() ? Urgency.BLOCKED : Urgency.OTHER;
+  }
+
+  public TopicPartition id() {
+    return partition.id();
+  }
+
+  public List<Integer> added() {
+    return to.stream().filter(broker -> !from.contains(broker)).toList();
+  }
+
+  public boolean lowersReplicationFactor() {
+    return to.size() < from.size();
+  }
+
+  /** The bytes that these moves copy; empty if any size is unknown. */
+  public static OptionalLong bytes(Collection<ReplicaMove> moves) {
+    long sum = 0;
+    for (ReplicaMove move : moves) {
+      int copies = move.added().size();
+      if (copies > 0 && move.size.isEmpty()) {
+        return OptionalLong.empty();
+      }
+      sum += copies * move.size.orElse(0);
+    }
+    return OptionalLong.of(sum);
+  }
+
+  public RepairResult planned() {
+    return planned(id(), from, to);
+  }
+
+  static RepairResult planned(TopicPartition id, List<Integer> from, List<Integer> to) {
+    return RepairResult.planned(
+        RepairResult.Action.MOVE, id.toString(), list(from) + " -> " + list(to));
+  }
+
+  private static String list(List<Integer> brokers) {
+    return brokers.stream().map(String::valueOf).collect(Collectors.joining(","));
+  }
+}

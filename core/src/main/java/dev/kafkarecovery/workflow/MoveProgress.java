@@ -1,0 +1,13 @@
+package dev.kafkarecovery.workflow;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * How far replicas have been copied.
+ *
+ * @param fraction from 0 to 1; by bytes where they are known, else by partitions
+ */
+public record MoveProgress(
+    int done, int total, OptionalLong bytesLeft, double fraction, Optional<Duration> timeLeft) {}

@@ -1,0 +1,209 @@
+package dev.kafkarecovery.workflow;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.GroupCommit;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.repair.RepairResult.Action;
+import dev.kafkarecovery.repair.Rewind;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/** Rewinds consumer groups to the offset where the histories diverge. */
+public final class OffsetsWorkflow implements Repair {
+  /** What to do with commits that may belong to either history, and with unchecked groups. */
+  public enum Uncertain {
+    SKIP,
+    REWIND,
+    KEEP
+  }
+
+  private final RecoveryContext context;
+  private final List<Rewind> rewinds = new ArrayList<>();
+  private final List<RepairEvent> kept = new ArrayList<>();
+  private final List<RepairResult> changes = new ArrayList<>();
+
+  public OffsetsWorkflow(
+      RecoveryContext context,
+      Findings findings,
+      List<Rewind> chosen,
+      Set<String> unchecked,
+      Uncertain uncertain) {
+    this.context = context;
+    for (Rewind rewind : chosen) {
+      if (rewind.certain() || uncertain == Uncertain.REWIND) {
+        Optional<String> obstacle = obstacle(rewind, findings.health());
+        changes.add(obstacle.map(rewind.planned()::skipped).orElse(rewind.planned()));
+        if (obstacle.isEmpty()) {
+          rewinds.add(rewind);
+        }
+      } else if (uncertain == Uncertain.KEEP) {
+        changes.add(
+            RepairResult.planned(
+                Action.KEEP,
+                rewind.planned().subject(),
+                "stays at %d; may skip offsets from %d"
+                    .formatted(rewind.commit().offset(), rewind.to())));
+        kept.add(
+            new RepairEvent.CommitClosed(
+                rewind.group(),
+                rewind.id(),
+                Optional.of(
+                    new GroupCommit(rewind.commit().offset(), rewind.commit().epoch(), ""))));
+      } else {
+        changes.add(
+            rewind
+                .planned()
+                .skipped(
+                    "the commit may be valid: decide with --uncertain rewind or --uncertain keep"));
+      }
+    }
+    for (String group : unchecked) {
+      RepairResult change =
+          RepairResult.planned(
+              Action.KEEP,
+              "%s group %s".formatted(findings.unchecked().get(group), group),
+              "not checked");
+      changes.add(
+          uncertain == Uncertain.KEEP
+              ? change
+              : change.skipped("check it with its own tool, then accept it with --uncertain keep"));
+      if (uncertain == Uncertain.KEEP) {
+        kept.add(new RepairEvent.Accepted(group));
+      }
+    }
+  }
+
+  /** Why the coordinator would refuse this rewind. */
+  public static Optional<String> obstacle(Rewind rewind, ClusterHealth health) {
+    if (rewind.active()) {
+      return Optional.of("the group is active: stop all its consumers first");
+    }
+    return health
+        .coordinator(ClusterHealth.OFFSETS, rewind.group())
+        .filter(PartitionHealth::belowMinIsr)
+        .map(one -> one.id() + " is below its minimum ISR: move its replicas first");
+  }
+
+  public List<Rewind> rewinds() {
+    return rewinds;
+  }
+
+  @Override
+  public List<RepairResult> changes() {
+    return changes;
+  }
+
+  @Override
+  public Optional<String> consent() {
+    long uncertain = rewinds.stream().filter(one -> !one.certain()).count();
+    if (uncertain > 0) {
+      return Optional.of("rewind " + uncertain);
+    }
+    return kept.isEmpty() ? Optional.empty() : Optional.of("keep " + kept.size());
+  }
+
+  @Override
+  public List<RepairResult> apply(BooleanSupplier stop) throws InterruptedException {
+    return RepairRun.of(
+        context,
+        this,
+        run -> {
+          run.report(
+              changes.stream()
+                  .filter(
+                      one ->
+                          one.action() == Action.KEEP
+                              && one.status() == RepairResult.Status.PLANNED)
+                  .map(RepairResult::done)
+                  .toList(),
+              kept);
+          if (!rewinds.isEmpty()) {
+            rewind(run, stop);
+          }
+        });
+  }
+
+  private void rewind(RepairRun run, BooleanSupplier stop) throws InterruptedException {
+    Findings now = new RepairCheck(context).run();
+    Map<RepairResult, Rewind> current = new HashMap<>();
+    now.rewinds().forEach(one -> current.put(one.planned(), one));
+    Map<String, List<Rewind>> byGroup = new TreeMap<>();
+    for (Rewind reviewed : rewinds) {
+      Rewind same = current.get(reviewed.planned());
+      if (same == null) {
+        run.remember(
+            reviewed
+                .planned()
+                .skipped("the commit changed, or could not be read again: check again"));
+      } else {
+        obstacle(same, now.health())
+            .ifPresentOrElse(
+                why -> run.remember(same.planned().skipped(why)),
+                () -> byGroup.computeIfAbsent(same.group(), any -> new ArrayList<>()).add(same));
+      }
+    }
+    Map<Rewind, Optional<String>> sent = new LinkedHashMap<>();
+    for (var group : byGroup.entrySet()) {
+      if (stop.getAsBoolean()) {
+        break;
+      }
+      run.sending(group.getValue().stream().map(Rewind::planned).toList(), List.of());
+      Optional<String> error =
+          run.cluster()
+              .commit(
+                  group.getKey(),
+                  group.getValue().stream()
+                      .collect(
+                          Collectors.toMap(
+                              Rewind::id,
+                              one ->
+                                  new GroupCommit(
+                                      one.to(), OptionalInt.empty(), one.commit().metadata()))),
+                  run.limit())
+              .map(
+                  text ->
+                      text.equals("UNKNOWN_MEMBER_ID")
+                          ? "the group is active: stop all its consumers"
+                          : text);
+      group.getValue().forEach(one -> sent.put(one, error));
+    }
+    Map<String, Map<TopicPartition, GroupCommit>> after = new HashMap<>();
+    run.cluster()
+        .groups(now.health(), run.limit())
+        .groups()
+        .forEach(group -> after.put(group.name(), group.commits()));
+    List<RepairResult> results = new ArrayList<>();
+    List<RepairEvent> closed = new ArrayList<>();
+    sent.forEach(
+        (one, error) -> {
+          GroupCommit commit = after.getOrDefault(one.group(), Map.of()).get(one.id());
+          if (commit != null && commit.offset() == one.to()) {
+            results.add(one.planned().done());
+            closed.add(new RepairEvent.CommitClosed(one.group(), one.id(), Optional.empty()));
+          } else if (commit != null && error.isEmpty()) {
+            results.add(
+                one.planned()
+                    .as(
+                        RepairResult.Status.UNVERIFIED,
+                        "a consumer has committed offset %d since: stop it, and check again"
+                            .formatted(commit.offset())));
+          } else {
+            results.add(RepairRun.notInPlace(one.planned(), error));
+          }
+        });
+    run.report(results, closed);
+  }
+}

@@ -1,0 +1,128 @@
+package dev.kafkarecovery.workflow;
+
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterRepairs;
+import dev.kafkarecovery.execute.Journal;
+import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.repair.RepairResult.Status;
+import dev.kafkarecovery.salvage.SalvageException;
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** A repair under way: its journal and its results. */
+final class RepairRun {
+  static final String STOPPED = "stopped before it was sent: run it again";
+
+  /** The steps of a repair. */
+  interface Steps {
+    void run(RepairRun run) throws InterruptedException;
+  }
+
+  /** A question to the cluster. */
+  interface Condition {
+    boolean holds() throws InterruptedException;
+  }
+
+  private final RecoveryContext context;
+  private final Change change;
+  private final Map<RepairResult, RepairResult> results = new LinkedHashMap<>();
+
+  private RepairRun(RecoveryContext context, Change change) {
+    this.context = context;
+    this.change = change;
+  }
+
+  /** Gives a result for each change, also if the cluster or the journal fails half-way. */
+  static List<RepairResult> of(RecoveryContext context, Repair repair, Steps steps)
+      throws InterruptedException {
+    try (Change change = context.begin(Set.of())) {
+      RepairRun run = new RepairRun(context, change);
+      repair.changes().forEach(run::remember);
+      String why = STOPPED;
+      try {
+        steps.run(run);
+      } catch (ClusterException | SalvageException | UncheckedIOException e) {
+        why = e.getMessage() + "; run it again once that is fixed";
+      }
+      List<RepairResult> ended = new ArrayList<>();
+      for (RepairResult one : run.results.values()) {
+        ended.add(
+            one.status() == Status.PLANNED
+                ? one.skipped(why)
+                : one.status() == Status.UNVERIFIED && one.detail().isEmpty()
+                    ? one.as(Status.UNVERIFIED, why)
+                    : one);
+      }
+      return ended;
+    }
+  }
+
+  RecoveryContext context() {
+    return context;
+  }
+
+  ClusterRepairs cluster() {
+    return context.cluster().repairs();
+  }
+
+  Duration limit() {
+    return RepairCheck.limit(context);
+  }
+
+  Journal requests() {
+    return change.journal();
+  }
+
+  /** Takes a result without journalling it. */
+  void remember(RepairResult result) {
+    results.put(result.as(Status.PLANNED, ""), result);
+  }
+
+  /** Journals changes that are about to be sent, with what is needed to undo them. */
+  void sending(List<RepairResult> changes, List<? extends RepairEvent> events) {
+    List<RepairResult> open = changes.stream().map(one -> one.as(Status.UNVERIFIED, "")).toList();
+    write(open, events);
+    open.forEach(this::remember);
+  }
+
+  void report(List<RepairResult> ended, List<? extends RepairEvent> events) {
+    ended.forEach(this::remember);
+    write(ended, events);
+  }
+
+  private void write(List<RepairResult> reported, List<? extends RepairEvent> events) {
+    change.record(
+        Stream.<RepairEvent>concat(
+                events.stream(), reported.stream().map(RepairEvent.Reported::new))
+            .toList());
+  }
+
+  /** Asks until the condition holds, or the time for a verification is up. */
+  void await(Condition condition) throws InterruptedException {
+    long end = System.nanoTime() + context.settings().verifyTimeout().toNanos();
+    for (long pause = 50;
+        !condition.holds() && System.nanoTime() - end < 0;
+        pause = Math.min(1_000, pause * 2)) {
+      Thread.sleep(pause);
+    }
+  }
+
+  /** The result of a change that was sent and not found in place. After a timeout it may yet be. */
+  static RepairResult notInPlace(RepairResult change, Optional<String> error) {
+    boolean refused =
+        error
+            .filter(text -> !text.contains("TIMED_OUT") && !text.startsWith("no response"))
+            .isPresent();
+    return change.as(
+        refused ? Status.FAILED : Status.UNVERIFIED,
+        error.orElse("accepted, but not visible yet") + "; check, then run it again");
+  }
+}

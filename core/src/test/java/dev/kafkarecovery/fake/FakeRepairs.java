@@ -1,0 +1,365 @@
+package dev.kafkarecovery.fake;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterRepairs;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.DiskUsage;
+import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.GroupCommit;
+import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.LogDirectory;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.OpenTransaction;
+import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
+import dev.kafkarecovery.cluster.OpenTransactions;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.PartitionHealth.Service;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Reassignment;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The groups, transactions and settings of a {@link FakeCluster}. */
+public final class FakeRepairs implements ClusterRepairs {
+  /** Stands for {@code kill -9}: nothing catches it. */
+  public static final class Killed extends Error {
+    private static final long serialVersionUID = 1;
+  }
+
+  public final Map<String, Map<TopicPartition, GroupCommit>> commits = new TreeMap<>();
+  public final Set<String> active = new TreeSet<>();
+  public final Map<String, String> unchecked = new TreeMap<>();
+  public final List<OpenTransaction> open = new ArrayList<>();
+  public final Map<SettingKey, String> settings = new HashMap<>();
+  public final Map<Integer, Long> freeBytes = new HashMap<>();
+  public final Map<Integer, String> racks = new HashMap<>();
+
+  /** Every request that would change the cluster. */
+  public final List<String> sent = new ArrayList<>();
+
+  /** The minimum ISR of topics without their own; empty if it cannot be read. */
+  public OptionalInt defaultMinIsr = OptionalInt.of(1);
+
+  /** Whether reassignments complete by the next read. */
+  public boolean copies;
+
+  /** The error for every change. */
+  public Optional<String> refusal = Optional.empty();
+
+  /** Runs before each call, and after each change. */
+  public Runnable step = () -> {};
+
+  private final FakeCluster cluster;
+
+  FakeRepairs(FakeCluster cluster) {
+    this.cluster = cluster;
+  }
+
+  /** A commit without a leader epoch. */
+  public void committed(String group, TopicPartition id, long offset) {
+    committed(group, id, offset, OptionalInt.empty());
+  }
+
+  public void committed(String group, TopicPartition id, long offset, OptionalInt epoch) {
+    commits
+        .computeIfAbsent(group, any -> new TreeMap<>())
+        .put(id, new GroupCommit(offset, epoch, ""));
+  }
+
+  /** A transaction of producer epoch 3 that has been open since offset 17. */
+  public void transaction(String name, TopicPartition id, String coordinatorState) {
+    open.add(
+        new OpenTransaction(
+            id,
+            name.hashCode(),
+            3,
+            0,
+            17,
+            1,
+            Observed.known(
+                Optional.of(
+                    new Coordinated(
+                        name,
+                        coordinatorState,
+                        3,
+                        1,
+                        60_000,
+                        coordinatorState.startsWith("Complete") ? Set.of() : Set.of(id))))));
+  }
+
+  @Override
+  public ClusterHealth health(Duration timeLimit) {
+    step.run();
+    if (copies) {
+      cluster.whole().partitions().stream()
+          .filter(state -> !state.offline() && inFlight(state).inFlight())
+          .forEach(state -> cluster.change(state.id(), FakeRepairs::copied));
+    }
+    ClusterSnapshot all = cluster.whole();
+    Map<TopicPartition, PartitionHealth> partitions = new TreeMap<>();
+    for (PartitionState state : all.partitions()) {
+      int leader = state.leader().orElse(-1);
+      Service service =
+          state.offline()
+              ? Service.OFFLINE
+              : state.log(leader).isEmpty()
+                  ? Service.UNKNOWN
+                  : open.stream().anyMatch(one -> one.id().equals(state.id()))
+                      ? Service.UNSTABLE
+                      : Service.READABLE;
+      partitions.put(
+          state.id(),
+          new PartitionHealth(
+              state.id(),
+              state.topicId(),
+              leader,
+              state.leaderEpoch(),
+              state.assignment(),
+              copies && !state.offline() ? state.brokers(Replica::online) : state.isr(),
+              state.brokers(one -> !one.online()),
+              inFlight(state),
+              minimum(state.id().topic()),
+              /* capped= */ true,
+              service));
+    }
+    List<Broker> brokers =
+        all.brokers().stream()
+            .map(
+                one ->
+                    new Broker(
+                        one.id(),
+                        one.host(),
+                        one.port(),
+                        racks.getOrDefault(one.id(), ""),
+                        one.state()))
+            .toList();
+    return new ClusterHealth(
+        new ClusterSnapshot(
+            all.clusterId(), all.takenAt(), brokers, partitions.size(), List.of(), List.of()),
+        partitions,
+        /* reassignmentsKnown= */ true,
+        Set.of(),
+        List.of());
+  }
+
+  private static Reassignment inFlight(PartitionState state) {
+    return state.reassignment().asOptional().orElse(Reassignment.NONE);
+  }
+
+  private static PartitionState copied(PartitionState state) {
+    return state
+        .withReplicas(
+            state.replicas().stream()
+                .filter(one -> !inFlight(state).removing().contains(one.broker()))
+                .toList())
+        .withReassignment(Observed.known(Reassignment.NONE));
+  }
+
+  private OptionalInt minimum(String topic) {
+    String own = settings.get(SettingKey.minIsr(topic));
+    return own == null ? defaultMinIsr : OptionalInt.of(Integer.parseInt(own));
+  }
+
+  @Override
+  public ClusterHealth assignments(Set<String> topics, Duration timeLimit) {
+    return health(timeLimit);
+  }
+
+  @Override
+  public Map<String, Integer> minIsr(Set<String> topics, Duration timeLimit) {
+    return topics.stream()
+        .filter(topic -> minimum(topic).isPresent())
+        .collect(Collectors.toMap(topic -> topic, topic -> minimum(topic).orElseThrow()));
+  }
+
+  @Override
+  public ConsumerGroups groups(ClusterHealth health, Duration timeLimit) {
+    step.run();
+    return new ConsumerGroups(
+        commits.entrySet().stream()
+            .filter(
+                one ->
+                    health
+                        .coordinator(ClusterHealth.OFFSETS, one.getKey())
+                        .filter(PartitionHealth::offline)
+                        .isEmpty())
+            .map(
+                one ->
+                    new ConsumerGroups.Group(
+                        one.getKey(), active.contains(one.getKey()), new TreeMap<>(one.getValue())))
+            .toList(),
+        unchecked,
+        health.topic(ClusterHealth.OFFSETS).stream()
+            .filter(PartitionHealth::offline)
+            .map(PartitionHealth::id)
+            .collect(Collectors.toSet()),
+        List.of());
+  }
+
+  @Override
+  public Map<TopicPartition, LeaderLog> logs(
+      ClusterHealth health, Map<TopicPartition, Set<Integer>> epochs, Duration timeLimit) {
+    Map<TopicPartition, LeaderLog> logs = new HashMap<>();
+    epochs.forEach(
+        (id, wanted) ->
+            cluster
+                .state(id)
+                .log(cluster.state(id).leader().orElse(-1))
+                .ifPresent(
+                    log ->
+                        logs.put(
+                            id,
+                            new LeaderLog(
+                                log.startOffset(),
+                                log.endOffset(),
+                                wanted.stream()
+                                    .collect(
+                                        Collectors.toMap(
+                                            epoch -> epoch,
+                                            epoch ->
+                                                log.epochs().stream()
+                                                    .filter(end -> end.epoch() <= epoch)
+                                                    .findFirst()
+                                                    .orElse(
+                                                        new EpochEnd(
+                                                            epoch, log.startOffset()))))))));
+    return logs;
+  }
+
+  /** The leader appends records in its own epoch. */
+  public void grow(TopicPartition id, long end) {
+    cluster.change(
+        id,
+        state ->
+            state.mapReplicas(
+                one ->
+                    one.broker() != state.leader().orElseThrow()
+                        ? one
+                        : one.withLog(
+                            one.log()
+                                .map(
+                                    log ->
+                                        new ReplicaLog(
+                                            log.startOffset(),
+                                            end,
+                                            Stream.concat(
+                                                    Stream.of(
+                                                        new EpochEnd(state.leaderEpoch(), end)),
+                                                    log.epochs().stream())
+                                                .toList(),
+                                            end,
+                                            log.lastTimestampMs())))));
+  }
+
+  @Override
+  public OpenTransactions transactions(
+      ClusterHealth health, Set<TopicPartition> partitions, Duration timeLimit) {
+    step.run();
+    return new OpenTransactions(
+        open.stream().filter(one -> partitions.contains(one.id())).toList(), Set.of(), Map.of());
+  }
+
+  /** A record takes one KiB. */
+  @Override
+  public Map<Integer, DiskUsage> disks(
+      ClusterHealth health, Set<TopicPartition> partitions, Duration timeLimit) {
+    Map<Integer, DiskUsage> disks = new HashMap<>();
+    health.cluster().brokers().stream()
+        .filter(Broker::live)
+        .forEach(
+            broker -> {
+              Map<TopicPartition, Long> sizes = new HashMap<>();
+              partitions.forEach(
+                  id ->
+                      cluster
+                          .state(id)
+                          .log(broker.id())
+                          .ifPresent(log -> sizes.put(id, log.endOffset() * 1024)));
+              disks.put(
+                  broker.id(),
+                  new DiskUsage(
+                      List.of(
+                          new LogDirectory(
+                              "/logs",
+                              /* offline= */ false,
+                              /* cordoned= */ false,
+                              OptionalLong.empty(),
+                              OptionalLong.of(freeBytes.getOrDefault(broker.id(), 1L << 40)))),
+                      sizes));
+            });
+    return disks;
+  }
+
+  @Override
+  public Map<SettingKey, Observed<Optional<String>>> settings(
+      Set<SettingKey> keys, Duration timeLimit) {
+    return keys.stream()
+        .collect(
+            Collectors.toMap(
+                key -> key, key -> Observed.known(Optional.ofNullable(settings.get(key)))));
+  }
+
+  @Override
+  public Map<SettingKey, String> configure(
+      Map<SettingKey, Optional<String>> values, Duration timeLimit) {
+    Map<SettingKey, String> errors = new HashMap<>();
+    values.forEach(
+        (key, value) ->
+            change(
+                    key + "=" + value.orElse(""),
+                    () ->
+                        value.ifPresentOrElse(
+                            text -> settings.put(key, text), () -> settings.remove(key)))
+                .ifPresent(error -> errors.put(key, error)));
+    return errors;
+  }
+
+  @Override
+  public Optional<String> commit(
+      String group, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit) {
+    return change("commit " + group, () -> commits.get(group).putAll(offsets));
+  }
+
+  @Override
+  public Optional<String> abort(OpenTransaction transaction, Duration timeLimit) {
+    return change(
+        "abort " + transaction.id(),
+        () -> open.removeIf(one -> one.key().equals(transaction.key())));
+  }
+
+  @Override
+  public Optional<String> fence(String transactionalId, Duration timeLimit) {
+    return change(
+        "fence " + transactionalId,
+        () ->
+            open.removeIf(
+                one -> one.coordinated().orElseThrow().transactionalId().equals(transactionalId)));
+  }
+
+  private Optional<String> change(String request, Runnable effect) {
+    step.run();
+    sent.add(request);
+    if (refusal.isEmpty()) {
+      effect.run();
+    }
+    step.run();
+    return refusal;
+  }
+}
