@@ -28,6 +28,8 @@ final class TablePane {
   }
 
   /**
+   * Draws the rows around the cursor.
+   *
    * @param filter what is being typed to filter the rows
    * @param live whether what is shown is true now
    * @param focused whether the cursor is here

@@ -70,6 +70,8 @@ public final class RepairCheck {
   }
 
   /**
+   * Checks once.
+   *
    * @throws ClusterException if no broker answers
    */
   public synchronized Findings run() throws InterruptedException {
