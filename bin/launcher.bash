@@ -17,12 +17,41 @@ recovery_refuse() {
   exit 2
 }
 
+# shellcheck source=bin/class-archive.bash
+source "${BASH_SOURCE[0]%/*}/class-archive.bash"
+
 # Sets recovery_command: Java with its flags, the class path and the main class. Arguments: the installation's folder, the
 # main class, and the collector: Serial starts soonest, G1 never stops a screen for long.
 # The environment of a broker is left aside on purpose (KAFKA_OPTS, JMX_PORT, JAVA_TOOL_OPTIONS ...): its agents and ports
 # are taken by the broker beside which this runs.
+# Only the login settings of KAFKA_OPTS are passed on.
 recovery_prepare() {
-  local home=$1 main=$2 collector=${3:-Serial} lib=$1/lib jars java version
+  local home=$1 main=$2 collector=${3:-Serial} word login=()
+  recovery_locate "$home"
+  recovery_find_archive "$home"
+
+  set -f
+  for word in ${KAFKA_OPTS:-}; do
+    case $word in
+      -Djava.security.auth.login.config=* | -Djava.security.krb5.* | -Dsun.security.krb5.* | -Dsun.security.jgss.* | \
+        -Djavax.security.auth.* | -Dorg.apache.kafka.sasl.oauthbearer.allowed.*) login+=("$word") ;;
+    esac
+  done
+  # Logging is off so that Java never writes to standard output by itself. The user's options come last: of two values Java
+  # takes the later one.
+  # shellcheck disable=SC2206,SC2034 # Several options in one variable; the caller runs the command.
+  recovery_command=("${recovery_java[@]}" ${KAFKA_RECOVERY_HEAP_OPTS:--Xmx512m}
+    -XX:TieredStopAtLevel=1 "-XX:+Use${collector}GC" -XX:MetaspaceSize=96m -XX:-UsePerfData -Xlog:disable
+    -Xshare:auto ${recovery_archive:+"-XX:SharedArchiveFile=$recovery_archive" -XX:+VerifySharedSpaces}
+    -Djdk.console=java.base -Drecovery.home="$home" -Drecovery.host="${HOSTNAME:-}" ${login[@]+"${login[@]}"}
+    ${KAFKA_RECOVERY_OPTS:-} -cp "$recovery_jars${KAFKA_RECOVERY_CLASSPATH:+:$KAFKA_RECOVERY_CLASSPATH}" "$main")
+  set +f
+}
+
+# Sets recovery_lib (the folder of the jars), recovery_jars (their class path) and recovery_java (Java with the flags that its
+# version needs). Argument: the installation's folder.
+recovery_locate() {
+  local home=$1 lib=$1/lib jars java version
   # In a checkout the build has filled this one.
   [[ -d $lib ]] || lib=$home/console/target/lib
   jars=("$lib"/console-*.jar)
@@ -40,20 +69,11 @@ recovery_prepare() {
     recovery_refuse "Java 17 or newer is needed, but $java is ${version:+version }${version:-of an unknown version}."
   fi
 
-  # The archive of loaded classes shortens a start. Java uses it where it fits this Java and these jars; logging is
-  # off, so that Java never writes to standard output by itself when it does not.
-  local archive=$lib/recovery.jsa class_path
-  [[ -r $archive ]] || archive=
-  class_path=$(recovery_class_path "$lib")${KAFKA_RECOVERY_CLASSPATH:+:$KAFKA_RECOVERY_CLASSPATH}
-  # The user's options come last: of two values Java takes the later one.
-  set -f
-  # shellcheck disable=SC2206 # Several options in one variable.
-  recovery_command=("$java" ${KAFKA_RECOVERY_HEAP_OPTS:--Xmx512m}
-    -XX:TieredStopAtLevel=1 "-XX:+Use${collector}GC" -XX:-UsePerfData -Xlog:disable
-    -Xshare:auto ${archive:+"-XX:SharedArchiveFile=$archive"} -Djdk.console=java.base -Drecovery.home="$home"
-    -Drecovery.host="${HOSTNAME:-}"
-    ${KAFKA_RECOVERY_OPTS:-} -cp "$class_path" "$main")
-  set +f
+  recovery_lib=$lib
+  recovery_jars=$(recovery_class_path "$lib")
+  recovery_java=("$java")
+  # The compression libraries load native code, and Java 24 and newer warn unless that is allowed.
+  ((version < 24)) || recovery_java+=(--enable-native-access=ALL-UNNAMED)
 }
 
 # Prints the class path. Always in the same order: the archive of loaded classes is bound to it.

@@ -42,6 +42,10 @@
     </fileSet>
   </fileSets>
   <files>
+    <file>
+      <source>target/classes.list</source>
+      <outputDirectory>lib</outputDirectory>
+    </file>
     <!-- To be copied to a broker's machine together. -->
     <file>
       <source>../bin/recovery-addon</source>

@@ -28,6 +28,12 @@
       <scope>provided</scope>
     </dependency>
     <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+      <version>9.9.1</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>dev.kafkarecovery</groupId>
       <artifactId>lab</artifactId>
       <scope>test</scope>
@@ -51,6 +57,21 @@
               <arguments>
                 <argument>${project.build.directory}/manual</argument>
                 <argument>${project.version}</argument>
+              </arguments>
+            </configuration>
+          </execution>
+          <execution>
+            <id>class-list</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>java</goal>
+            </goals>
+            <configuration>
+              <mainClass>dev.kafkarecovery.dist.ClassList</mainClass>
+              <classpathScope>compile</classpathScope>
+              <arguments>
+                <argument>${project.basedir}/../console/target/lib</argument>
+                <argument>${project.build.directory}/classes.list</argument>
               </arguments>
             </configuration>
           </execution>

@@ -4,8 +4,7 @@ ADD kafka-recovery-console-*.tar.gz /opt/
 ENV PATH=/opt/kafka-recovery-console/bin:$PATH LANG=C.UTF-8 TERM=xterm-256color XDG_CONFIG_HOME=/etc XDG_STATE_HOME=/data
 # Any user may keep journals and records in /data. The archive of loaded classes shortens each start.
 RUN ln -s /opt/kafka-recovery-console-* /opt/kafka-recovery-console && mkdir -m 1777 /data && \
-    cd /opt/kafka-recovery-console/lib && { KAFKA_RECOVERY_OPTS=-XX:ArchiveClassesAtExit=recovery.jsa \
-    kafka-unclean-recovery.sh --bootstrap-server 127.0.0.1:1 --show-replica-info 2>/dev/null; test -r recovery.jsa; }
+    kafka-recovery-prepare
 WORKDIR /data
 USER 10001
 CMD ["kafka-recovery-console", "--help"]

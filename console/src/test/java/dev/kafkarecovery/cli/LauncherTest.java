@@ -116,4 +116,29 @@ final class LauncherTest {
         .contains("<-Xms1g>\n<-XX:MaxRAMPercentage=50>")
         .doesNotContain("-Xmx512m");
   }
+
+  @Test
+  void only_the_login_settings_of_KAFKA_OPTS_are_passed_on() throws Exception {
+    variables.put(
+        "KAFKA_OPTS",
+        "-javaagent:/a.jar -Djava.security.auth.login.config=/jaas.conf"
+            + " -Djavax.net.ssl.trustStore=/b -Djava.security.krb5.conf=/*");
+    variables.put("KAFKA_RECOVERY_OPTS", "-Dmine");
+    assertThat(run(bin.resolve("kafka-salvage")).output())
+        .contains(
+            "<-Djava.security.auth.login.config=/jaas.conf>\n<-Djava.security.krb5.conf=/*>\n<-Dmine>")
+        .doesNotContain("<-javaagent", "<-Djavax.net");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"17.0.9,false", "24,true", "25.0.1,true"})
+  void native_access_is_allowed_where_java_would_warn(String version, boolean allowed)
+      throws Exception {
+    java(version, "echo \"$@\"");
+    assertThat(
+            run(bin.resolve("kafka-salvage"))
+                .output()
+                .contains("--enable-native-access=ALL-UNNAMED"))
+        .isEqualTo(allowed);
+  }
 }

@@ -30,7 +30,7 @@ final class InstallationIT {
 
   /** As in docs/install.md. */
   private static final String MODULES =
-      "java.base,java.management.rmi,java.naming,java.security.jgss,java.security.sasl,java.xml,jdk.crypto.ec,jdk.unsupported";
+      "java.base,java.management.rmi,java.naming,java.security.jgss,java.security.sasl,java.xml,jdk.crypto.ec,jdk.security.auth,jdk.security.jgss,jdk.unsupported";
 
   @TempDir private static Path folder;
   private static Path home;
@@ -50,10 +50,17 @@ final class InstallationIT {
   }
 
   private static Run tool(String name, String... arguments) throws Exception {
+    return tool(List.of(), name, arguments);
+  }
+
+  private static Run tool(List<String> variables, String name, String... arguments)
+      throws Exception {
     List<String> command = new ArrayList<>();
     if (run("id", "-u").out().equals("0\n") && new File("/usr/bin/setpriv").exists()) {
       command.addAll(List.of("setpriv", "--reuid=12345", "--regid=12345", "--clear-groups"));
     }
+    command.add("env");
+    command.addAll(variables);
     command.addAll(List.of("sh", "-c", "exec \"$0\" \"$@\" <&-", home + "/bin/" + name));
     command.addAll(List.of(arguments));
     return run(command.toArray(String[]::new));
@@ -86,7 +93,9 @@ final class InstallationIT {
   void licence_of_every_jar_is_told() throws Exception {
     String licences = Files.readString(home.resolve("licenses/README.md"));
     try (var jars = Files.list(home.resolve("lib"))) {
-      assertThat(jars.map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", "")))
+      assertThat(
+              jars.filter(file -> file.toString().endsWith(".jar"))
+                  .map(jar -> jar.getFileName().toString().replaceFirst("-\\d.*", "")))
           .isNotEmpty()
           .allSatisfy(jar -> assertThat(licences).containsPattern("[| ]" + jar + "[, ]"));
     }
@@ -121,6 +130,40 @@ final class InstallationIT {
               assertThat(page).contains(option.replace("-", "\\-"));
               assertThat(completion).contains("'" + option + "'");
             });
+  }
+
+  @Test
+  void class_archive_covers_an_election_that_has_not_run_yet() throws Exception {
+    String cache = "XDG_CACHE_HOME=" + folder.resolve("tmp/cache");
+    Run prepared = tool(List.of(cache), "kafka-recovery-prepare");
+    assertThat(prepared.status()).as(prepared.err()).isZero();
+    Run archive =
+        tool(
+            List.of(cache, "KAFKA_RECOVERY_OPTS=-Xshare:on -XX:+PrintSharedArchiveAndExit"),
+            "kafka-unclean-recovery.sh");
+    assertThat(archive.out())
+        .contains("archive is valid", "PlanExecutor$$Lambda", "ElectLeadersResponse");
+  }
+
+  @Test
+  void documented_modules_include_kerberos() throws Exception {
+    assertThat(home.resolve("docs/install.md")).content().contains(MODULES);
+    Path client =
+        Files.writeString(
+            folder.resolve("kerberos.properties"),
+            """
+            security.protocol=SASL_PLAINTEXT
+            sasl.kerberos.service.name=kafka
+            sasl.jaas.config=com.sun.security.auth.module.Krb5LoginModule required \
+            useTicketCache=true ticketCache="no-such-ticket" doNotPrompt=true;
+            """);
+    Run login =
+        tool(
+            "kafka-unclean-recovery.sh",
+            "--bootstrap-server=127.0.0.1:1",
+            "--command-config=" + client,
+            "--show-replica-info");
+    assertThat(login.err()).contains("Unable to obtain Principal Name");
   }
 
   @Test
