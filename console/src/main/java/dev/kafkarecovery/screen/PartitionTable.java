@@ -1,14 +1,10 @@
 package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Decision.Kind;
 import dev.kafkarecovery.plan.Situation;
-import dev.kafkarecovery.text.SituationText;
 import dev.kafkarecovery.text.Words;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -16,10 +12,9 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -36,34 +31,22 @@ final class PartitionTable {
    */
   record Row(Situation cause, Optional<TopicPartition> partition) {}
 
-  /**
-   * The partitions with one cause, and what they come to.
-   *
-   * @param leaders of all of them
-   * @param loss if these leaders are elected
-   * @param electable how many have somebody to elect
-   * @param alarms how many got a leader in a way that somebody has to look at
-   */
-  record Group(
-      List<Decision> decisions, Set<Integer> leaders, DataLoss loss, int electable, int alarms) {
-    Kind kind() {
-      return decisions.get(0).kind();
-    }
-  }
-
   private final Incident incident;
 
   /** All partitions by their cause. */
-  private Map<Situation, List<Decision>> causes = Map.of();
+  private final Map<Situation, GroupIndex> causes = new HashMap<>();
 
   /** What the filter leaves of them. */
-  private final Map<Situation, Group> groups = new HashMap<>();
+  private final Map<Situation, PartitionGroup> groups = new HashMap<>();
 
   private final Set<Situation> open = new HashSet<>();
   private final Set<TopicPartition> selected = new HashSet<>();
 
-  /** Groups of which every partition is selected. */
-  private final Set<Situation> selectedGroups = new HashSet<>();
+  /** Causes of which every partition is selected, whatever the filter. */
+  private final Set<Situation> selectedCauses = new HashSet<>();
+
+  /** The same for what the filter leaves of the others, worked out when a row is drawn. */
+  private final Map<Situation, Boolean> selectedGroups = new HashMap<>();
 
   private int selectedElectable;
   private List<Row> rows = List.of();
@@ -77,53 +60,49 @@ final class PartitionTable {
 
   /** Takes in what changed in the incident. */
   void update() {
-    causes =
-        Stream.concat(
-                incident.decisions().stream(), incident.ledAgain().stream().map(LedAgain::decision))
-            .collect(Collectors.groupingBy(Situation::of));
+    causes.clear();
+    Stream.concat(
+            incident.decisions().stream(), incident.ledAgain().stream().map(LedAgain::decision))
+        .collect(Collectors.groupingBy(Situation::of))
+        .forEach(
+            (cause, decisions) -> causes.put(cause, new GroupIndex(incident, cause, decisions)));
     selected.removeIf(id -> incident.decision(id).isEmpty());
+    countSelected();
     show();
   }
 
   private void show() {
     groups.clear();
     causes.forEach(
-        (cause, decisions) -> {
-          List<Decision> matching = matching(cause, decisions);
-          if (!matching.isEmpty()) {
-            groups.put(cause, group(matching));
+        (cause, index) -> {
+          PartitionGroup matching = index.matching(filter);
+          if (!matching.decisions().isEmpty()) {
+            groups.put(cause, matching);
           }
         });
-    countSelected();
+    selectedGroups.clear();
     arrange();
-  }
-
-  private Group group(List<Decision> decisions) {
-    Set<Integer> leaders = new HashSet<>();
-    int electable = 0;
-    int alarms = 0;
-    for (Decision decision : decisions) {
-      boolean led = decision.kind() == Kind.HAS_LEADER;
-      OptionalInt leader = led ? decision.partition().leader() : incident.leader(decision);
-      if (leader.isPresent()) {
-        leaders.add(leader.getAsInt());
-        electable += electable(decision.id()) ? 1 : 0;
-      }
-      alarms += led && incident.ledAgain(decision.id()).filter(LedAgain::alarm).isPresent() ? 1 : 0;
-    }
-    DataLoss loss = DataLoss.sum(decisions.stream().map(incident::loss).toList());
-    return new Group(decisions, new TreeSet<>(leaders), loss, electable, alarms);
   }
 
   private void countSelected() {
     selectedGroups.clear();
-    groups.forEach(
-        (cause, group) -> {
-          if (group.decisions().stream().allMatch(one -> selected.contains(one.id()))) {
-            selectedGroups.add(cause);
-          }
-        });
+    selectedCauses.clear();
+    causes.keySet().forEach(this::checkSelected);
     selectedElectable = (int) selected.stream().filter(this::electable).count();
+  }
+
+  private void checkSelected(Situation cause) {
+    selectedGroups.remove(cause);
+    if (allSelected(Objects.requireNonNull(causes.get(cause)).all())) {
+      selectedCauses.add(cause);
+    } else {
+      selectedCauses.remove(cause);
+    }
+  }
+
+  private boolean allSelected(PartitionGroup group) {
+    return selected.size() >= group.decisions().size()
+        && group.decisions().stream().allMatch(one -> selected.contains(one.id()));
   }
 
   private boolean electable(TopicPartition id) {
@@ -136,62 +115,21 @@ final class PartitionTable {
   }
 
   private void arrange() {
-    List<Row> all = new ArrayList<>();
+    TableRows all = new TableRows();
     groups.entrySet().stream()
         .sorted(
-            Comparator.comparing((Map.Entry<Situation, Group> one) -> one.getValue().kind())
+            Comparator.comparing(
+                    (Map.Entry<Situation, PartitionGroup> one) -> one.getValue().kind())
                 .thenComparing(one -> one.getKey().step() != Situation.Step.ELECT_WITHOUT_LOSS)
                 .thenComparing(one -> timeLeft(one.getValue().decisions().get(0)))
                 .thenComparing(one -> -one.getValue().decisions().size())
                 .thenComparing(one -> one.getValue().decisions().get(0).id()))
         .forEach(
-            one -> {
-              Situation cause = one.getKey();
-              all.add(new Row(cause, Optional.empty()));
-              if (isOpen(cause)) {
-                List<Decision> decisions = one.getValue().decisions();
-                decisions.forEach(each -> all.add(new Row(cause, Optional.of(each.id()))));
-              }
-            });
+            one ->
+                all.addGroup(
+                    one.getKey(), isOpen(one.getKey()) ? one.getValue().decisions() : List.of()));
     rows = all;
-    int found = cursor.map(rows::indexOf).orElse(-1);
-    if (found < 0) {
-      // Its group was closed, or the partition has left it.
-      found = cursor.map(row -> rows.indexOf(new Row(row.cause(), Optional.empty()))).orElse(-1);
-    }
-    move(found >= 0 ? found - position : 0);
-  }
-
-  /** Every word must be in what the row shows, or in the partition's state. */
-  private List<Decision> matching(Situation cause, List<Decision> decisions) {
-    Decision first = decisions.get(0);
-    String state = first.kind() == Kind.HAS_LEADER ? "" : " offline";
-    String common =
-        lower(
-            SituationText.cause(cause)
-                + " "
-                + SituationText.nextStep(cause, first.timeLeft())
-                + state);
-    List<String> words =
-        Stream.of(filter.split(" ", -1)).filter(word -> !common.contains(word)).toList();
-    return words.isEmpty()
-        ? decisions
-        : decisions.stream().filter(one -> matches(one, words)).toList();
-  }
-
-  private boolean matches(Decision decision, List<String> words) {
-    String name = lower(decision.id().toString());
-    for (String word : words) {
-      boolean failed = "failed".contains(word) && incident.failure(decision.id()).isPresent();
-      if (!failed && !name.contains(word)) {
-        return false;
-      }
-    }
-    return true;
-  }
-
-  private static String lower(String text) {
-    return text.toLowerCase(Locale.ROOT);
+    move(cursor.flatMap(all::locate).orElse(position) - position);
   }
 
   /** Columns that the largest group's count takes. */
@@ -207,7 +145,7 @@ final class PartitionTable {
   }
 
   void filter(String words) {
-    filter = lower(words.strip());
+    filter = words.strip().toLowerCase(Locale.ROOT);
     show();
   }
 
@@ -216,7 +154,7 @@ final class PartitionTable {
   }
 
   /** A group that {@link #rows} names. */
-  Group group(Situation cause) {
+  PartitionGroup group(Situation cause) {
     return Optional.ofNullable(groups.get(cause)).orElseThrow();
   }
 
@@ -282,7 +220,8 @@ final class PartitionTable {
   }
 
   boolean isSelected(Situation cause) {
-    return selectedGroups.contains(cause);
+    return selectedCauses.contains(cause)
+        || selectedGroups.computeIfAbsent(cause, any -> allSelected(group(cause)));
   }
 
   /** How many are selected, also of those that the filter hides. */
@@ -303,12 +242,14 @@ final class PartitionTable {
   /** Selects what is under the cursor, or takes it out if all of it is selected. */
   void toggleSelected() {
     List<TopicPartition> ids = underCursor();
-    if (!ids.isEmpty() && selected.containsAll(ids)) {
-      selected.removeAll(Set.copyOf(ids));
-    } else {
-      selected.addAll(ids);
+    boolean remove = selected.containsAll(ids);
+    for (TopicPartition id : ids) {
+      boolean changed = remove ? selected.remove(id) : selected.add(id);
+      if (changed && electable(id)) {
+        selectedElectable += remove ? -1 : 1;
+      }
     }
-    countSelected();
+    cursor.map(Row::cause).ifPresent(this::checkSelected);
   }
 
   /** What an action is about: the selected partitions, else those under the cursor. */

@@ -6,7 +6,6 @@ import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
-import dev.kafkarecovery.screen.PartitionTable.Group;
 import dev.kafkarecovery.screen.PartitionTable.Row;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.DecisionText;
@@ -16,9 +15,9 @@ import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.SituationText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.Words;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The content of the main table's rows, before it is fitted into columns. */
@@ -54,7 +53,7 @@ final class TableCells {
   }
 
   private Cells group(Row row) {
-    Group group = table.group(row.cause());
+    PartitionGroup group = table.group(row.cause());
     Cell name = new Cell(SituationText.cause(row.cause()), Role.STRONG);
     Cell leaders = new Cell(leaders(group.leaders()), Role.TEXT);
     if (group.kind() == Decision.Kind.HAS_LEADER) {
@@ -75,7 +74,7 @@ final class TableCells {
         row, name, leaders, loss(group.leaders().isEmpty(), group.loss()), step, Cell.EMPTY);
   }
 
-  private String leaders(Set<Integer> leaders) {
+  private String leaders(List<Integer> leaders) {
     if (leaders.isEmpty()) {
       return "-";
     }
