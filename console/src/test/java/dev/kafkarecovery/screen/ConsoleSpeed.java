@@ -43,14 +43,20 @@ final class ConsoleSpeed extends ConsoleRig {
   /** Arguments: how many partitions, and the file for the figures. */
   public static void main(String[] arguments) throws Exception {
     ConsoleSpeed speed = new ConsoleSpeed();
+    speed.loop.setUncaughtExceptionHandler(
+        (thread, failure) -> {
+          failure.printStackTrace();
+          System.exit(1);
+        });
     speed.loop.start();
     Runnable look = speed.look(Integer.parseInt(arguments[0]));
-    speed.measure("first look", 1, look);
-    speed.measure("a further look, nothing changed", 10, look);
+    speed.measure("first snapshot", 1, look);
+    speed.measure("a further snapshot, nothing changed", 10, look);
     speed.press("cursor on groups", 150, "jk");
     speed.press("a group opens and closes", 20, "enter");
     speed.press("cursor in an open group", 10, "enter", "jjjkkk", "enter");
     speed.press("filter, each letter", 5, "/topic-17", "escape");
+    speed.press("filter by number, each digit", 5, "/275", "escape");
     speed.press("all selected, one group after the other", 20, " j");
     speed.press("cursor, all selected", 50, "jk");
     speed.press("review of all opens and closes", 5, "c", "escape");
@@ -127,7 +133,7 @@ final class ConsoleSpeed extends ConsoleRig {
       brokers.add(new Broker(id, "host", 9092, "", state));
     }
     ClusterSnapshot seen = new ClusterSnapshot("bench", now, brokers, count, partitions, List.of());
-    return () -> session.incident().see(seen, Map.of());
+    return () -> session.see(new Watcher.Look(seen, Map.of()));
   }
 
   @Override
