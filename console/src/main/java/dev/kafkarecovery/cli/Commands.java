@@ -1,7 +1,11 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.execute.OrderChange;
 import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.files.Json;
+import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.text.Sanitizer;
 import java.io.FileDescriptor;
@@ -21,6 +25,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Function;
+import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.IVersionProvider;
@@ -33,6 +38,7 @@ public final class Commands {
       "Exit status: 0 done or not needed; 1 something failed; 2 bad arguments or files, nothing sent.";
 
   private static final String LOG_LEVEL = "kafka.recovery.log.level";
+  private static final String LOG_PROVIDER = "slf4j.provider";
   private static final String VERBOSE = "--verbose";
   private static final Set<String> HELP = Set.of("-h", "--help", "-V", "--version");
 
@@ -41,6 +47,7 @@ public final class Commands {
   /** The body of a main method: runs the command and ends the process with its status. */
   static void main(Function<Environment, Callable<Integer>> command, String[] arguments) {
     logMore(arguments);
+    prepareJournal();
     WatchedStream out = new WatchedStream(new FileOutputStream(FileDescriptor.out));
     Environment environment = Environment.system(out);
     int status = run(command.apply(environment), arguments, environment);
@@ -56,7 +63,29 @@ public final class Commands {
   static void logMore(String[] arguments) {
     if (Arrays.asList(arguments).contains(VERBOSE)) {
       System.setProperty(LOG_LEVEL, "WARN");
+    } else if (Stream.of(LOG_LEVEL, LOG_PROVIDER, "logback.configurationFile")
+        .allMatch(name -> System.getProperty(name) == null)) {
+      // Nothing will be logged, so Logback need not start.
+      System.setProperty(LOG_PROVIDER, "org.slf4j.helpers.NOP_FallbackServiceProvider");
+      System.setProperty("slf4j.internal.verbosity", "WARN");
     }
+  }
+
+  /** Starts Jackson on another core: the first election has to wait for its journal line. */
+  private static void prepareJournal() {
+    Thread thread =
+        new Thread(
+            () ->
+                Json.prepare(
+                    IncidentEvent[].class,
+                    IncidentEvent.Offline.class,
+                    IncidentEvent.Decided.class,
+                    OrderChange.class,
+                    PlannedElection.class,
+                    PlannedElection.Basis.class),
+            "prepare-journal");
+    thread.setDaemon(true);
+    thread.start();
   }
 
   /** Runs the command; gives the exit status and never throws. */

@@ -24,11 +24,6 @@ public final class DecisionText {
 
   private DecisionText() {}
 
-  /** What electing the recommended leader loses. */
-  public static String loss(Decision decision) {
-    return decision.leader().isEmpty() ? "-" : loss(decision.loss());
-  }
-
   /** {@code none}, {@code 1,377 records}, {@code 665 records + unknown (broker 4)}. */
   public static String loss(DataLoss loss) {
     if (loss.none()) {

@@ -96,7 +96,7 @@ class SentencesTest {
   @MethodSource("decisions")
   void decisions(Decision decision) {
     clause(SituationText.cause(Situation.of(decision)));
-    clause(DecisionText.loss(decision));
+    clause(DecisionText.loss(decision.loss()));
     if (decision.kind() != Kind.HAS_LEADER) {
       clause(SituationText.nextStep(Situation.of(decision), decision.timeLeft()));
     }

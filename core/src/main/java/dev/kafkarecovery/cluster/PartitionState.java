@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cluster;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -43,7 +44,7 @@ public record PartitionState(
 
   /** The brokers of the replicas in assignment order. */
   public List<Integer> assignment() {
-    return replicas.stream().map(Replica::broker).toList();
+    return brokers(any -> true);
   }
 
   public Optional<Replica> replica(int broker) {
@@ -74,6 +75,9 @@ public record PartitionState(
     List<Integer> eligible = elr.asOptional().orElse(List.of());
     if (eligible.isEmpty() && !isr.isEmpty()) {
       return isr;
+    }
+    if (isr.isEmpty() && eligible.size() == 1) {
+      return eligible;
     }
     List<Integer> members = new ArrayList<>(isr);
     eligible.stream().filter(broker -> !members.contains(broker)).forEach(members::add);
@@ -125,10 +129,18 @@ public record PartitionState(
 
   /** The brokers of the replicas that meet a condition, in assignment order. */
   public List<Integer> brokers(Predicate<Replica> condition) {
-    return replicas.stream().filter(condition).map(Replica::broker).toList();
+    List<Integer> brokers = new ArrayList<>(replicas.size());
+    for (Replica replica : replicas) {
+      if (condition.test(replica)) {
+        brokers.add(replica.broker());
+      }
+    }
+    return Collections.unmodifiableList(brokers);
   }
 
   public PartitionState mapReplicas(UnaryOperator<Replica> change) {
-    return withReplicas(replicas.stream().map(change).toList());
+    List<Replica> changed = new ArrayList<>(replicas);
+    changed.replaceAll(change);
+    return withReplicas(changed);
   }
 }

@@ -32,6 +32,14 @@ public record TopicPartition(String topic, int partition) implements Comparable<
     return mixed ^ (mixed >>> 15);
   }
 
+  /** The generated method goes through method handles, which the tools' C1 compiler runs slowly. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof TopicPartition that
+        && partition == that.partition
+        && topic.equals(that.topic);
+  }
+
   @Override
   public int compareTo(TopicPartition other) {
     int byTopic = topic.compareTo(other.topic);

@@ -106,20 +106,22 @@ public record ElectionResult(
    *
    * @param before the partition when it was first seen without a leader
    * @param now empty if it does not exist
+   * @param loss what the election would lose now
    */
   public static Optional<ElectionResult> ifNotToBeSent(
       PlannedElection election,
       RecoveryPlan plan,
       String clusterId,
       Optional<PartitionState> before,
-      Optional<PartitionState> now) {
+      Optional<PartitionState> now,
+      DataLoss loss) {
     if (plan.clusterId().filter(id -> !id.equals(clusterId)).isPresent()) {
       return Optional.of(unsent(election, ResultCode.OTHER_CLUSTER, now, clusterId));
     }
     if (now.isEmpty()) {
       return Optional.of(unsent(election, ResultCode.UNKNOWN_PARTITION, now, ""));
     }
-    return Preconditions.violated(election, now.get(), plan.declaredLost())
+    return Preconditions.violated(election, now.get(), loss)
         .map(
             code ->
                 code == ResultCode.HAS_LEADER

@@ -11,6 +11,7 @@ import dev.kafkarecovery.execute.ExecutionListener.Step;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.execute.RecordSaver.Saved;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
+import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.ResultCode;
@@ -256,7 +257,10 @@ public final class PlanExecutor {
               plan,
               snapshots.clusterId(),
               snapshots.whenOffline(election.id()),
-              partition);
+              partition,
+              partition
+                  .map(now -> DataLoss.of(now, election.leader(), plan.declaredLost()))
+                  .orElse(DataLoss.UNKNOWN));
       if (result.isEmpty()) {
         ready.add(new ReadyElection(election, partition.orElseThrow()));
       } else if (!sent.contains(election.id())) {

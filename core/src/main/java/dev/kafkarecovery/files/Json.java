@@ -164,6 +164,13 @@ public final class Json {
 
   private Json() {}
 
+  /** Builds the serializers of these types ahead of their first use. */
+  public static void prepare(Class<?>... types) {
+    for (Class<?> type : types) {
+      var unused = MAPPER.writerFor(type);
+    }
+  }
+
   /** A record as a tree that can be edited before it is written. */
   public static ObjectNode tree(Object value) {
     return MAPPER.valueToTree(value);

@@ -20,14 +20,14 @@ public final class ControllerRule {
    * Those of whom it takes one whatever the order of the assignment; none where the order counts.
    */
   public static List<Integer> preferred(PartitionState partition) {
-    List<Integer> online = online(partition);
-    List<Integer> inSync = online.stream().filter(partition::inSync).toList();
+    List<Integer> inSync =
+        partition.brokers(replica -> replica.online() && partition.inSync(replica.broker()));
     boolean lastKnown =
         partition.isr().isEmpty()
             && partition.elr().asOptional().orElse(List.of()).isEmpty()
             && partition.lastKnownElr().size() == 1;
     return inSync.isEmpty() && lastKnown
-        ? online.stream().filter(partition.lastKnownElr()::contains).toList()
+        ? online(partition).stream().filter(partition.lastKnownElr()::contains).toList()
         : inSync;
   }
 
@@ -42,7 +42,8 @@ public final class ControllerRule {
   /** Whom it takes in the present order. */
   public static Optional<Integer> choice(PartitionState partition) {
     List<Integer> preferred = preferred(partition);
-    return (preferred.isEmpty() ? online(partition) : preferred).stream().findFirst();
+    List<Integer> candidates = preferred.isEmpty() ? online(partition) : preferred;
+    return candidates.isEmpty() ? Optional.empty() : Optional.of(candidates.get(0));
   }
 
   /**
@@ -74,8 +75,19 @@ public final class ControllerRule {
     return !choice(partition).equals(Optional.of(leader));
   }
 
+  /**
+   * Whether a ZooKeeper controller refuses any reorder because a reassignment is adding this
+   * replica and its broker is down.
+   */
+  public static boolean blocksReorder(PartitionState partition, Replica replica) {
+    Reassignment inFlight = partition.reassignment().asOptional().orElse(Reassignment.NONE);
+    return !replica.online()
+        && inFlight.adding().contains(replica.broker())
+        && inFlight.completion().equals(Optional.of(Reassignment.Completion.ZOOKEEPER));
+  }
+
   private static List<Integer> online(PartitionState partition) {
-    return partition.replicas().stream().filter(Replica::online).map(Replica::broker).toList();
+    return partition.brokers(Replica::online);
   }
 
   /**

@@ -69,15 +69,19 @@ public record DataLoss(
     long older = 0;
     long abandoned = 0;
     long revived = 0;
+    DataLoss previous = NONE;
     for (DataLoss loss : losses) {
       known &= loss.lost.isPresent();
-      upperBound = upperBound.or(loss::upperBound);
+      upperBound = upperBound.isPresent() ? upperBound : loss.upperBound;
       lost += loss.lost.orElse(0);
       older += loss.older;
       abandoned += loss.abandoned;
       revived += loss.revived;
-      unseen.addAll(loss.unseen);
-      gone.addAll(loss.gone);
+      if (!loss.sameUnread(previous)) {
+        unseen.addAll(loss.unseen);
+        gone.addAll(loss.gone);
+      }
+      previous = loss;
     }
     return new DataLoss(
         known ? OptionalLong.of(lost) : OptionalLong.empty(),
@@ -91,7 +95,14 @@ public record DataLoss(
 
   /** The brokers whose logs may add an unknown part to the loss. */
   public List<Integer> unreadBrokers() {
+    if (gone.isEmpty() && unseen.size() < 2) {
+      return unseen;
+    }
     return Stream.concat(unseen.stream(), gone.stream()).distinct().sorted().toList();
+  }
+
+  private boolean sameUnread(DataLoss other) {
+    return unseen.equals(other.unseen) && gone.equals(other.gone);
   }
 
   /** Whether it is certain that at most so many records are lost. */

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
 
 /**
  * What to do about a partition.
@@ -50,6 +51,17 @@ public record Decision(
     brokers = List.copyOf(brokers);
     partly = List.copyOf(partly);
     keepDown = List.copyOf(keepDown);
+  }
+
+  /**
+   * What electing this broker loses.
+   *
+   * @param declaredLost the same brokers that this decision was made with
+   */
+  public DataLoss lossIfElected(int broker, Set<Integer> declaredLost) {
+    return leader.equals(OptionalInt.of(broker))
+        ? loss
+        : DataLoss.of(partition, broker, declaredLost);
   }
 
   /** True if every broker with a replica was declared lost. */

@@ -84,14 +84,14 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
   private static void assignment(
       PartitionState partition, int leader, Consumer<ElectionWarning> warn) {
     Reassignment inFlight = partition.reassignment().asOptional().orElse(Reassignment.NONE);
-    boolean zooKeeper =
-        inFlight.completion().equals(Optional.of(Reassignment.Completion.ZOOKEEPER));
+
     if (inFlight.removing().contains(leader)) {
       warn.accept(new ElectionWarning(Kind.LEADER_LEAVES, leader));
     }
     for (Replica replica : partition.replicas()) {
-      if (inFlight.adding().contains(replica.broker())
-          && (zooKeeper ? !replica.online() : replica.is(Restriction.UNREGISTERED))
+      boolean addsUnregistered =
+          inFlight.adding().contains(replica.broker()) && replica.is(Restriction.UNREGISTERED);
+      if ((addsUnregistered || ControllerRule.blocksReorder(partition, replica))
           && ControllerRule.needsReorder(partition, leader)) {
         warn.accept(new ElectionWarning(Kind.ADDED_BROKER_DOWN, replica.broker()));
       }

@@ -4,18 +4,20 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.plan.PlannedElection.Basis;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 
 /** Whether a planned election still fits what is seen right before it is sent. */
 public final class Preconditions {
   private Preconditions() {}
 
-  /** Why it must not be sent; empty if it can be. */
+  /**
+   * Why it must not be sent; empty if it can be.
+   *
+   * @param loss what the election would lose now
+   */
   public static Optional<ResultCode> violated(
-      PlannedElection election, PartitionState now, Set<Integer> declaredLost) {
+      PlannedElection election, PartitionState now, DataLoss loss) {
     if (!now.offline()) {
       return Optional.of(ResultCode.HAS_LEADER);
     }
@@ -23,14 +25,15 @@ public final class Preconditions {
         .basis()
         .flatMap(basis -> changed(basis, now))
         .or(() -> notElectable(election.leader(), now))
-        .or(() -> election.basis().flatMap(basis -> worse(election, basis, now, declaredLost)));
+        .or(() -> election.basis().flatMap(basis -> worse(election, basis, now, loss)));
   }
 
   private static Optional<ResultCode> changed(Basis basis, PartitionState now) {
     if (!basis.topicId().equals(now.topicId())) {
       return Optional.of(ResultCode.TOPIC_RECREATED);
     }
-    if (!new HashSet<>(basis.replicas()).equals(new HashSet<>(now.assignment()))) {
+    List<Integer> assignment = now.assignment();
+    if (!assignment.containsAll(basis.replicas()) || !basis.replicas().containsAll(assignment)) {
       return Optional.of(ResultCode.REPLICAS_CHANGED);
     }
     return basis.leaderEpoch() == now.leaderEpoch()
@@ -61,13 +64,11 @@ public final class Preconditions {
   }
 
   private static Optional<ResultCode> worse(
-      PlannedElection election, Basis basis, PartitionState now, Set<Integer> declaredLost) {
+      PlannedElection election, Basis basis, PartitionState now, DataLoss loss) {
     ReplicaLog log = now.log(election.leader()).orElseThrow();
     if (log.endsBefore(basis.lastEpoch(), basis.endOffset())) {
       return Optional.of(ResultCode.LOG_SHORTER);
     }
-    return basis.loss().covers(DataLoss.of(now, election.leader(), declaredLost))
-        ? Optional.empty()
-        : Optional.of(ResultCode.LOSS_GREW);
+    return basis.loss().covers(loss) ? Optional.empty() : Optional.of(ResultCode.LOSS_GREW);
   }
 }

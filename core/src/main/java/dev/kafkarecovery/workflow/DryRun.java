@@ -51,17 +51,13 @@ final class DryRun {
           && partition.replicas().stream()
               .anyMatch(replica -> replica.is(Replica.Restriction.CORDONED))) {
         fail.accept(ResultCode.CORDONED, "");
-      } else if (reorders && zooKeeperAddsDeadBroker(partition)) {
+      } else if (reorders
+          && partition.replicas().stream()
+              .anyMatch(replica -> ControllerRule.blocksReorder(partition, replica))) {
         fail.accept(ResultCode.REFUSED, "INVALID_REPLICA_ASSIGNMENT");
       }
     }
     results.sort(Comparator.comparing(ElectionResult::id));
     return results;
-  }
-
-  private static boolean zooKeeperAddsDeadBroker(PartitionState partition) {
-    Reassignment inFlight = partition.reassignment().asOptional().orElse(Reassignment.NONE);
-    return inFlight.completion().equals(Optional.of(Reassignment.Completion.ZOOKEEPER))
-        && !partition.brokers(Replica::online).containsAll(inFlight.adding());
   }
 }

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionListener;
 import dev.kafkarecovery.execute.PlanExecutor;
+import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
@@ -90,21 +91,24 @@ public final class ElectionWorkflow implements Workflow {
     List<ElectionResult> unsent = new ArrayList<>();
     List<PlannedElection> overLimit = new ArrayList<>();
     for (PlannedElection election : plan.elections()) {
-      Optional<PartitionState> partition =
-          Optional.ofNullable(byId.get(election.id())).map(Decision::partition);
+      Optional<Decision> decision = Optional.ofNullable(byId.get(election.id()));
+      Optional<PartitionState> partition = decision.map(Decision::partition);
+      DataLoss loss =
+          decision
+              .map(one -> one.lossIfElected(election.leader(), plan.declaredLost()))
+              .orElse(DataLoss.UNKNOWN);
       // One that is waited for is checked when the wait is over.
       boolean awaited = wait.partitions().contains(election.id());
       Optional<ElectionResult> result =
           ElectionResult.ifNotToBeSent(
-                  election, plan, snapshot.clusterId(), Optional.empty(), partition)
+                  election, plan, snapshot.clusterId(), Optional.empty(), partition, loss)
               .filter(any -> !awaited);
       if (result.isPresent()) {
         unsent.add(result.get());
         continue;
       }
       PlannedElection current =
-          PlannedElection.of(
-              partition.orElseThrow(), election.leader(), plan.declaredLost(), election.note());
+          PlannedElection.of(partition.orElseThrow(), election.leader(), loss, election.note());
       if (maxLoss.stream().allMatch(current.loss()::atMost)) {
         ready.add(current);
       } else if (!awaited) {

@@ -3,6 +3,7 @@ package dev.kafkarecovery.plan;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.fake.Partitions;
 import java.util.List;
 import java.util.Optional;
@@ -19,13 +20,12 @@ final class PreconditionsTest {
 
   /** What becomes of the plan to elect this broker when the partition is found changed. */
   private static Optional<ResultCode> planned(int leader, Partitions before, Partitions now) {
-    return Preconditions.violated(
-        PlannedElection.of(before.build(), leader, NOBODY, ""), now.build(), NOBODY);
+    return check(PlannedElection.of(before.build(), leader, NOBODY, ""), now.build(), NOBODY);
   }
 
   private static Optional<ResultCode> byHand(int leader, Partitions now) {
     PlannedElection election = new PlannedElection(now.build().id(), leader, Optional.empty(), "");
-    return Preconditions.violated(election, now.build(), NOBODY);
+    return check(election, now.build(), NOBODY);
   }
 
   @Test
@@ -100,8 +100,8 @@ final class PreconditionsTest {
   void accepted_loss_covers_each_broker_that_was_unseen_or_declared_lost() {
     Partitions partition = partition("foo", 0).dead(1).dead(2).alive(3, "4:10").isr(1, 2);
     PlannedElection election = PlannedElection.of(partition.build(), 3, Set.of(2), "");
-    assertThat(Preconditions.violated(election, partition.build(), Set.of(2))).isEmpty();
-    assertThat(Preconditions.violated(election, partition.build(), NOBODY)).isEmpty();
+    assertThat(check(election, partition.build(), Set.of(2))).isEmpty();
+    assertThat(check(election, partition.build(), NOBODY)).isEmpty();
   }
 
   @Test
@@ -122,5 +122,10 @@ final class PreconditionsTest {
   void order_changes_where_a_dead_replica_before_it_could_come_back_in_between() {
     Partitions partition = partition("foo", 0).dead(4).alive(2, "4:100").dead(1).isr(1);
     assertThat(ControllerRule.orderFor(partition.build(), 2)).hasValue(List.of(2, 1, 4));
+  }
+
+  private static Optional<ResultCode> check(
+      PlannedElection election, PartitionState now, Set<Integer> lost) {
+    return Preconditions.violated(election, now, DataLoss.of(now, election.leader(), lost));
   }
 }
