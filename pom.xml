@@ -279,6 +279,8 @@
           <compilerArgs>
             <arg>-Xlint:all,-processing,-classfile,-serial</arg>
             <arg>-Werror</arg>
+            <!-- Linking string concatenation at run time slows every start and each first frame. -->
+            <arg>-XDstringConcat=inline</arg>
             <arg>-XDcompilePolicy=simple</arg>
             <arg>--should-stop=ifError=FLOW</arg>
             <arg>-Xplugin:ErrorProne -Xep:NullAway:ERROR -XepOpt:NullAway:AnnotatedPackages=dev.kafkarecovery</arg>
