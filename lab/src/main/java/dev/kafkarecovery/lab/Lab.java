@@ -126,6 +126,14 @@ public final class Lab implements AutoCloseable {
   /** Formats and starts all nodes of a prepared lab. */
   void boot(Progress progress) {
     List<Integer> ids = brokerIds();
+    if (laidOut.combined()) {
+      progress.say(
+          "Starting Kafka %s: %d combined nodes ...".formatted(kafkaVersion(), ids.size()));
+      CombinedNodes.format(dir, laidOut, toolLog(), Uuid.randomUuid().toString(), TOOL_LIMIT);
+      ids.forEach(this::startBroker);
+      awaitServing(ids);
+      return;
+    }
     String brokers = ids.size() == 1 ? "a broker" : ids.size() + " brokers";
     progress.say(
         "Starting Kafka " + laidOut.kafkaVersion() + ": a controller and " + brokers + " ...");
@@ -235,6 +243,11 @@ public final class Lab implements AutoCloseable {
   /** The log directories of a broker. */
   public List<Path> logDirs(int brokerId) {
     return laidOut.node(brokerId).logDirs();
+  }
+
+  /** Whether a node's server.properties gives it the controller role alone. */
+  public boolean isControllerOnly(int id) {
+    return NodeFolder.of(dir, id).setting("process.roles").equals("controller");
   }
 
   /** The process id of a broker, or empty when it is not running. */

@@ -62,6 +62,11 @@ record LabFile(Map<String, String> lines) {
     return kafkaVersion().endsWith(KafkaDistribution.ZOOKEEPER);
   }
 
+  /** Whether the brokers are the voters, so that no separate controller runs. */
+  boolean combined() {
+    return brokers().get(0).voterPort() != 0;
+  }
+
   String bootstrapServers() {
     return lines.getOrDefault("bootstrap.servers", "");
   }

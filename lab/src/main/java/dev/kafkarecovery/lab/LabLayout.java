@@ -35,13 +35,18 @@ final class LabLayout {
   static LabFile lay(LabSpec spec, Path dir, Path jars) {
     LabFile lab = new LabFile(lines(spec, dir, jars));
     lab.store(dir);
-    NodeFolder.of(dir, Lab.CONTROLLER_ID).writeController(lab, spec.tieredStorage());
+    if (!lab.combined()) {
+      NodeFolder.of(dir, Lab.CONTROLLER_ID).writeController(lab, spec.tieredStorage());
+    }
     Map<String, String> tiered =
         spec.tieredStorage() ? TieredStorage.install(dir, spec.brokers()) : Map.of();
     for (LabNode broker : lab.brokers()) {
       Map<String, String> settings = new TreeMap<>(tiered);
       if (spec.racks() > 0) {
         settings.put("broker.rack", "rack-" + (1 + (broker.id() - 1) % spec.racks()));
+      }
+      if (lab.combined()) {
+        settings.putAll(CombinedNodes.settings(spec, lab, broker));
       }
       settings.putAll(spec.brokerConfig());
       NodeFolder.of(dir, broker.id()).writeBroker(broker, lab, settings);
@@ -50,7 +55,8 @@ final class LabLayout {
   }
 
   private static Map<String, String> lines(LabSpec spec, Path dir, Path jars) {
-    Iterator<Integer> ports = Ports.free(1 + 4 * spec.brokers(), dir).iterator();
+    Iterator<Integer> ports =
+        Ports.free(1 + (CombinedNodes.wanted(spec) ? 5 : 4) * spec.brokers(), dir).iterator();
     Map<String, String> lines = new TreeMap<>();
     lines.put("kafka.version", spec.kafkaVersion());
     lines.put("kafka.jars", jars.toString());
@@ -73,6 +79,9 @@ final class LabLayout {
       lines.put(broker + ".log.dirs", NodeFolder.of(dir, id).logDirs(spec.logDirsPerBroker()));
       lines.put(broker + ".pid", "");
       lines.put(broker + ".started", "");
+      if (CombinedNodes.wanted(spec)) {
+        lines.put(broker + ".controller.port", "" + ports.next());
+      }
       if (spec.addOn()) {
         lines.put(broker + ".addon.port", "" + ports.next());
       }

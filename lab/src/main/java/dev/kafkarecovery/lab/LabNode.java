@@ -55,6 +55,15 @@ record LabNode(int id, Map<String, String> lines) {
     return "127.0.0.1:" + port();
   }
 
+  /** The port of a combined node's controller listener; 0 for other nodes. */
+  int voterPort() {
+    return number(".controller.port");
+  }
+
+  String voterAddress() {
+    return "127.0.0.1:" + voterPort();
+  }
+
   List<Path> logDirs() {
     return Arrays.stream(lines.getOrDefault(name(id) + ".log.dirs", "").split(",", -1))
         .map(Path::of)

@@ -1,11 +1,13 @@
 package dev.kafkarecovery.lab;
 
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Properties;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
@@ -89,6 +91,17 @@ record NodeFolder(Path path) {
     return path.resolve("server.properties");
   }
 
+  /** A value in server.properties, which the user may have edited; empty if it is not set. */
+  String setting(String key) {
+    Properties settings = new Properties();
+    try (InputStream in = Files.newInputStream(serverProperties())) {
+      settings.load(in);
+    } catch (IOException e) {
+      throw new LabException("Cannot read " + serverProperties() + ": " + e + ".", e);
+    }
+    return settings.getProperty(key, "").strip();
+  }
+
   Path serverLog() {
     return path.resolve("server.log");
   }
@@ -128,7 +141,9 @@ record NodeFolder(Path path) {
         common(node)
             + (lab.zooKeeper()
                 ? OF_ZOOKEEPER.formatted(controller.address())
-                : KRAFT.formatted("broker", controller.id(), controller.address()))
+                : lab.combined()
+                    ? ""
+                    : KRAFT.formatted("broker", controller.id(), controller.address()))
             + BROKER.formatted(node.address())
             + (node.securedPort() == 0
                 ? ""

@@ -78,6 +78,9 @@ public final class SavedIncident {
    * @param owner is given each lab before its first process starts, to end it whatever happens
    */
   public Lab start(boolean fresh, Consumer<Lab> owner, Progress progress) {
+    if (CombinedNodes.wanted(wanted)) {
+      return startUnsaved(owner, progress);
+    }
     Path file = file();
     Path ports = file.resolveSibling(file.getFileName() + ".ports");
     MadeOnce.ensure(
@@ -94,6 +97,22 @@ public final class SavedIncident {
     progress.say("Starting Kafka " + wanted.kafkaVersion() + " on the disks of the incident ...");
     tar(lab.dir(), List.of("-xzf", file.toString()));
     lab.resume(numbers(lab.dir().resolve(RUNNING)));
+    incident.goOn(lab, progress);
+    return lab;
+  }
+
+  /** A broker cannot start without a quorum, so disks cannot preserve the loss of one. */
+  private Lab startUnsaved(Consumer<Lab> owner, Progress progress) {
+    Lab lab = Lab.prepare(wanted.withOneJvm(false), progress);
+    owner.accept(lab);
+    lab.boot(progress);
+    try {
+      incident.bringAbout(lab, progress);
+    } catch (RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new LabException("Cannot bring about " + incident.label() + ": " + e + ".", e);
+    }
     incident.goOn(lab, progress);
     return lab;
   }

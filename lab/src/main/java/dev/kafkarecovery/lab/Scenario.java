@@ -12,7 +12,8 @@ public enum Scenario {
   WIDE,
   SLOW_RECOVERY,
   DIVERGED,
-  PRODUCTION;
+  PRODUCTION,
+  LOST_QUORUM;
 
   /** The name on the command line, such as {@code lost-isr}. */
   public String label() {

@@ -155,6 +155,17 @@ public final class Topics {
     }
   }
 
+  /** Makes the first replica of each partition its leader. */
+  public void electPreferred(Set<TopicPartition> partitions) {
+    get(
+        "elect preferred leaders",
+        admin.electLeaders(ElectionType.PREFERRED, partitions).partitions());
+    await(
+        "the preferred leaders",
+        partitions,
+        info -> info.leader() != null && info.leader().id() == info.replicas().get(0).id());
+  }
+
   /** Moves partitions, once they have a leader, and waits until all new replicas are in sync. */
   public void reassign(Map<TopicPartition, List<Integer>> targets) {
     await("leaders of the partitions to move", targets.keySet(), info -> info.leader() != null);
@@ -184,6 +195,11 @@ public final class Topics {
   /** Changes the cluster-wide default of one broker setting. */
   public void configureCluster(String name, String value) {
     set(new ConfigResource(ConfigResource.Type.BROKER, ""), name, value);
+  }
+
+  /** Changes one setting of one broker. */
+  public void configureBroker(int id, String name, String value) {
+    set(new ConfigResource(ConfigResource.Type.BROKER, Integer.toString(id)), name, value);
   }
 
   private void set(ConfigResource resource, String name, String value) {

@@ -58,6 +58,10 @@ final class BrokerCommand implements Callable<Integer> {
       switch (action) {
         case START -> {
           lab.startBroker(id);
+          if (lab.isControllerOnly(id)) {
+            RecoveryLab.say("Node " + id + " is starting as a controller only.");
+            return 0;
+          }
           lab.awaitServing(id);
         }
         case STOP -> lab.stopBroker(id);

@@ -14,7 +14,7 @@ final class LabOptions {
       names = "--scenario",
       paramLabel = "NAME",
       description =
-          "The incident: none, lost-isr, wide, slow-recovery, diverged or production."
+          "The incident: none, lost-isr, wide, slow-recovery, diverged, production or lost-quorum."
               + " Default: ${DEFAULT-VALUE}.",
       defaultValue = "lost-isr")
   private String scenario = "lost-isr";
@@ -65,8 +65,9 @@ final class LabOptions {
     if (count == null) {
       return wanted;
     }
-    if (wanted.equals(Scenario.NONE)) {
-      throw new LabException.Usage("--partitions does not go with --scenario none.");
+    if (wanted.partitions() == 0) {
+      throw new LabException.Usage(
+          "--partitions does not go with --scenario " + wanted.name() + ".");
     }
     if (count < wanted.fewestPartitions()) {
       throw new LabException.Usage(

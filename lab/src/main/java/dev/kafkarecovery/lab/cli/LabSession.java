@@ -9,6 +9,7 @@ import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.Progress;
 import dev.kafkarecovery.lab.SavedIncident;
 import dev.kafkarecovery.lab.Secured;
+import dev.kafkarecovery.lab.incident.Scenario;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
@@ -50,8 +51,9 @@ final class LabSession implements AutoCloseable {
         "The lab in "
             + started.dir()
             + " has "
-            + started.expected().partitions().size()
-            + " offline partitions.");
+            + (incident.equals(Scenario.LOST_QUORUM)
+                ? "lost its KRaft quorum: see docs/lost-quorum.md."
+                : started.expected().partitions().size() + " offline partitions."));
     started
         .secured()
         .ifPresent(

@@ -6,7 +6,9 @@ import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.SecuredAccess;
 import dev.kafkarecovery.lab.incident.Scenario;
 import java.nio.file.Path;
+import java.util.Objects;
 import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -23,13 +25,19 @@ final class UpCommand implements Callable<Integer> {
   @Option(
       names = "--brokers",
       paramLabel = "N",
-      description = "How many brokers. Default: 4, which the incidents need at least.")
-  private int brokers = 4;
+      description =
+          "How many brokers. Default: 4, which the incidents need at least; lost-quorum has 3.")
+  private @Nullable Integer wantedBrokers;
 
   @Override
   public Integer call() {
     Scenario scenario = options.scenario();
-    if (brokers < 4 && !scenario.equals(Scenario.NONE)) {
+    boolean quorum = scenario.equals(Scenario.LOST_QUORUM);
+    int brokers = Objects.requireNonNullElse(wantedBrokers, quorum ? 3 : 4);
+    if (quorum && brokers != 3) {
+      throw new LabException.Usage("--brokers: the scenario lost-quorum has 3.");
+    }
+    if (brokers < 4 && !quorum && !scenario.equals(Scenario.NONE)) {
       throw new LabException.Usage(
           "--brokers: the scenario " + scenario.name() + " needs at least 4.");
     }

@@ -36,8 +36,11 @@ public record Scenario(String name, int partitions, int fewestPartitions) implem
   /** Brokers 3 and 4 died under load, in a cluster with the settings of a production cluster. */
   public static final Scenario PRODUCTION = new Scenario("production", 34, 34);
 
+  /** Two of three combined nodes are dead. The stale metadata shows no offline partition. */
+  public static final Scenario LOST_QUORUM = new Scenario("lost-quorum", 0, 0);
+
   private static final List<Scenario> ALL =
-      List.of(NONE, LOST_ISR, WIDE, SLOW_RECOVERY, DIVERGED, PRODUCTION);
+      List.of(NONE, LOST_ISR, WIDE, SLOW_RECOVERY, DIVERGED, PRODUCTION, LOST_QUORUM);
 
   /** The scenario of a name in its usual size; throws {@link LabException} that lists the names. */
   public static Scenario named(String name) {
@@ -66,6 +69,7 @@ public record Scenario(String name, int partitions, int fewestPartitions) implem
       case "slow-recovery" -> SlowRecovery.fit(wanted);
       case "diverged" -> Diverged.fit(wanted);
       case "production" -> Production.fit(wanted);
+      case "lost-quorum" -> LostQuorum.fit(wanted);
       default -> wanted;
     };
   }
@@ -90,6 +94,7 @@ public record Scenario(String name, int partitions, int fewestPartitions) implem
           case "slow-recovery" -> new SlowRecovery(lab, progress, partitions).play();
           case "diverged" -> new Diverged(lab, progress, partitions).play();
           case "production" -> new Production(lab, progress, partitions).play();
+          case "lost-quorum" -> LostQuorum.play(lab, progress);
           default -> new Expected(List.of());
         };
     expected.store(lab.dir());
