@@ -57,14 +57,15 @@ final class ConnectionOptions {
       paramLabel = "<dir,...>",
       split = ",",
       hideParamSyntax = true,
-      description = "Log directories of stopped brokers, mounted here. Read-only.")
+      description =
+          "Log directories of stopped brokers, mounted here, or metadata log directories. Read-only.")
   private List<String> logDirs = List.of();
 
   @Option(
       names = "--addon",
       paramLabel = "<addresses>",
       hidden = true,
-      description = "Read log recovery progress from the broker add-on, e.g. 9095.")
+      description = "Read log recovery progress from the broker add-on: a port such as 9095.")
   private @Nullable String addOn;
 
   @Option(

@@ -43,7 +43,7 @@ final class ProgressOptions {
       paramLabel = "<addresses>",
       hidden = true,
       description =
-          "Read log recovery progress from a Prometheus exporter, e.g. http://{host}:9404/metrics.")
+          "Read log recovery progress from a Prometheus exporter: a URL such as http://{host}:9404/metrics.")
   private String metricsUrl = "";
 
   @Option(

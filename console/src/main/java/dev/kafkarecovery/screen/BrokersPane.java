@@ -22,6 +22,8 @@ import java.util.stream.Stream;
 final class BrokersPane {
   private static final String EIGHTHS = " ▏▎▍▌▋▊▉";
 
+  private static final int ID_WIDTH = 5;
+  private static final int STATE_WIDTH = 17;
   private static final String NEEDS_SOURCE = "progress needs a source: p";
 
   private final Incident incident;
@@ -78,7 +80,7 @@ final class BrokersPane {
         draw(inside, y, absent.get(y));
       }
     }
-    footnote(canvas.width() - 6)
+    footnote(inside.width())
         .ifPresent(note -> canvas.put(2, canvas.height() - 1, " " + note + " ", Role.NOTICE));
   }
 
@@ -98,14 +100,21 @@ final class BrokersPane {
                             + ": "
                             + one.detail()
                                 .replaceFirst("page \\S+://[^\\s;]+", "the exporter page"),
-                        width - more.length())
+                        width - 2 - more.length())
                     + more)
         .or(
             () ->
                 awaited.stream()
-                    .filter(needsSource)
+                    .filter(one -> needsSource.test(one) && !hintFits(one, width))
                     .findFirst()
                     .map(any -> "Log recovery progress needs a source: press p"));
+  }
+
+  private boolean hintFits(Broker broker, int width) {
+    String outlook =
+        incident.outlook(broker.id()).map(one -> one.text(/* starting= */ false)).orElse("");
+    return !warns(broker)
+        && ID_WIDTH + STATE_WIDTH + NEEDS_SOURCE.length() + Text.width(outlook) < width;
   }
 
   private void draw(Canvas canvas, int y, Broker broker) {
@@ -117,8 +126,8 @@ final class BrokersPane {
             ? "declared lost"
             : broker.serving() ? "not responding" : RecoveryText.state(broker, recovery);
     Role role = coming ? Role.WAITING : Role.OFFLINE;
-    canvas.put(0, y, Text.left("" + broker.id(), 5), Role.STRONG);
-    int x = canvas.put(5, y, Text.left(state, 17), role);
+    canvas.put(0, y, Text.left("" + broker.id(), ID_WIDTH), Role.STRONG);
+    int x = canvas.put(ID_WIDTH, y, Text.left(state, STATE_WIDTH), role);
     String outlook = incident.outlook(broker.id()).map(one -> one.text(coming)).orElse("");
     if (warns(broker)) {
       canvas.putRight(canvas.width(), y, outlook, Role.LOSS);
@@ -136,9 +145,7 @@ final class BrokersPane {
       canvas.putRight(canvas.width(), y, claim, Role.TEXT);
       return;
     }
-    if (!lost
-        && needsSource.test(broker)
-        && x + NEEDS_SOURCE.length() + Text.width(outlook) < canvas.width()) {
+    if (!lost && needsSource.test(broker) && hintFits(broker, canvas.width())) {
       canvas.put(x, y, NEEDS_SOURCE, Role.NOTICE);
     }
     int width = canvas.width() < 86 ? 10 : 20;

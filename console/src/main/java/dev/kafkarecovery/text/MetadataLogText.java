@@ -41,10 +41,16 @@ public final class MetadataLogText {
           "Check before copying: node %d ranks first, but another log is longer or has more topics. If node %d was started with an empty disk, its log belongs to a new, empty quorum."
               .formatted(node, node));
     } else {
+      List<Integer> equal =
+          ranked.stream()
+              .filter(log -> log.content().equals(ranked.get(0).content()))
+              .map(MetadataLog::node)
+              .distinct()
+              .toList();
       lines.add(
-          "Node %d has the newest of these logs. A log that %s, including a broker's, may be newer."
+          "%s the newest of these logs. A log that %s, including a broker's, may be newer."
               .formatted(
-                  node,
+                  (equal.size() == 1 ? "Node %s has" : "Nodes %s have").formatted(Words.ids(equal)),
                   readable.size() < ranked.size()
                       ? "is unreadable or was not supplied"
                       : "was not supplied"));

@@ -22,4 +22,9 @@ public final class HeadlessConsole {
   public int status() {
     return rig.session.changes().failed() ? 1 : 0;
   }
+
+  /** Stops reading log recovery progress. */
+  public void stopWatching() {
+    rig.session.progress().close();
+  }
 }

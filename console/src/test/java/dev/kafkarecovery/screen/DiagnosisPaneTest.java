@@ -1,0 +1,52 @@
+package dev.kafkarecovery.screen;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class DiagnosisPaneTest {
+  @TempDir private Path folder;
+
+  private ConsoleRig show(ClusterSnapshot snapshot) {
+    ConsoleRig console =
+        new ConsoleRig(folder, /* live= */ true, "", /* ascii= */ false).window(80, 24);
+    console.now = snapshot.takenAt();
+    console.session.see(new Watcher.Look(snapshot, Map.of()));
+    return console;
+  }
+
+  @Test
+  void lost_quorum_takes_the_place_of_the_empty_table() {
+    assertThat(show(DiagnosisScenes.lostQuorum()).text())
+        .contains(
+            "▲ quorum lost",
+            "1 of 3 serving",
+            "voter 1 at kafka-1:9093 answers",
+            "empty disks",
+            "foo-3")
+        .doesNotContain("NEXT STEP");
+  }
+
+  @Test
+  void offline_partitions_stay_visible_below_the_diagnosis() {
+    ConsoleRig console =
+        show(
+            DiagnosisScenes.lostQuorum()
+                .with(List.of(partition("bar", 0).alive(1, "1:5").dead(4).isr(4).build())));
+    assertThat(console.text()).contains("quorum is lost", "press d", "last in sync on 4");
+    assertThat(console.press("d").text()).contains("Metadata logs");
+  }
+
+  @Test
+  void port_forward_gives_no_all_clear() {
+    assertThat(show(DiagnosisScenes.portForward()).text())
+        .contains("0 of 1 serving", "kafka-1:9092", "port-forward")
+        .doesNotContain("Every partition", "controller");
+  }
+}
