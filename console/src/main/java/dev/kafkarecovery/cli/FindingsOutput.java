@@ -131,6 +131,10 @@ record FindingsOutput(Findings findings, String connection) {
                     .collect(Collectors.joining()));
         continue;
       }
+      if (kind == Finding.Kind.STUCK_TRANSACTIONAL_IDS) {
+        lines.add("Once their applications have new IDs: " + command.get());
+        continue;
+      }
       lines.add(
           (command.get().contains(" --lost-brokers ")
                   ? "Next, if %s will not come back: "

@@ -7,6 +7,7 @@ import dev.kafkarecovery.repair.MovePlanner;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.AbandonWorkflow;
 import dev.kafkarecovery.workflow.MinIsrWorkflow;
 import dev.kafkarecovery.workflow.MoveWorkflow;
 import dev.kafkarecovery.workflow.OffsetsWorkflow;
@@ -246,14 +247,29 @@ public final class RepairCommand implements Callable<Integer> {
               description =
                   "Also abort this Ongoing transaction, whose producer is gone. Can be repeated.")
           @Nullable Set<String> fence,
+      @Option(
+              names = "--abandon",
+              paramLabel = "<transactional-id>",
+              description = "Only record that this stuck ID is no longer used. Can be repeated.")
+          @Nullable Set<String> abandon,
       @Mixin RepairRunner run)
       throws InterruptedException {
+    if (fence != null && abandon != null) {
+      throw new UsageException(
+          "--fence and --abandon cannot be combined: run them one after the other");
+    }
     return run.repair(
         environment,
         Optional.of("aborting transactions"),
         Optional.empty(),
         RepairCommand::incomplete,
         (context, found, disks, output) -> {
+          if (abandon != null) {
+            warnUnmatched(abandon, found.stuck()::contains, "'%s' is not listed as stuck.", output);
+            return RepairReview.of(
+                new AbandonWorkflow(
+                    context, found.stuck().stream().filter(abandon::contains).toList()));
+          }
           warnUnmatched(
               fence,
               id -> found.transactions().stream().anyMatch(one -> one.name().equals(id)),

@@ -14,6 +14,7 @@ import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.AbandonWorkflow;
 import dev.kafkarecovery.workflow.MinIsrWorkflow;
 import dev.kafkarecovery.workflow.MoveWorkflow;
 import dev.kafkarecovery.workflow.OffsetsWorkflow;
@@ -81,6 +82,14 @@ record RepairReviews(
                               new TransactionsWorkflow(
                                   context, found, found.transactions(true), Set.of()))));
       case OPEN_TRANSACTIONS -> Optional.of(() -> fence(""));
+      case STUCK_TRANSACTIONAL_IDS ->
+          Optional.of(
+              () ->
+                  open(
+                      kind,
+                      (context, found) ->
+                          RepairReview.of(new AbandonWorkflow(context, found.stuck()))));
+      case HIGH_WATERMARK_BEHIND -> text.waits() ? Optional.empty() : Optional.of(() -> move(text));
       case TEMPORARY_SETTINGS ->
           Optional.of(
               () ->

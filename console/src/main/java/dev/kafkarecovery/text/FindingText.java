@@ -40,12 +40,13 @@ public record FindingText(Finding finding, Findings all) {
       case HIGH_WATERMARK_BEHIND -> Words.count(n, "high watermark") + " behind";
       case HANGING_TRANSACTIONS -> Words.count(n, "hanging transaction");
       case OPEN_TRANSACTIONS -> Words.count(n, "transaction") + " still open";
+      case STUCK_TRANSACTIONAL_IDS -> Words.count(n, "stuck transactional ID");
       case REPLICAS_OFFLINE -> Words.count(n, "partition") + " with offline replicas";
       case NOT_RESTORED -> Words.count(n, "salvaged record") + " not restored";
       case TEMPORARY_SETTINGS -> Words.count(n, "temporary setting");
       case UNKNOWN -> Words.count(n, "check") + " incomplete";
       case GROUPS_SET_BACK -> Words.count(n, "group") + " possibly set back";
-      case GROUPS_MOVED_ON -> Words.count(n, "commit") + " replaced before the rewind";
+      case GROUPS_MOVED_ON -> Words.count(n, "commit") + " of running consumers";
     };
   }
 
@@ -95,6 +96,7 @@ public record FindingText(Finding finding, Findings all) {
       case BELOW_MIN_ISR -> "acks=all writes fail";
       case HIGH_WATERMARK_BEHIND -> "last records unreadable";
       case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS -> "read_committed is blocked";
+      case STUCK_TRANSACTIONAL_IDS -> "producers cannot start";
       case REPLICAS_OFFLINE -> "no copy on " + Words.brokers(all.downBrokers());
       case NOT_RESTORED -> "missing from their topics";
       case TEMPORARY_SETTINGS -> lowered() ? "min ISR is lowered" : "replication is throttled";
@@ -119,12 +121,13 @@ public record FindingText(Finding finding, Findings all) {
               : waits() ? "rewind, after the move" : "rewind offsets";
       case GROUPS_UNCERTAIN -> "rewind or keep";
       case GROUPS_UNCHECKED -> "check by hand, accept";
-      case HIGH_WATERMARK_BEHIND -> "wait for a write";
+      case HIGH_WATERMARK_BEHIND -> waits() ? "wait for a write" : "move replicas";
       case HANGING_TRANSACTIONS -> waits() ? "abort, after the move" : "abort";
       case OPEN_TRANSACTIONS ->
           fenceable().isEmpty()
               ? "see details"
               : waits() ? "end, after the move" : "wait, or fence";
+      case STUCK_TRANSACTIONAL_IDS -> "use new IDs";
       case NOT_RESTORED -> "restore";
       case TEMPORARY_SETTINGS ->
           all.partitions(Kind.REPLICAS_OFFLINE).isEmpty()
@@ -150,7 +153,9 @@ public record FindingText(Finding finding, Findings all) {
       case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS ->
           transactions().stream()
               .allMatch(one -> TransactionsWorkflow.unwritable(one, all.health()).isPresent());
-      case COORDINATOR_UNAVAILABLE, HIGH_WATERMARK_BEHIND -> true;
+      case COORDINATOR_UNAVAILABLE -> true;
+      case HIGH_WATERMARK_BEHIND ->
+          moving() || partitions().stream().allMatch(one -> one.down().isEmpty());
       default -> false;
     };
   }
@@ -188,7 +193,7 @@ public record FindingText(Finding finding, Findings all) {
       case GROUPS_SET_BACK -> all.setBack().forEach((group, what) -> lines.add(group + " " + what));
       case GROUPS_MOVED_ON ->
           all.movedOn().forEach(one -> lines.add(one.subject() + ": " + one.detail()));
-      case COORDINATOR_UNAVAILABLE, NOT_RESTORED, TEMPORARY_SETTINGS ->
+      case COORDINATOR_UNAVAILABLE, NOT_RESTORED, STUCK_TRANSACTIONAL_IDS, TEMPORARY_SETTINGS ->
           lines.addAll(finding.subjects());
       default ->
           partitions().stream()
@@ -235,6 +240,8 @@ public record FindingText(Finding finding, Findings all) {
           "Their end markers are missing, and their producers have finished with them.";
       case OPEN_TRANSACTIONS ->
           "They are not known to hang. Kafka ends an Ongoing transaction when its producer finishes it or restarts, or at its timeout. Fence it only if its producer is gone.";
+      case STUCK_TRANSACTIONAL_IDS ->
+          "Their coordinators were set back to a producer epoch that the partitions refuse, so initTransactions() times out. Give these applications a new transactional.id, then abandon the old ones.";
       case REPLICAS_OFFLINE ->
           "Start %s, or move the replicas if the data is lost for good."
               .formatted(Words.brokers(all.downBrokers()));
@@ -268,7 +275,13 @@ public record FindingText(Finding finding, Findings all) {
                       .collect(Collectors.joining());
           case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS -> "transactions";
           case TEMPORARY_SETTINGS -> lowered() ? "min-isr --restore" : REPLICAS;
-          case COORDINATOR_UNAVAILABLE, HIGH_WATERMARK_BEHIND, UNKNOWN -> "check";
+          case STUCK_TRANSACTIONAL_IDS ->
+              "transactions"
+                  + finding.subjects().stream()
+                      .map(id -> " --abandon=" + Words.shell(id))
+                      .collect(Collectors.joining());
+          case HIGH_WATERMARK_BEHIND -> waits() ? "check" : move();
+          case COORDINATOR_UNAVAILABLE, UNKNOWN -> "check";
           case OFFLINE, NOT_RESTORED, GROUPS_SET_BACK, GROUPS_MOVED_ON -> "";
         };
     String command =
@@ -293,10 +306,10 @@ public record FindingText(Finding finding, Findings all) {
             : "");
   }
 
-  /** The transactional IDs of this finding that their coordinators call Ongoing. */
+  /** The transactional IDs of this finding that are ended only if the operator names them. */
   public List<String> fenceable() {
     return transactions().stream()
-        .filter(one -> one.verdict() == BlockingTransaction.Verdict.ONGOING)
+        .filter(BlockingTransaction::mayBeLive)
         .map(BlockingTransaction::name)
         .distinct()
         .toList();

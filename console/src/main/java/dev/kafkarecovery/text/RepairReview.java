@@ -1,9 +1,11 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.MovePlanner;
 import dev.kafkarecovery.repair.ReplicaMove;
 import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.workflow.AbandonWorkflow;
 import dev.kafkarecovery.workflow.MinIsrWorkflow;
 import dev.kafkarecovery.workflow.MoveWorkflow;
 import dev.kafkarecovery.workflow.OffsetsWorkflow;
@@ -86,6 +88,22 @@ public record RepairReview(
               .formatted(
                   Words.few(findings.rewinds().stream().map(Rewind::group).distinct().toList())));
     }
+    if (!findings.transactions(true).isEmpty()) {
+      warnings.add(
+          "Keep these producers stopped until their hanging transactions are aborted, or their next commit includes those records: %s."
+              .formatted(
+                  Words.few(
+                      findings.transactions(true).stream()
+                          .map(BlockingTransaction::name)
+                          .distinct()
+                          .toList())));
+    }
+    long cancelled = moves.stream().filter(ReplicaMove::cancelsFirst).count();
+    if (cancelled > 0) {
+      warnings.add(
+          "The earlier move of %s waits for a lost broker. It is cancelled first, and what it has copied is copied again."
+              .formatted(Words.count(cancelled, "partition")));
+    }
     List<String> remarks = new ArrayList<>();
     OptionalLong bytes = ReplicaMove.bytes(moves);
     OptionalLong throttle = move.request().throttle();
@@ -123,7 +141,7 @@ public record RepairReview(
         "Lower min.insync.replicas of " + Words.count(lower.planned(), "topic"),
         List.of(
             "Writes are then acknowledged with fewer copies. With a minimum of 1, losing one more broker loses acknowledged records.",
-            "Kafka forgets the eligible leader replicas (ELR) of these topics. Rewind consumer groups before producers resume."),
+            "Kafka forgets the eligible leader replicas (ELR) of these topics. Rewind groups and abort hanging transactions before producers resume."),
         List.of(
             "The previous values are journalled. They are restored when a move completes, or on request once the replicas have caught up."));
   }
@@ -180,7 +198,7 @@ public record RepairReview(
     List<String> warnings = new ArrayList<>();
     if (transactions.mayBeLive()) {
       warnings.add(
-          "AN ONGOING TRANSACTION MAY BE LIVE. Fencing aborts it, and its producer fails if it is still running. Restarting the producer has the same result.");
+          "THESE TRANSACTIONS MAY BE LIVE. Continue only if their producers are gone: one that is still running fails, or loses these records.");
     }
     warnings.add(
         "An abort cannot be undone. If a transaction had been committed, read_committed consumers never see its records in these partitions, but do see those in others.");
@@ -190,6 +208,15 @@ public record RepairReview(
         warnings,
         List.of(
             "Consumers can then read on. Left open, these records would become part of their producer's next commit."));
+  }
+
+  public static RepairReview of(AbandonWorkflow abandon) {
+    return new RepairReview(
+        abandon,
+        "Abandon " + Words.count(abandon.planned(), "transactional ID"),
+        List.of(
+            "This repairs nothing. Confirm it only after their applications were given a new transactional.id."),
+        List.of("The check stops listing them, and the report names them."));
   }
 
   public String question(String confirmation) {

@@ -99,6 +99,7 @@ public final class RepairText {
       case REWIND -> "Offset rewinds";
       case KEEP -> "Positions kept";
       case ABORT -> "Aborts, by partition";
+      case ABANDON -> "Transactional IDs abandoned";
       case FENCE -> "Aborts by fencing, by partition";
     };
   }

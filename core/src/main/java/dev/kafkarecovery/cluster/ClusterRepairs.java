@@ -47,10 +47,14 @@ public interface ClusterRepairs {
       String group, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit)
       throws InterruptedException;
 
-  /** Writes an abort marker into one partition. */
-  Optional<String> abort(OpenTransaction transaction, Duration timeLimit)
+  /** Writes an abort marker into one partition, once: a second one could hit a live transaction. */
+  Optional<String> abort(ClusterHealth health, OpenTransaction transaction, Duration timeLimit)
       throws InterruptedException;
 
   /** Has the coordinator abort a transaction in all its partitions, and fence its producer. */
   Optional<String> fence(String transactionalId, Duration timeLimit) throws InterruptedException;
+
+  /** Cancels the reassignments of these partitions. */
+  Map<TopicPartition, String> cancel(Set<TopicPartition> partitions, Duration timeLimit)
+      throws InterruptedException;
 }

@@ -21,6 +21,7 @@ public record OpenTransaction(
    * The coordinator's state of a transactional ID.
    *
    * @param state Kafka's name, such as {@code Ongoing} or {@code CompleteCommit}
+   * @param stuck whether a partition has a newer producer epoch, and so refuses its markers
    */
   public record Coordinated(
       String transactionalId,
@@ -28,7 +29,19 @@ public record OpenTransaction(
       int producerEpoch,
       long startedMs,
       int timeoutMs,
-      Set<TopicPartition> partitions) {
+      Set<TopicPartition> partitions,
+      boolean stuck) {
+    public Coordinated asStuck() {
+      return new Coordinated(
+          transactionalId,
+          state,
+          producerEpoch,
+          startedMs,
+          timeoutMs,
+          partitions,
+          /* stuck= */ true);
+    }
+
     public boolean ongoing() {
       return state.equals("Ongoing");
     }

@@ -9,8 +9,10 @@ import java.util.Set;
  *
  * @param unavailable partitions of {@code __transaction_state} whose coordinator did not answer
  * @param unread partitions whose producers could not be read, and why
+ * @param stuck transactional IDs whose coordinator cannot end their transaction
  */
 public record OpenTransactions(
     List<OpenTransaction> open,
     Set<TopicPartition> unavailable,
-    Map<TopicPartition, String> unread) {}
+    Map<TopicPartition, String> unread,
+    Set<String> stuck) {}

@@ -31,7 +31,7 @@ public record PartitionHealth(
     READABLE,
     /** The last stable offset is before the log end, so a transaction may be open. */
     UNSTABLE,
-    /** The high watermark has not reached the start of the leader's epoch. */
+    /** The high watermark is stuck before the log end, or before the leader's epoch. */
     STALLED
   }
 

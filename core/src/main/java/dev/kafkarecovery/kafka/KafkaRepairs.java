@@ -12,22 +12,30 @@ import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransactions;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
-import org.apache.kafka.clients.admin.AbortTransactionOptions;
-import org.apache.kafka.clients.admin.AbortTransactionSpec;
 import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.AlterPartitionReassignmentsOptions;
 import org.apache.kafka.clients.admin.FenceProducersOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
+import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
+import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
 
 /**
  * The repairs of a real cluster. It has its own connections, so that it never delays an election.
@@ -184,24 +192,81 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
   }
 
   @Override
-  public Optional<String> abort(OpenTransaction transaction, Duration timeLimit)
+  public Optional<String> abort(
+      ClusterHealth health, OpenTransaction transaction, Duration timeLimit)
+      throws InterruptedException {
+    TopicPartition id = transaction.id();
+    Node leader =
+        new Leaders(brokers, health)
+            .nodes()
+            .get(health.partition(id).map(PartitionHealth::leader).orElse(-1));
+    if (leader == null) {
+      return Optional.of("no leader responds");
+    }
+    // The coordinator epoch is -1 until a producer's first marker.
+    var marker =
+        new WritableTxnMarker()
+            .setProducerId(transaction.producerId())
+            .setProducerEpoch((short) transaction.producerEpoch())
+            .setCoordinatorEpoch(Math.max(0, transaction.coordinatorEpoch()))
+            .setTransactionResult(false)
+            .setTopics(
+                List.of(
+                    new WritableTxnMarkerTopic()
+                        .setName(id.topic())
+                        .setPartitionIndexes(List.of(id.partition()))));
+    var request =
+        new WriteTxnMarkersRequest.Builder(
+            new WriteTxnMarkersRequestData().setMarkers(List.of(marker)));
+    Deadline deadline = Deadline.after(timeLimit);
+    Observed<Errors> answer =
+        BrokerClient.await(
+            brokers.ask(
+                leader,
+                broker ->
+                    broker
+                        .send(request, WriteTxnMarkersResponse.class, deadline)
+                        .errorCounts()
+                        .keySet()
+                        .iterator()
+                        .next()),
+            deadline);
+    return answer
+        .why()
+        .map(why -> "no response (%s)".formatted(why.detail()))
+        .or(
+            () ->
+                answer
+                    .asOptional()
+                    .filter(error -> error != Errors.NONE)
+                    .map(
+                        error ->
+                            error == Errors.CLUSTER_AUTHORIZATION_FAILED
+                                ? "missing ALTER permission on the cluster (CLUSTER_ACTION before Kafka 3.8)"
+                                : error.name()));
+  }
+
+  @Override
+  public Map<TopicPartition, String> cancel(Set<TopicPartition> partitions, Duration timeLimit)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
-    // The coordinator epoch is -1 until a producer's first marker.
-    var spec =
-        new AbortTransactionSpec(
-            AdminCalls.toKafka(transaction.id()),
-            transaction.producerId(),
-            (short) transaction.producerEpoch(),
-            Math.max(0, transaction.coordinatorEpoch()));
-    return AdminCalls.error(
+    var answers =
         calls
             .admin()
-            .abortTransaction(
-                spec, new AbortTransactionOptions().timeoutMs(AdminCalls.millis(deadline)))
-            .all(),
-        "ALTER permission on the cluster (CLUSTER_ACTION before Kafka 3.8)",
-        deadline);
+            .alterPartitionReassignments(
+                partitions.stream()
+                    .collect(Collectors.toMap(AdminCalls::toKafka, any -> Optional.empty())),
+                new AlterPartitionReassignmentsOptions().timeoutMs(AdminCalls.millis(deadline)))
+            .values();
+    Map<TopicPartition, String> errors = new HashMap<>();
+    for (TopicPartition id : partitions) {
+      AdminCalls.error(
+              Objects.requireNonNull(answers.get(AdminCalls.toKafka(id))),
+              "ALTER permission on the cluster",
+              deadline)
+          .ifPresent(error -> errors.put(id, error));
+    }
+    return errors;
   }
 
   @Override

@@ -73,13 +73,28 @@ final class LeaderReader {
       var ends = offsets(ids, Requests.DEBUGGING_REPLICA, ListOffsetsRequest.LATEST_TIMESTAMP);
       var stable =
           offsets(ids, ListOffsetsRequest.CONSUMER_REPLICA_ID, ListOffsetsRequest.LATEST_TIMESTAMP);
+      // With one replica in sync, the high watermark follows the log end at once, or not at all.
+      List<TopicPartition> alone =
+          chunk.stream()
+              .filter(one -> one.isr().size() == 1)
+              .map(PartitionHealth::id)
+              .filter(id -> service(ends.get(id), stable.get(id)) == Service.UNSTABLE)
+              .toList();
+      var watermarks =
+          offsets(
+              alone,
+              ListOffsetsRequest.CONSUMER_REPLICA_ID,
+              ListOffsetsRequest.LATEST_TIMESTAMP,
+              IsolationLevel.READ_UNCOMMITTED);
       for (PartitionHealth one : chunk) {
         Integer minimum = minIsr.get(one.id().topic());
         described.add(
             one.answered(
                 minimum == null ? OptionalInt.empty() : OptionalInt.of(minimum),
                 capped,
-                service(ends.get(one.id()), stable.get(one.id()))));
+                service(ends.get(one.id()), watermarks.get(one.id())) == Service.UNSTABLE
+                    ? Service.STALLED
+                    : service(ends.get(one.id()), stable.get(one.id()))));
       }
     }
     return described;
@@ -195,6 +210,15 @@ final class LeaderReader {
   private Map<TopicPartition, ListOffsetsPartitionResponse> offsets(
       List<TopicPartition> ids, int replica, long timestamp)
       throws BrokerException, InterruptedException {
+    return offsets(ids, replica, timestamp, IsolationLevel.READ_COMMITTED);
+  }
+
+  private Map<TopicPartition, ListOffsetsPartitionResponse> offsets(
+      List<TopicPartition> ids, int replica, long timestamp, IsolationLevel isolation)
+      throws BrokerException, InterruptedException {
+    if (ids.isEmpty()) {
+      return Map.of();
+    }
     Map<String, ListOffsetsTopic> topics = new HashMap<>();
     ids.forEach(
         id ->
@@ -209,7 +233,7 @@ final class LeaderReader {
     var request =
         new ListOffsetsRequestData()
             .setReplicaId(replica)
-            .setIsolationLevel(IsolationLevel.READ_COMMITTED.id())
+            .setIsolationLevel(isolation.id())
             .setTopics(List.copyOf(topics.values()));
     Map<TopicPartition, ListOffsetsPartitionResponse> answers = new HashMap<>();
     for (var topic :

@@ -21,6 +21,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
 import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
@@ -35,6 +36,7 @@ import org.apache.kafka.common.requests.DescribeTransactionsRequest;
 import org.apache.kafka.common.requests.DescribeTransactionsResponse;
 import org.apache.kafka.common.requests.ListTransactionsRequest;
 import org.apache.kafka.common.requests.ListTransactionsResponse;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads open transactions and what their coordinators know. Each coordinator is asked directly,
@@ -42,6 +44,9 @@ import org.apache.kafka.common.requests.ListTransactionsResponse;
  */
 record TransactionReader(Leaders leaders, Duration timeLimit) {
   private static final int PARTITIONS_PER_REQUEST = 1_000;
+
+  /** A transaction that began since then is not from before an outage. */
+  private static final Duration RECENT = Duration.ofSeconds(5);
 
   /** One broker's coordinators; {@code restricted} if they may hide IDs from this user. */
   private record Coordinators(
@@ -87,6 +92,7 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
       otherwise =
           Observed.unknown(Reason.NOT_RESPONDING, "a transaction coordinator is unavailable");
     }
+    Set<String> stuck = markStuck(known, states);
     // A transaction that ended meanwhile would look as if its coordinator had forgotten it.
     Set<OpenTransaction.Key> keys =
         before.stream().map(OpenTransaction::key).collect(Collectors.toSet());
@@ -100,7 +106,62 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
     }
     still.sort(
         Comparator.comparing(OpenTransaction::id).thenComparingLong(OpenTransaction::startOffset));
-    return new OpenTransactions(still, unavailable, unread);
+    return new OpenTransactions(still, unavailable, unread, stuck);
+  }
+
+  /** Finds the coordinators' states that were set back to before a partition's producer epoch. */
+  private Set<String> markStuck(Map<Long, Coordinated> known, List<TopicPartition> states)
+      throws InterruptedException {
+    long since = leaders.health().cluster().takenAt().minus(RECENT).toEpochMilli();
+    Set<TopicPartition> written =
+        known.values().stream()
+            .filter(one -> !one.finished() && one.startedMs() < since)
+            .flatMap(one -> one.partitions().stream())
+            .collect(Collectors.toSet());
+    Deadline deadline = Deadline.after(timeLimit);
+    Set<Long> suspects = new HashSet<>();
+    for (var reply :
+        leaders.ask(
+            written,
+            (broker, led) ->
+                producers(
+                    broker, led, one -> refusesMarker(one, known.get(one.producerId())), deadline),
+            deadline)) {
+      reply
+          .value()
+          .asOptional()
+          .ifPresent(found -> found.open().forEach(one -> suspects.add(one.producerId())));
+    }
+    Set<String> stuck = new TreeSet<>();
+    // A live producer's epoch may have risen since its coordinator was asked.
+    for (var reply :
+        leaders.ask(
+            suspects.isEmpty() ? List.of() : states,
+            (broker, led) -> coordinators(broker, led, List.of(), deadline),
+            deadline)) {
+      reply
+          .value()
+          .asOptional()
+          .ifPresent(
+              again ->
+                  again
+                      .byProducer()
+                      .forEach(
+                          (producer, state) -> {
+                            if (suspects.contains(producer)
+                                && known.replace(producer, state, state.asStuck())) {
+                              stuck.add(state.transactionalId());
+                            }
+                          }));
+    }
+    return stuck;
+  }
+
+  /** The coordinator raises the epoch by one when it aborts an Ongoing transaction. */
+  private static boolean refusesMarker(OpenTransaction producer, @Nullable Coordinated state) {
+    return state != null
+        && state.partitions().contains(producer.id())
+        && producer.producerEpoch() > state.producerEpoch() + (state.ongoing() ? 1 : 0);
   }
 
   private List<OpenTransaction> open(
@@ -127,7 +188,18 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
   static OpenTransactions inReplicas(
       BrokerConnection broker, List<TopicPartition> partitions, Deadline deadline)
       throws BrokerException, InterruptedException {
-    OpenTransactions found = new OpenTransactions(new ArrayList<>(), Set.of(), new HashMap<>());
+    return producers(broker, partitions, one -> one.startOffset() >= 0, deadline);
+  }
+
+  /** The start offset is negative for a producer without an open transaction. */
+  private static OpenTransactions producers(
+      BrokerConnection broker,
+      List<TopicPartition> partitions,
+      Predicate<OpenTransaction> wanted,
+      Deadline deadline)
+      throws BrokerException, InterruptedException {
+    OpenTransactions found =
+        new OpenTransactions(new ArrayList<>(), Set.of(), new HashMap<>(), Set.of());
     for (List<TopicPartition> chunk : Chunks.of(partitions, PARTITIONS_PER_REQUEST)) {
       Map<String, TopicRequest> topics = new HashMap<>();
       chunk.forEach(
@@ -155,18 +227,17 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
                         : error.name());
           }
           for (var producer : one.activeProducers()) {
-            if (producer.currentTxnStartOffset() >= 0) {
-              found
-                  .open()
-                  .add(
-                      new OpenTransaction(
-                          id,
-                          producer.producerId(),
-                          producer.producerEpoch(),
-                          producer.coordinatorEpoch(),
-                          producer.currentTxnStartOffset(),
-                          producer.lastTimestamp(),
-                          Observed.unknown(Reason.NOT_REQUESTED, "")));
+            OpenTransaction state =
+                new OpenTransaction(
+                    id,
+                    producer.producerId(),
+                    producer.producerEpoch(),
+                    producer.coordinatorEpoch(),
+                    producer.currentTxnStartOffset(),
+                    producer.lastTimestamp(),
+                    Observed.unknown(Reason.NOT_REQUESTED, ""));
+            if (wanted.test(state)) {
+              found.open().add(state);
             }
           }
         }
@@ -187,24 +258,29 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
         probes.remove(one.transactionalId());
       }
     }
-    // An empty filter would list every transaction.
-    var request =
-        new ListTransactionsRequestData()
-            .setProducerIdFilters(producers.isEmpty() ? List.of(-1L) : producers);
-    var listed =
-        broker
-            .send(
-                new ListTransactionsRequest.Builder(request),
-                ListTransactionsResponse.class,
-                deadline)
-            .data();
-    boolean complete = listed.errorCode() == Errors.NONE.code();
+    List<ListTransactionsRequestData> requests =
+        new ArrayList<>(
+            List.of(
+                new ListTransactionsRequestData()
+                    .setStateFilters(List.of("Ongoing", "PrepareCommit", "PrepareAbort"))));
+    if (!producers.isEmpty()) {
+      requests.add(new ListTransactionsRequestData().setProducerIdFilters(producers));
+    }
+    boolean complete = true;
+    Set<String> ids = new HashSet<>();
+    for (ListTransactionsRequestData request : requests) {
+      var listed =
+          broker
+              .send(
+                  new ListTransactionsRequest.Builder(request),
+                  ListTransactionsResponse.class,
+                  deadline)
+              .data();
+      complete &= listed.errorCode() == Errors.NONE.code();
+      listed.transactionStates().forEach(state -> ids.add(state.transactionalId()));
+    }
     Map<Long, Coordinated> byProducer = new HashMap<>();
-    for (var one :
-        describe(
-            broker,
-            listed.transactionStates().stream().map(state -> state.transactionalId()).toList(),
-            deadline)) {
+    for (var one : describe(broker, List.copyOf(ids), deadline)) {
       if (one.errorCode() != Errors.NONE.code()) {
         complete = false;
         continue;
@@ -224,7 +300,8 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
               one.producerEpoch(),
               one.transactionStartTimeMs(),
               one.transactionTimeoutMs(),
-              partitions));
+              partitions,
+              /* stuck= */ false));
     }
     return new Coordinators(byProducer, complete ? probes.values() : led, restricted);
   }

@@ -87,11 +87,18 @@ public record Divergence(
     return branches.stream().mapToLong(Branch::from).min().orElse(leaderEnd);
   }
 
-  /** What holds if the present leader's log had this end; another end means another leader. */
+  /** What holds if the present leader's log had this end; another end means another log. */
   public Divergence endingAt(long end) {
-    return end == leaderEnd || branches.isEmpty()
-        ? this
-        : new Divergence(id, topicId, epoch, end, List.of(Branch.unread(end)));
+    if (end == leaderEnd || branches.isEmpty()) {
+      return this;
+    }
+    // A shorter log may be a part of the designated one, and diverge where that does.
+    Stream<Branch> possible =
+        branches.stream()
+            .filter(branch -> end < leaderEnd && branch.from() < end)
+            .map(branch -> new Branch(branch.from(), branch.to(), /* current= */ false));
+    return new Divergence(
+        id, topicId, epoch, end, Stream.concat(possible, Stream.of(Branch.unread(end))).toList());
   }
 
   public Divergence with(Branch branch) {

@@ -4,9 +4,8 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * An open transaction at which {@code read_committed} consumers stop.
@@ -15,8 +14,15 @@ import java.util.Optional;
  */
 public record BlockingTransaction(
     OpenTransaction open, Verdict verdict, Optional<SalvagedEvidence.Marker> marker) {
-  /** Kafka's default {@code transaction.max.timeout.ms}. */
-  private static final long LONGEST_MS = Duration.ofMinutes(15).toMillis();
+  /** When a transaction began. */
+  public enum Age {
+    /** Under the present leader, and after the last journalled election. */
+    NEW,
+    /** Under an earlier leader, or before an election of another partition. */
+    EARLIER,
+    /** Before a journalled election of its partition. */
+    BEFORE_ELECTION
+  }
 
   /** Whether anything will end it. */
   public enum Verdict {
@@ -26,6 +32,8 @@ public record BlockingTransaction(
     REOPENED,
     /** Its producer may still commit it. */
     ONGOING,
+    /** No coordinator lists it, which a DENY rule or Kafka 2.8 would explain too. */
+    UNLISTED,
     /** The coordinator is writing its markers. */
     ENDING,
     /** Its producer has another transaction with the same epoch, which an abort could hit. */
@@ -33,29 +41,21 @@ public record BlockingTransaction(
     UNKNOWN
   }
 
-  /**
-   * Empty for a transaction that has nothing to do with the incident.
-   *
-   * @param spansElection whether it began before the present leader or coordinator took over
-   */
+  /** Empty for a transaction that has nothing to do with the incident. */
   public static Optional<BlockingTransaction> of(
-      OpenTransaction open,
-      boolean spansElection,
-      Optional<SalvagedEvidence.Marker> marker,
-      Instant now) {
+      OpenTransaction open, Age age, Optional<SalvagedEvidence.Marker> marker) {
     Verdict verdict = verdict(open, marker);
-    boolean old = spansElection || now.toEpochMilli() - open.lastWriteMs() > LONGEST_MS;
     boolean blocks =
-        switch (verdict) {
-          case HANGING, REOPENED, PRODUCER_ACTIVE -> true;
-          case ONGOING, ENDING -> spansElection;
-          case UNKNOWN -> old;
-        };
-    if (verdict == Verdict.HANGING && open.coordinated().isEmpty() && !old) {
-      // A DENY rule hides a transactional ID without any sign.
-      return Optional.of(new BlockingTransaction(open, Verdict.UNKNOWN, marker));
-    }
-    return blocks ? Optional.of(new BlockingTransaction(open, verdict, marker)) : Optional.empty();
+        age != Age.NEW
+            || !Set.of(Verdict.ONGOING, Verdict.ENDING, Verdict.UNKNOWN).contains(verdict);
+    boolean unlisted =
+        open.coordinator().isUnknown(Observed.Reason.UNSUPPORTED)
+            || (verdict == Verdict.HANGING
+                && open.coordinated().isEmpty()
+                && age != Age.BEFORE_ELECTION);
+    return blocks
+        ? Optional.of(new BlockingTransaction(open, unlisted ? Verdict.UNLISTED : verdict, marker))
+        : Optional.empty();
   }
 
   private static Verdict verdict(OpenTransaction open, Optional<SalvagedEvidence.Marker> marker) {
@@ -63,7 +63,7 @@ public record BlockingTransaction(
       return open.coordinator().isKnown() ? Verdict.HANGING : Verdict.UNKNOWN;
     }
     Coordinated known = open.coordinated().get();
-    if (known.finished() || known.producerEpoch() < open.producerEpoch()) {
+    if (known.finished() || known.stuck() || known.producerEpoch() < open.producerEpoch()) {
       return Verdict.HANGING;
     }
     if (!known.partitions().contains(open.id())) {
@@ -78,6 +78,11 @@ public record BlockingTransaction(
     return marker.filter(end -> end.producerEpoch() > known.producerEpoch()).isPresent()
         ? Verdict.REOPENED
         : Verdict.ONGOING;
+  }
+
+  /** Whether it is ended if the operator declares its producer gone. */
+  public boolean mayBeLive() {
+    return verdict == Verdict.ONGOING || verdict == Verdict.UNLISTED;
   }
 
   public boolean hanging() {

@@ -29,6 +29,9 @@ public final class CommitAudit {
   /** A group without members is taken not to have run so soon after the election. */
   private static final Duration EARLY = Duration.ofSeconds(60);
 
+  /** After so long, a new commit beyond the log end is not blamed on the journalled election. */
+  private static final Duration LATE = Duration.ofHours(1);
+
   private final ClusterHealth health;
   private final RepairHistory history;
   private final List<Rewind> rewinds = new ArrayList<>();
@@ -48,12 +51,14 @@ public final class CommitAudit {
     Set<String> examined = new TreeSet<>();
     for (Group group : groups.groups()) {
       // A coordinator shows only the commits below its high watermark.
-      boolean current =
-          health
-              .coordinator(ClusterHealth.OFFSETS, group.name())
-              .filter(CommitAudit::stalled)
-              .isEmpty();
-      if (current) {
+      Optional<PartitionHealth> coordinator =
+          health.coordinator(ClusterHealth.OFFSETS, group.name());
+      boolean current = coordinator.filter(CommitAudit::stalled).isEmpty();
+      // Members may be waiting to commit a position from before the election.
+      boolean settled =
+          current
+              && !(group.active() && coordinator.filter(PartitionHealth::belowMinIsr).isPresent());
+      if (settled) {
         examined.add(group.name());
       }
       group
@@ -69,12 +74,15 @@ public final class CommitAudit {
                             if (log == null) {
                               unread.add(id);
                             } else {
-                              audit(group, commit, partition, log, current);
+                              if (!audit(group, commit, partition, log, current) && settled) {
+                                noteRunning(group, commit, partition);
+                              }
                             }
                           }));
     }
     boolean all =
         groups.complete()
+            && examined.size() == groups.groups().size()
             && health.reassignmentsKnown()
             && health.cluster().gaps().isEmpty()
             && health.topic(ClusterHealth.OFFSETS).stream().noneMatch(CommitAudit::stalled);
@@ -99,7 +107,7 @@ public final class CommitAudit {
   }
 
   private static boolean stalled(PartitionHealth partition) {
-    return partition.service() == PartitionHealth.Service.STALLED;
+    return !partition.served() || partition.service() == PartitionHealth.Service.STALLED;
   }
 
   /** The partitions with commits, and the epochs whose ends are needed to judge them. */
@@ -144,12 +152,8 @@ public final class CommitAudit {
                                 offset,
                                 to,
                                 divergence.epoch(),
-                                /* predates= */ true))));
-    if (!committed.isEmpty()) {
-      events.add(
-          new RepairEvent.Examined(
-              List.of(divergence.id()), new TreeSet<>(committed.keySet()), /* all= */ false));
-    }
+                                /* predates= */ true,
+                                /* epochless= */ false))));
     return events;
   }
 
@@ -167,7 +171,32 @@ public final class CommitAudit {
     return unread;
   }
 
-  private void audit(
+  /**
+   * A running consumer's position is ahead of its commit, and without epochs it never goes back.
+   */
+  private void noteRunning(Group group, GroupCommit commit, PartitionHealth partition) {
+    if (group.active() && commit.epoch().isEmpty()) {
+      history.elections(partition).stream()
+          .filter(
+              one ->
+                  !one.examined(group.name())
+                      && one.divergence().branches().stream().anyMatch(Divergence.Branch::current))
+          .mapToLong(one -> one.divergence().lowest())
+          .min()
+          .ifPresent(
+              from ->
+                  evidence.add(
+                      new RepairEvent.Reported(
+                          Rewind.planned(
+                                  group.name(), partition.id(), commit.offset(), commit.offset())
+                              .skipped(
+                                  "%s through the election without leader epochs, and may skip offsets from %d"
+                                      .formatted(MOVED_ON, from)))));
+    }
+  }
+
+  /** Gives whether the commit is doubted, or was before. */
+  private boolean audit(
       Group group, GroupCommit commit, PartitionHealth partition, LeaderLog log, boolean current) {
     Optional<CommitSeen> earlier = history.seen(group.name(), partition.id());
     Optional<CommitSeen> same = earlier.filter(seen -> seen.offset() == commit.offset());
@@ -182,7 +211,9 @@ public final class CommitAudit {
     if (rewind.isPresent()) {
       rewinds.add(rewind.get());
       boolean predates = judged.predates || rewind.get().certain();
-      if (same.isEmpty() || (predates && !same.get().predates())) {
+      if (same.isEmpty()
+          || (predates && !same.get().predates())
+          || commit.epoch().isEmpty() != same.get().epochless()) {
         evidence.add(
             new CommitSeen(
                 group.name(),
@@ -190,7 +221,8 @@ public final class CommitAudit {
                 commit.offset(),
                 rewind.get().to(),
                 judged.firstEpoch(),
-                predates));
+                predates,
+                commit.epoch().isEmpty()));
       }
     } else if (earlier.isPresent() && current) {
       CommitSeen seen = earlier.get();
@@ -203,7 +235,7 @@ public final class CommitAudit {
                 planned.as(
                     RepairResult.Status.NOT_NEEDED, "the group is at offset " + commit.offset())));
       } else if (same.isEmpty()
-          && commit.epoch().isEmpty()
+          && (seen.epochless() || commit.epoch().isEmpty())
           && (history.diverged(partition) || history.elections(partition).isEmpty())) {
         evidence.add(
             new RepairEvent.Reported(
@@ -216,6 +248,7 @@ public final class CommitAudit {
                             Math.min(seen.offset(), commit.offset()) - 1))));
       }
     }
+    return rewind.isPresent() || earlier.isPresent();
   }
 
   /** One commit, with the elections that it may be older than. */
@@ -226,7 +259,7 @@ public final class CommitAudit {
     private final LeaderLog log;
     private final Optional<CommitSeen> seen;
     private final boolean beyondEnd;
-    private final boolean journalled;
+
     private final boolean predates;
     private final List<Divergence> divergences;
 
@@ -248,10 +281,14 @@ public final class CommitAudit {
           all.stream()
               .filter(one -> !one.examined(group.name()) || one.divergence().epoch() >= since)
               .toList();
-      if (open.isEmpty() && beyondEnd && !all.isEmpty()) {
-        open = List.of(all.get(all.size() - 1));
+      if (open.isEmpty() && beyondEnd) {
+        open =
+            all.stream()
+                .skip(Math.max(0, all.size() - 1))
+                .filter(last -> health.cluster().takenAt().isBefore(last.at().plus(LATE)))
+                .toList();
       }
-      journalled = !all.isEmpty();
+
       predates =
           beyondEnd
               || seen.map(CommitSeen::predates)
@@ -259,13 +296,14 @@ public final class CommitAudit {
                       !group.active()
                           && !open.isEmpty()
                           && health.cluster().takenAt().isBefore(open.get(0).at().plus(EARLY)));
-      divergences =
-          open.stream()
-              .map(Election::divergence)
-              .map(
-                  one ->
-                      log.endOf(one.epoch()).map(end -> one.endingAt(end.endOffset())).orElse(one))
-              .toList();
+      divergences = confirmed(open);
+    }
+
+    private List<Divergence> confirmed(List<Election> elections) {
+      return elections.stream()
+          .map(Election::divergence)
+          .map(one -> log.endOf(one.epoch()).map(end -> one.endingAt(end.endOffset())).orElse(one))
+          .toList();
     }
 
     int firstEpoch() {
@@ -281,21 +319,27 @@ public final class CommitAudit {
     }
 
     private Optional<Rewind> byEpoch(int epoch, EpochEnd end) {
-      List<Divergence> later = divergences.stream().filter(one -> one.epoch() >= epoch).toList();
+      List<Divergence> later =
+          confirmed(history.elections(partition)).stream()
+              .filter(one -> one.epoch() >= epoch)
+              .toList();
       // If the leader lacks the epoch, its answer is only an upper bound.
       long to =
           end.epoch() == epoch
               ? end.endOffset()
               : Math.min(end.endOffset(), target(later).orElse(Long.MAX_VALUE));
       boolean explained =
-          later.stream().anyMatch(one -> !one.branches().isEmpty() && one.lowest() <= to);
+          later.stream()
+              .anyMatch(
+                  one ->
+                      divergences.contains(one) && !one.branches().isEmpty() && one.lowest() <= to);
       if (beyondEnd || explained || (divergences.isEmpty() && predates)) {
         return rewind(
-            to, /* certain= */ true, /* estimated= */ !journalled && end.epoch() != epoch);
+            to, /* certain= */ true, /* estimated= */ later.isEmpty() && end.epoch() != epoch);
       }
       // Some clients keep committing an old epoch with valid offsets. One that tracks epochs goes
       // back by itself while it runs.
-      return group.active() || (journalled && later.isEmpty())
+      return group.active()
           ? Optional.empty()
           : rewind(to, /* certain= */ false, /* estimated= */ false);
     }

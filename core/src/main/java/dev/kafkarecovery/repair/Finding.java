@@ -31,6 +31,7 @@ public record Finding(Kind kind, long count, List<String> subjects) {
     HIGH_WATERMARK_BEHIND(Severity.BLOCKING),
     HANGING_TRANSACTIONS(Severity.BLOCKING),
     OPEN_TRANSACTIONS(Severity.BLOCKING),
+    STUCK_TRANSACTIONAL_IDS(Severity.BLOCKING),
     REPLICAS_OFFLINE(Severity.PENDING),
     NOT_RESTORED(Severity.PENDING),
     TEMPORARY_SETTINGS(Severity.PENDING),

@@ -18,6 +18,7 @@ import java.util.stream.Stream;
  *
  * @param coordinators internal partitions that have a leader but no working coordinator
  * @param unchecked groups whose type cannot be checked, with that type
+ * @param stuck transactional IDs that can no longer start a transaction
  * @param settings the temporary settings that are, or may be, in force
  * @param notRestored salvaged records by directory
  * @param setBack groups that lost commits, each with what is known about it
@@ -31,6 +32,7 @@ public record Findings(
     List<Rewind> rewinds,
     Map<String, String> unchecked,
     List<BlockingTransaction> transactions,
+    List<String> stuck,
     List<RepairEvent.Setting> settings,
     Map<Path, Long> notRestored,
     Map<String, String> setBack,
@@ -68,6 +70,7 @@ public record Findings(
       case GROUPS_UNCHECKED -> unchecked.keySet().stream();
       case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS ->
           transactions(kind == Kind.HANGING_TRANSACTIONS).stream().map(BlockingTransaction::name);
+      case STUCK_TRANSACTIONAL_IDS -> stuck.stream();
       case NOT_RESTORED -> notRestored.keySet().stream();
       case TEMPORARY_SETTINGS -> settings.stream().map(RepairEvent.Setting::key);
       case UNKNOWN ->

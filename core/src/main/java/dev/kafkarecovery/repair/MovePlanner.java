@@ -88,7 +88,7 @@ public final class MovePlanner {
     MovePlanner planner = new MovePlanner(health, disks, request);
     health.where(one -> !request.internalOnly() || one.id().internal()).stream()
         .sorted(Comparator.comparing(ReplicaMove::urgency))
-        .forEach(one -> planner.take(one, history.move(one.id())));
+        .forEach(one -> planner.take(one, history));
     Set<Integer> unmeasured = new TreeSet<>();
     planner.moves.forEach(move -> unmeasured.addAll(move.added()));
     unmeasured.removeAll(planner.room.keySet());
@@ -130,7 +130,8 @@ public final class MovePlanner {
     }
   }
 
-  private void take(PartitionHealth partition, Optional<RepairEvent.Moving> journalled) {
+  private void take(PartitionHealth partition, RepairHistory history) {
+    Optional<RepairEvent.Moving> journalled = history.move(partition.id());
     if (partition.down().isEmpty() && journalled.isEmpty()) {
       return;
     }
@@ -159,7 +160,7 @@ public final class MovePlanner {
       skip(partition, "it has no leader: elect one first");
     } else if (!health.reassignmentsKnown()) {
       skip(partition, "reassignments in flight could not be listed: run the check for the cause");
-    } else if (partition.reassignment().inFlight() && own.isEmpty()) {
+    } else if (partition.reassignment().inFlight() && !history.sent(partition)) {
       skip(
           partition,
           from.stream().anyMatch(lost)
@@ -209,7 +210,13 @@ public final class MovePlanner {
       load.merge(next, 1, Integer::sum);
       reserve(next, size.orElse(0));
     }
-    moves.add(new ReplicaMove(partition, from, List.copyOf(to), size, /* resumed= */ false));
+    List<Integer> before =
+        ReplicaMove.cancelsFirst(partition, to)
+            ? partition.replicas().stream()
+                .filter(broker -> !partition.reassignment().adding().contains(broker))
+                .toList()
+            : from;
+    moves.add(new ReplicaMove(partition, before, List.copyOf(to), size, /* resumed= */ false));
   }
 
   private void skip(PartitionHealth partition, String why) {

@@ -34,9 +34,16 @@ public sealed interface RepairEvent {
    *
    * @param epoch that of the first divergence that concerns it
    * @param predates whether it is known to be older than that election
+   * @param epochless whether it is known to lack a leader epoch, by which a consumer could go back
    */
   record CommitSeen(
-      String group, TopicPartition id, long offset, long rewindTo, int epoch, boolean predates)
+      String group,
+      TopicPartition id,
+      long offset,
+      long rewindTo,
+      int epoch,
+      boolean predates,
+      boolean epochless)
       implements RepairEvent {}
 
   /** That commit was replaced, or the operator chose to keep it. */

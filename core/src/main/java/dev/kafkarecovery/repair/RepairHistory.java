@@ -45,6 +45,8 @@ public final class RepairHistory {
   private final Map<TopicPartition, List<Election>> elections = new HashMap<>();
   private final Map<CommitKey, CommitSeen> commits = new LinkedHashMap<>();
   private final Map<CommitKey, GroupCommit> kept = new HashMap<>();
+  private final Set<String> abandoned = new HashSet<>();
+  private final Map<String, Set<Set<Integer>>> targets = new HashMap<>();
   private final Set<String> accepted = new HashSet<>();
   private final Map<SettingKey, Setting> settings = new LinkedHashMap<>();
   private final Map<String, Moving> moves = new HashMap<>();
@@ -62,7 +64,17 @@ public final class RepairHistory {
       commits.merge(
           new CommitKey(one.group(), one.id()),
           one,
-          (old, next) -> old.offset() == next.offset() && old.epoch() < next.epoch() ? old : next);
+          (old, next) ->
+              old.offset() == next.offset() && old.epoch() < next.epoch()
+                  ? new CommitSeen(
+                      old.group(),
+                      old.id(),
+                      old.offset(),
+                      old.rewindTo(),
+                      old.epoch(),
+                      old.predates() || next.predates(),
+                      next.epochless())
+                  : next);
       kept.remove(new CommitKey(one.group(), one.id()));
     } else if (event instanceof RepairEvent.CommitClosed one) {
       CommitKey key = new CommitKey(one.group(), one.id());
@@ -79,6 +91,9 @@ public final class RepairHistory {
       settings.remove(one.key());
     } else if (event instanceof Moving one) {
       moves.put(one.id().toString(), one);
+      targets
+          .computeIfAbsent(one.id().toString(), any -> new HashSet<>())
+          .add(Set.copyOf(one.to()));
       report(
           ReplicaMove.planned(one.id(), one.from(), one.to())
               .as(RepairResult.Status.UNVERIFIED, ""),
@@ -102,6 +117,9 @@ public final class RepairHistory {
                 : next);
     if (result.action() == RepairResult.Action.MOVE && result.success()) {
       moves.remove(result.subject());
+      targets.remove(result.subject());
+    } else if (result.action() == RepairResult.Action.ABANDON) {
+      abandoned.add(result.subject());
     }
   }
 
@@ -168,6 +186,17 @@ public final class RepairHistory {
   public boolean kept(String group, TopicPartition id, long offset) {
     GroupCommit commit = kept.get(new CommitKey(group, id));
     return commit != null && commit.offset() == offset;
+  }
+
+  public boolean abandoned(String transactionalId) {
+    return abandoned.contains(transactionalId);
+  }
+
+  /** Whether this tool sent the reassignment in flight, even if it has planned another since. */
+  public boolean sent(PartitionHealth partition) {
+    return targets
+        .getOrDefault(partition.id().toString(), Set.of())
+        .contains(Set.copyOf(partition.target()));
   }
 
   public boolean accepted(String group) {

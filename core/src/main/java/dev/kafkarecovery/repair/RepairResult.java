@@ -17,7 +17,8 @@ public record RepairResult(
     REWIND,
     KEEP,
     ABORT,
-    FENCE
+    FENCE,
+    ABANDON
   }
 
   /** How it ended. */

@@ -41,6 +41,16 @@ public record ReplicaMove(
     return to.stream().filter(broker -> !from.contains(broker)).toList();
   }
 
+  /** Kafka keeps waiting for a dropped new replica unless the new assignment adds another. */
+  public boolean cancelsFirst() {
+    return !resumed && cancelsFirst(partition, to);
+  }
+
+  static boolean cancelsFirst(PartitionHealth partition, List<Integer> to) {
+    return partition.replicas().containsAll(to)
+        && !to.containsAll(partition.reassignment().adding());
+  }
+
   public boolean lowersReplicationFactor() {
     return to.size() < from.size();
   }

@@ -19,6 +19,7 @@ import dev.kafkarecovery.repair.ReplicaMove.Urgency;
 import dev.kafkarecovery.repair.Throttle;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -250,6 +251,7 @@ public final class MoveWorkflow implements Repair {
             .toList());
     Stream.concat(ready.stream(), inFlight.stream())
         .forEach(move -> run.remember(move.planned().as(Status.UNVERIFIED, "")));
+    List<RepairResult> refused = cancelEarlier(run, ready);
     Map<TopicPartition, ControllerAnswer> answers =
         Reassignments.send(
             context.cluster(),
@@ -257,7 +259,7 @@ public final class MoveWorkflow implements Repair {
             context.settings(),
             ready.stream().collect(Collectors.toMap(ReplicaMove::id, ReplicaMove::to)),
             ready.stream().collect(Collectors.toMap(ReplicaMove::id, ReplicaMove::from)));
-    List<RepairResult> refused = new ArrayList<>();
+
     for (ReplicaMove move : ready) {
       ControllerAnswer answer = Objects.requireNonNull(answers.get(move.id()));
       switch (answer.status()) {
@@ -282,6 +284,30 @@ public final class MoveWorkflow implements Repair {
     return inFlight;
   }
 
+  /**
+   * Removes the moves whose earlier reassignment could not be cancelled, and gives their results.
+   */
+  private static List<RepairResult> cancelEarlier(RepairRun run, List<ReplicaMove> ready)
+      throws InterruptedException {
+    Set<TopicPartition> ids =
+        ready.stream()
+            .filter(ReplicaMove::cancelsFirst)
+            .map(ReplicaMove::id)
+            .collect(Collectors.toSet());
+    Map<TopicPartition, String> errors =
+        ids.isEmpty() ? Map.of() : run.cluster().cancel(ids, run.limit());
+    List<RepairResult> refused = new ArrayList<>();
+    ready.stream()
+        .filter(move -> errors.containsKey(move.id()))
+        .forEach(
+            move ->
+                refused.add(
+                    RepairRun.notInPlace(
+                        move.planned(), Optional.ofNullable(errors.get(move.id())))));
+    ready.removeIf(move -> errors.containsKey(move.id()));
+    return refused;
+  }
+
   private static Optional<String> changed(ReplicaMove move, ClusterHealth now) {
     PartitionHealth before = move.partition();
     PartitionHealth after = now.partitions().get(move.id());
@@ -293,6 +319,10 @@ public final class MoveWorkflow implements Repair {
         || !after.replicas().equals(before.replicas())
         || !after.reassignment().equals(before.reassignment())) {
       return Optional.of("its assignment changed since the review");
+    }
+    if (move.cancelsFirst() && Collections.disjoint(move.from(), after.isr())) {
+      return Optional.of(
+          "only new replicas are in sync, so its earlier move cannot be cancelled; add a broker");
     }
     if (after.offline()) {
       return Optional.of("it lost its leader");

@@ -112,6 +112,13 @@ public final class RepairCheck {
             past);
     unknown.addAll(groups.unknown());
     unknown(unknown, "Committed offsets could not be compared with the logs of", commits.unread());
+    unknown(
+        unknown,
+        "The latest commits are hidden until the high watermark moves in",
+        health.topic(ClusterHealth.OFFSETS).stream()
+            .filter(one -> one.service() == Service.STALLED && !one.belowMinIsr())
+            .map(PartitionHealth::id)
+            .toList());
     record(commits.evidence(), unknown);
 
     OpenTransactions open =
@@ -156,6 +163,7 @@ public final class RepairCheck {
             commits.rewinds(),
             unchecked,
             blocking(health, open, incident),
+            open.stuck().stream().filter(id -> !past.abandoned(id)).toList(),
             TemporarySettings.inForce(context, health, past),
             notRestored,
             setBack(health, groups, incident),
@@ -252,12 +260,13 @@ public final class RepairCheck {
               .map(OpenTransaction.Coordinated::startedMs)
               .filter(ms -> ms > 0)
               .orElse(one.lastWriteMs());
-      spans |= elected.filter(at -> begun < at.toEpochMilli()).isPresent();
-      BlockingTransaction.of(
-              one,
-              spans,
-              salvaged(incident).marker(one, partition.topicId()),
-              health.cluster().takenAt())
+      BlockingTransaction.Age age =
+          spans && !elections.isEmpty()
+              ? BlockingTransaction.Age.BEFORE_ELECTION
+              : spans || elected.filter(at -> begun < at.toEpochMilli()).isPresent()
+                  ? BlockingTransaction.Age.EARLIER
+                  : BlockingTransaction.Age.NEW;
+      BlockingTransaction.of(one, age, salvaged(incident).marker(one, partition.topicId()))
           .ifPresent(blocking::add);
     }
     return blocking;

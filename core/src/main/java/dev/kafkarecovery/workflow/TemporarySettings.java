@@ -28,7 +28,10 @@ import java.util.stream.Collectors;
 final class TemporarySettings {
   private TemporarySettings() {}
 
-  /** Those that the cluster still has, or that cannot be read. */
+  /**
+   * Those that the cluster still has, or that cannot be read. A broker that is down throttles
+   * nothing.
+   */
   static List<Setting> inForce(RecoveryContext context, ClusterHealth health, RepairHistory history)
       throws InterruptedException {
     var present =
@@ -41,6 +44,7 @@ final class TemporarySettings {
                     .collect(Collectors.toSet()),
                 RepairCheck.limit(context));
     return history.settings().values().stream()
+        .filter(one -> reachable(one.key(), health))
         .filter(
             one ->
                 value(present, one.key())
@@ -196,8 +200,9 @@ final class TemporarySettings {
     if (settings.isEmpty()) {
       return staying;
     }
-    Map<SettingKey, String> obstacles =
-        obstacles(settings, run.cluster().health(run.limit()), history);
+    ClusterHealth health = run.cluster().health(run.limit());
+    settings = settings.stream().filter(one -> reachable(one.key(), health)).toList();
+    Map<SettingKey, String> obstacles = obstacles(settings, health, history);
     var present =
         run.cluster()
             .settings(

@@ -48,7 +48,7 @@ public final class TransactionsWorkflow implements Repair {
       case PRODUCER_ACTIVE ->
           Optional.of("its producer is in another transaction: stop the producer first");
       case HANGING, REOPENED -> unwritable(one, health);
-      case ONGOING ->
+      case ONGOING, UNLISTED ->
           fence.contains(one.name())
               ? unwritable(one, health)
               : Optional.of(
@@ -86,7 +86,7 @@ public final class TransactionsWorkflow implements Repair {
   }
 
   public boolean mayBeLive() {
-    return aborts.stream().anyMatch(one -> !one.hanging());
+    return aborts.stream().anyMatch(BlockingTransaction::mayBeLive);
   }
 
   @Override
@@ -132,9 +132,7 @@ public final class TransactionsWorkflow implements Repair {
         parts.stream().map(one -> one.open().id()).collect(Collectors.toSet());
     OpenTransactions now = run.cluster().transactions(health, ids, run.limit());
     Optional<String> obstacle =
-        parts.stream()
-                .allMatch(
-                    one -> now.open().stream().anyMatch(fresh -> unchanged(one, fresh, health)))
+        parts.stream().allMatch(one -> now.open().stream().anyMatch(fresh -> unchanged(one, fresh)))
             ? obstacle(first, health)
             : Optional.of("it changed since the review, so it may be live: check again");
     if (obstacle.isPresent()) {
@@ -150,7 +148,7 @@ public final class TransactionsWorkflow implements Repair {
     Optional<String> error =
         first.needsFencing()
             ? run.cluster().fence(first.name(), run.limit())
-            : run.cluster().abort(first.open(), run.limit());
+            : run.cluster().abort(health, first.open(), run.limit());
     List<BlockingTransaction> open = new ArrayList<>(parts);
     run.await(
         () -> {
@@ -170,16 +168,14 @@ public final class TransactionsWorkflow implements Repair {
   }
 
   /** A producer that has gone on in a newer epoch may be busy in other partitions. */
-  private static boolean unchanged(
-      BlockingTransaction reviewed, OpenTransaction fresh, ClusterHealth health) {
+  private static boolean unchanged(BlockingTransaction reviewed, OpenTransaction fresh) {
     boolean newerEpoch =
         !reviewed.needsFencing()
             && fresh
                 .coordinated()
                 .filter(known -> known.producerEpoch() > fresh.producerEpoch())
                 .isPresent()
-            && BlockingTransaction.of(
-                    fresh, /* spansElection= */ true, reviewed.marker(), health.cluster().takenAt())
+            && BlockingTransaction.of(fresh, BlockingTransaction.Age.EARLIER, reviewed.marker())
                 .filter(one -> one.verdict() == reviewed.verdict())
                 .isPresent();
     return reviewed.open().equals(newerEpoch ? fresh.with(reviewed.open().coordinator()) : fresh);

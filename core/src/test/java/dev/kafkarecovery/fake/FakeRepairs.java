@@ -101,7 +101,8 @@ public final class FakeRepairs implements ClusterRepairs {
                         3,
                         1,
                         60_000,
-                        coordinatorState.startsWith("Complete") ? Set.of() : Set.of(id))))));
+                        coordinatorState.startsWith("Complete") ? Set.of() : Set.of(id),
+                        /* stuck= */ false)))));
   }
 
   @Override
@@ -110,7 +111,8 @@ public final class FakeRepairs implements ClusterRepairs {
     if (copies) {
       cluster.whole().partitions().stream()
           .filter(state -> !state.offline() && inFlight(state).inFlight())
-          .forEach(state -> cluster.change(state.id(), FakeRepairs::copied));
+          .forEach(
+              state -> cluster.change(state.id(), now -> without(now, inFlight(now).removing())));
     }
     ClusterSnapshot all = cluster.whole();
     Map<TopicPartition, PartitionHealth> partitions = new TreeMap<>();
@@ -163,12 +165,10 @@ public final class FakeRepairs implements ClusterRepairs {
     return state.reassignment().asOptional().orElse(Reassignment.NONE);
   }
 
-  private static PartitionState copied(PartitionState state) {
+  private static PartitionState without(PartitionState state, List<Integer> brokers) {
     return state
         .withReplicas(
-            state.replicas().stream()
-                .filter(one -> !inFlight(state).removing().contains(one.broker()))
-                .toList())
+            state.replicas().stream().filter(one -> !brokers.contains(one.broker())).toList())
         .withReassignment(Observed.known(Reassignment.NONE));
   }
 
@@ -273,7 +273,14 @@ public final class FakeRepairs implements ClusterRepairs {
       ClusterHealth health, Set<TopicPartition> partitions, Duration timeLimit) {
     step.run();
     return new OpenTransactions(
-        open.stream().filter(one -> partitions.contains(one.id())).toList(), Set.of(), Map.of());
+        open.stream().filter(one -> partitions.contains(one.id())).toList(),
+        Set.of(),
+        Map.of(),
+        open.stream()
+            .flatMap(one -> one.coordinated().stream())
+            .filter(Coordinated::stuck)
+            .map(Coordinated::transactionalId)
+            .collect(Collectors.toSet()));
   }
 
   /** A record takes one KiB. */
@@ -338,7 +345,8 @@ public final class FakeRepairs implements ClusterRepairs {
   }
 
   @Override
-  public Optional<String> abort(OpenTransaction transaction, Duration timeLimit) {
+  public Optional<String> abort(
+      ClusterHealth health, OpenTransaction transaction, Duration timeLimit) {
     return change(
         "abort " + transaction.id(),
         () -> open.removeIf(one -> one.key().equals(transaction.key())));
@@ -351,6 +359,18 @@ public final class FakeRepairs implements ClusterRepairs {
         () ->
             open.removeIf(
                 one -> one.coordinated().orElseThrow().transactionalId().equals(transactionalId)));
+  }
+
+  @Override
+  public Map<TopicPartition, String> cancel(Set<TopicPartition> partitions, Duration timeLimit) {
+    Map<TopicPartition, String> errors = new HashMap<>();
+    partitions.forEach(
+        id ->
+            change(
+                    "cancel " + id,
+                    () -> cluster.change(id, state -> without(state, inFlight(state).adding())))
+                .ifPresent(error -> errors.put(id, error)));
+    return errors;
   }
 
   private Optional<String> change(String request, Runnable effect) {

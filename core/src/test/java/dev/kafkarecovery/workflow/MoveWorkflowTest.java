@@ -5,6 +5,7 @@ import static dev.kafkarecovery.workflow.RepairRig.ORDERS;
 import static dev.kafkarecovery.workflow.RepairRig.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.repair.Finding;
@@ -13,6 +14,7 @@ import dev.kafkarecovery.repair.ReplicaMove;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -172,5 +174,21 @@ final class MoveWorkflowTest {
         .singleElement()
         .asString()
         .contains("DESCRIBE_CONFIGS", "orders-0.");
+  }
+
+  @Test
+  void its_own_move_to_a_broker_that_is_lost_since_is_cancelled_first()
+      throws InterruptedException {
+    apply(rig.move(false, UNTHROTTLED));
+    rig.cluster.fence(5);
+    rig.cluster.fence(6);
+    var request = new MovePlanner.Request(Set.of(3, 4, 5), false, true, UNTHROTTLED);
+    for (Optional<String> refusal :
+        List.of(Optional.of("NOT_CONTROLLER"), Optional.<String>empty())) {
+      rig.kafka.refusal = refusal;
+      apply(MoveWorkflow.propose(rig.context(), rig.check(), request, Set.of()));
+    }
+    assertThat(rig.cluster.state(ORDERS).reassignment().asOptional())
+        .contains(new Reassignment(List.of(2), List.of(3, 4)));
   }
 }

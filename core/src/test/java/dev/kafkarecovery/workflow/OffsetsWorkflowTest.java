@@ -11,6 +11,7 @@ import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Rewind;
 import dev.kafkarecovery.workflow.OffsetsWorkflow.Uncertain;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -162,5 +163,42 @@ final class OffsetsWorkflowTest {
         .startsWith("FAILED")
         .contains("active");
     assertThat(rig.kinds()).contains(Finding.Kind.GROUPS_WILL_SKIP);
+  }
+
+  @Test
+  void a_late_commit_with_an_epoch_of_the_truncated_history_is_found() throws InterruptedException {
+    committedBefore(90, OptionalInt.of(0));
+    rig.elect();
+    rig.check();
+    rig.kafka.committed("g", ORDERS, 110, OptionalInt.of(2));
+    assertThat(rig.check().rewinds()).extracting(Rewind::to).containsExactly(100L);
+  }
+
+  @Test
+  void groups_that_may_have_skipped_are_reported() throws InterruptedException {
+    committedBefore(110, OptionalInt.empty());
+    rig.kafka.committed("running", ORDERS, 90);
+    rig.kafka.active.add("running");
+    rig.elect();
+    rig.check();
+    timePasses();
+    rig.kafka.committed("g", ORDERS, 130, OptionalInt.of(4));
+    assertThat(rig.check().movedOn())
+        .hasSize(2)
+        .asString()
+        .contains("may skip offsets from 100", "skipped offsets 100-109");
+  }
+
+  @Test
+  void an_old_election_is_not_blamed_for_a_new_one() throws InterruptedException {
+    rig.elect();
+    rig.check();
+    timePasses();
+    rig.now = rig.now.plus(Duration.ofDays(7));
+    rig.cluster.lead(ORDERS, OptionalInt.of(1));
+    rig.kafka.committed("g", ORDERS, 230);
+    assertThat(rig.check().rewinds())
+        .extracting(Rewind::to, Rewind::estimated)
+        .containsExactly(tuple(200L, true));
   }
 }

@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.BlockingTransaction.Verdict;
+import dev.kafkarecovery.repair.Finding;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -53,7 +54,13 @@ final class TransactionsWorkflowTest {
             Observed.known(
                 Optional.of(
                     new OpenTransaction.Coordinated(
-                        "t", state, epoch, 1, 1, listed ? Set.of(ORDERS) : Set.of())))));
+                        "t",
+                        state,
+                        epoch,
+                        1,
+                        1,
+                        listed ? Set.of(ORDERS) : Set.of(),
+                        /* stuck= */ false)))));
     assertThat(rig.check().transactions())
         .extracting(BlockingTransaction::verdict)
         .containsExactly(expected);
@@ -89,5 +96,29 @@ final class TransactionsWorkflowTest {
     assertThat(rig.transactions("gone").consent()).contains("fence 1");
     apply(rig.transactions("gone"));
     assertThat(rig.kafka.sent).containsExactly("fence gone");
+  }
+
+  @Test
+  void an_unlisted_producer_needs_naming_unless_it_spans_a_journalled_election()
+      throws InterruptedException {
+    rig.kafka.open.add(
+        new OpenTransaction(ORDERS, 7, 3, 0, 17, 1, Observed.known(Optional.empty())));
+    assertThat(rig.transactions().planned()).isZero();
+    assertThat(rig.transactions("producer 7").consent()).contains("fence 1");
+    rig.cluster.put(partition("orders", 0).alive(1, "0:100").dead(3).isr(3));
+    rig.elect();
+    assertThat(rig.kinds()).contains(Finding.Kind.HANGING_TRANSACTIONS);
+  }
+
+  @Test
+  void a_stuck_id_blocks_until_it_is_abandoned() throws InterruptedException {
+    rig.kafka.transaction("t", ORDERS, "PrepareAbort");
+    rig.kafka.open.replaceAll(
+        one ->
+            one.with(Observed.known(one.coordinated().map(OpenTransaction.Coordinated::asStuck))));
+    assertThat(rig.kinds())
+        .containsExactly(Finding.Kind.HANGING_TRANSACTIONS, Finding.Kind.STUCK_TRANSACTIONAL_IDS);
+    apply(new AbandonWorkflow(rig.context(), rig.check().stuck()));
+    assertThat(rig.kinds()).containsExactly(Finding.Kind.HANGING_TRANSACTIONS);
   }
 }
