@@ -65,6 +65,7 @@ final class LauncherTest {
     "kafka-unclean-recovery.sh,UncleanRecoveryCommand",
     "kafka-elect-leaders.sh,ElectLeadersCommand",
     "kafka-salvage,SalvageCommand",
+    "kafka-repair,RepairCommand",
     "kafka-recovery-console,ConsoleCommand"
   })
   void script_finds_its_jars_through_a_link_and_hands_over_arguments_and_status(

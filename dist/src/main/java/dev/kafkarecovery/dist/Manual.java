@@ -2,6 +2,7 @@ package dev.kafkarecovery.dist;
 
 import dev.kafkarecovery.cli.ConsoleCommand;
 import dev.kafkarecovery.cli.ElectLeadersCommand;
+import dev.kafkarecovery.cli.RepairCommand;
 import dev.kafkarecovery.cli.SalvageCommand;
 import dev.kafkarecovery.cli.UncleanRecoveryCommand;
 import java.io.IOException;
@@ -25,6 +26,7 @@ public final class Manual {
           UncleanRecoveryCommand.class,
           ElectLeadersCommand.class,
           SalvageCommand.class,
+          RepairCommand.class,
           ConsoleCommand.class);
 
   private Manual() {}

@@ -107,6 +107,7 @@ final class InstallationIT {
         "kafka-unclean-recovery.sh",
         "kafka-elect-leaders.sh",
         "kafka-salvage",
+        "kafka-repair",
         "kafka-recovery-console"
       })
   void each_tool_tells_its_version_and_has_each_option_in_its_man_page_and_completion(String tool)
@@ -201,6 +202,9 @@ final class InstallationIT {
       Run saved = tool("kafka-salvage", "list", "saved", "--verify");
       assertThat(saved.status()).as(saved.err()).isZero();
       assertThat(saved.out()).contains("payments.settlement");
+      Run checked = tool("kafka-repair", "check", servers);
+      assertThat(checked.status()).as(checked.err()).isEqualTo(1);
+      assertThat(checked.out()).contains("offline");
       Run console = tool("kafka-recovery-console", servers);
       assertThat(console.status()).isEqualTo(2);
       assertThat(console.err()).contains("needs a terminal");
