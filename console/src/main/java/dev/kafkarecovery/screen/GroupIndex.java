@@ -4,9 +4,11 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.text.SituationText;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.function.Predicate;
+import java.util.Map;
+import java.util.function.IntPredicate;
 import java.util.stream.Stream;
 
 /** The partitions with one cause, totalled by topic so that a filter seldom visits each one. */
@@ -15,8 +17,9 @@ final class GroupIndex {
    * Consecutive partitions of one topic.
    *
    * @param prefix what their names start with, in lower case: {@code orders-}
+   * @param start the index of the first one in the group
    */
-  private record Topic(String prefix, PartitionGroup partitions, boolean anyFailed) {}
+  private record Topic(String prefix, int start, PartitionGroup partitions, boolean anyFailed) {}
 
   /**
    * A word of the filter, split before its trailing digits. Only these can match a partition
@@ -36,8 +39,7 @@ final class GroupIndex {
       return !digits.isEmpty() && topic.prefix().endsWith(head);
     }
 
-    boolean matchesNumber(int partition) {
-      String number = Integer.toString(partition);
+    boolean matchesNumber(String number) {
       return head.isEmpty() ? number.contains(digits) : number.startsWith(digits);
     }
   }
@@ -47,9 +49,14 @@ final class GroupIndex {
   private final List<Topic> topics = new ArrayList<>();
   private final PartitionGroup all;
 
+  /** The number of each partition of the group, as text. */
+  private final String[] numbers;
+
   GroupIndex(Incident incident, Situation cause, List<Decision> decisions) {
     this.incident = incident;
     this.cause = cause;
+    numbers = new String[decisions.size()];
+    Map<Integer, String> shared = new HashMap<>();
     int end = 0;
     while (end < decisions.size()) {
       int start = end;
@@ -57,11 +64,13 @@ final class GroupIndex {
       boolean anyFailed = false;
       while (end < decisions.size() && decisions.get(end).id().topic().equals(topic)) {
         anyFailed |= failed(decisions.get(end));
+        numbers[end] = shared.computeIfAbsent(decisions.get(end).id().partition(), String::valueOf);
         end++;
       }
       topics.add(
           new Topic(
               topic.toLowerCase(Locale.ROOT) + "-",
+              start,
               PartitionGroup.of(decisions.subList(start, end), incident),
               anyFailed));
     }
@@ -103,25 +112,32 @@ final class GroupIndex {
   }
 
   private List<Decision> matching(Topic topic, List<Word> words) {
-    List<Decision> found = topic.partitions().decisions();
+    IntPredicate wanted = null;
+    List<Decision> decisions = topic.partitions().decisions();
     for (Word word : words) {
       if (topic.prefix().contains(word.text())) {
         continue;
       }
+      IntPredicate test;
       if (word.reachesNumber(topic)) {
-        found = only(found, one -> word.matchesNumber(one.id().partition()));
+        test = i -> word.matchesNumber(numbers[topic.start() + i]);
       } else if (word.meansFailed() && topic.anyFailed()) {
-        found = only(found, this::failed);
+        test = i -> failed(decisions.get(i));
       } else {
         return List.of();
       }
+      wanted = wanted == null ? test : wanted.and(test);
     }
-    return found;
+    return wanted == null ? decisions : only(decisions, wanted);
   }
 
-  private static List<Decision> only(List<Decision> decisions, Predicate<Decision> wanted) {
-    List<Decision> kept = new ArrayList<>(decisions);
-    kept.removeIf(wanted.negate());
+  private static List<Decision> only(List<Decision> decisions, IntPredicate wanted) {
+    List<Decision> kept = new ArrayList<>();
+    for (int i = 0; i < decisions.size(); i++) {
+      if (wanted.test(i)) {
+        kept.add(decisions.get(i));
+      }
+    }
     return kept;
   }
 

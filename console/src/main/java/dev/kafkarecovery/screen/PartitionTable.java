@@ -52,6 +52,7 @@ final class PartitionTable {
   private List<Row> rows = List.of();
   private Optional<Row> cursor = Optional.empty();
   private int position;
+  private int countWidth = 1;
   private String filter = "";
 
   PartitionTable(Incident incident) {
@@ -80,6 +81,13 @@ final class PartitionTable {
             groups.put(cause, matching);
           }
         });
+    countWidth =
+        Words.number(
+                groups.values().stream()
+                    .mapToInt(group -> group.decisions().size())
+                    .max()
+                    .orElse(0))
+            .length();
     selectedGroups.clear();
     arrange();
   }
@@ -134,10 +142,7 @@ final class PartitionTable {
 
   /** Columns that the largest group's count takes. */
   int countWidth() {
-    return groups.values().stream()
-        .mapToInt(group -> Words.number(group.decisions().size()).length())
-        .max()
-        .orElse(1);
+    return countWidth;
   }
 
   String filter() {
@@ -164,7 +169,10 @@ final class PartitionTable {
    */
   Decision example(Situation cause) {
     Decision first = group(cause).decisions().get(0);
-    return incident.shown(first.id()).filter(now -> Situation.of(now).equals(cause)).orElse(first);
+    return incident
+        .shown(first.id())
+        .filter(now -> now.equals(first) || Situation.of(now).equals(cause))
+        .orElse(first);
   }
 
   boolean isOpen(Situation cause) {

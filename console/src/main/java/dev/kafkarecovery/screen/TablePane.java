@@ -1,6 +1,7 @@
 package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.screen.PartitionTable.Row;
 import dev.kafkarecovery.screen.TableCells.Cell;
 import dev.kafkarecovery.screen.TableCells.Cells;
@@ -10,9 +11,10 @@ import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.Words;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /** Draws the table of the main screen: what is wrong, who would lead, the loss, the next step. */
 final class TablePane {
@@ -40,15 +42,11 @@ final class TablePane {
     firstRow = Frame.firstRow(firstRow, table.position(), table.rows().size(), height);
     int end = Math.min(table.rows().size(), firstRow + height);
     List<Row> window = table.rows().subList(Math.min(firstRow, end), end);
-    TableCells full = new TableCells(incident, table, /* brief= */ false);
-    TableCells cells =
-        columns(full, window, canvas.width()).fits()
-            ? full
-            : new TableCells(incident, table, /* brief= */ true);
-    TableColumns columns = columns(cells, window, canvas.width());
+    Layout layout = layout(window, canvas.width());
+    TableColumns columns = layout.columns();
     drawHead(canvas, filter, columns);
     List<List<Block>> rows =
-        window.stream().map(row -> blocks(cells.of(row), columns, canvas.width())).toList();
+        layout.window().stream().map(cells -> blocks(cells, columns, canvas.width())).toList();
     int cursor = Math.min(table.position() - firstRow, rows.size() - 1);
     // Wrapped rows above the cursor must not push it out of the window.
     int top = 0;
@@ -66,12 +64,31 @@ final class TablePane {
     return drawNothing(canvas, y + 1, live) ? y + 2 : y;
   }
 
+  private record Layout(List<Cells> window, TableColumns columns) {}
+
+  private Layout layout(List<Row> window, int width) {
+    Layout full = layout(new TableCells(incident, table, /* brief= */ false), window, width);
+    return full.columns().fits()
+        ? full
+        : layout(new TableCells(incident, table, /* brief= */ true), window, width);
+  }
+
   /** Groups outside the window count too, so that scrolling seldom moves the columns. */
-  private TableColumns columns(TableCells cells, List<Row> window, int width) {
-    return TableColumns.of(
-        Stream.concat(table.groupRows(), window.stream()).distinct().map(cells::of).toList(),
-        table.countWidth() + 1,
-        width);
+  private Layout layout(TableCells cells, List<Row> window, int width) {
+    List<Cells> all = new ArrayList<>();
+    Set<Situation> shown = new HashSet<>();
+    for (Row row : window) {
+      all.add(cells.of(row));
+      if (row.partition().isEmpty()) {
+        shown.add(row.cause());
+      }
+    }
+    table
+        .groupRows()
+        .filter(row -> !shown.contains(row.cause()))
+        .forEach(row -> all.add(cells.of(row)));
+    return new Layout(
+        all.subList(0, window.size()), TableColumns.of(all, table.countWidth() + 1, width));
   }
 
   private void drawHead(Canvas canvas, Optional<LineInput> filter, TableColumns columns) {

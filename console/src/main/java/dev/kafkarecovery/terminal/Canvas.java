@@ -10,9 +10,12 @@ import java.util.List;
  * and no control character reaches a terminal.
  */
 public final class Canvas {
+  private static final Role[] ROLES = Role.values();
+  private static final Ground[] GROUNDS = Ground.values();
+
   private final char[] chars;
-  private final Role[] roles;
-  private final Ground[] grounds;
+  private final byte[] roles;
+  private final byte[] grounds;
   private final int stride;
   private final int left;
   private final int top;
@@ -25,8 +28,8 @@ public final class Canvas {
    */
   public Canvas(int width, int height, boolean ascii) {
     this.chars = new char[width * height];
-    this.roles = new Role[width * height];
-    this.grounds = new Ground[width * height];
+    this.roles = new byte[width * height];
+    this.grounds = new byte[width * height];
     this.stride = width;
     this.left = 0;
     this.top = 0;
@@ -34,8 +37,8 @@ public final class Canvas {
     this.height = height;
     this.ascii = ascii;
     Arrays.fill(chars, ' ');
-    Arrays.fill(roles, Role.TEXT);
-    Arrays.fill(grounds, Ground.SCREEN);
+    Arrays.fill(roles, code(Role.TEXT));
+    Arrays.fill(grounds, code(Ground.SCREEN));
   }
 
   private Canvas(Canvas parent, int x, int y, int width, int height) {
@@ -77,7 +80,7 @@ public final class Canvas {
       i += Character.charCount(point);
       if (column >= 0 && column < width && y >= 0 && y < height) {
         chars[index(column, y)] = Glyphs.cell(point, ascii);
-        roles[index(column, y)] = role;
+        roles[index(column, y)] = code(role);
       }
       column++;
     }
@@ -94,7 +97,7 @@ public final class Canvas {
     for (int y = 0; y < height; y++) {
       for (int x = 0; x < width; x++) {
         put(x, y, " ", Role.TEXT);
-        grounds[index(x, y)] = Ground.SCREEN;
+        grounds[index(x, y)] = code(Ground.SCREEN);
       }
     }
   }
@@ -107,7 +110,7 @@ public final class Canvas {
   /** Puts a ground under a row. */
   public void ground(int y, Ground ground) {
     for (int x = 0; x < width && y >= 0 && y < height; x++) {
-      grounds[index(x, y)] = ground;
+      grounds[index(x, y)] = code(ground);
     }
   }
 
@@ -115,9 +118,9 @@ public final class Canvas {
   public void dim() {
     for (int y = 0; y < height; y++) {
       for (int x = 0; x < width; x++) {
-        roles[index(x, y)] = Role.DIM;
-        if (grounds[index(x, y)] == Ground.SELECTION) {
-          grounds[index(x, y)] = Ground.SCREEN;
+        roles[index(x, y)] = code(Role.DIM);
+        if (grounds[index(x, y)] == code(Ground.SELECTION)) {
+          grounds[index(x, y)] = code(Ground.SCREEN);
         }
       }
     }
@@ -144,20 +147,38 @@ public final class Canvas {
   }
 
   public Role roleAt(int x, int y) {
-    return roles[index(x, y)];
+    return ROLES[roles[index(x, y)]];
   }
 
   public Ground groundAt(int x, int y) {
-    return grounds[index(x, y)];
+    return GROUNDS[grounds[index(x, y)]];
   }
 
-  /** Whether a cell is the same on another canvas, in text and in look. */
-  public boolean same(Canvas other, int x, int y) {
-    int here = index(x, y);
-    int there = other.index(x, y);
-    return chars[here] == other.chars[there]
-        && roles[here] == other.roles[there]
-        && grounds[here] == other.grounds[there];
+  /**
+   * The first column from x on that differs from a canvas of the same size; the width if none does.
+   */
+  int nextChange(Canvas other, int x, int y) {
+    int here = index(0, y);
+    int there = other.index(0, y);
+    int column = x;
+    while (column < width
+        && chars[here + column] == other.chars[there + column]
+        && roles[here + column] == other.roles[there + column]
+        && grounds[here + column] == other.grounds[there + column]) {
+      column++;
+    }
+    return column;
+  }
+
+  /** The text from this cell on, as far as role and ground stay the same. */
+  String run(int x, int y) {
+    int start = index(x, y);
+    int limit = index(width, y);
+    int end = start + 1;
+    while (end < limit && roles[end] == roles[start] && grounds[end] == grounds[start]) {
+      end++;
+    }
+    return new String(chars, start, end - start);
   }
 
   /** The text, a line for each row, without trailing blanks. */
@@ -171,5 +192,11 @@ public final class Canvas {
 
   private int index(int x, int y) {
     return (top + y) * stride + left + x;
+  }
+
+  /** Bytes are filled and compared much faster than references. */
+  @SuppressWarnings("EnumOrdinal")
+  private static byte code(Enum<?> value) {
+    return (byte) value.ordinal();
   }
 }

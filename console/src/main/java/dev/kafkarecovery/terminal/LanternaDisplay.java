@@ -1,21 +1,16 @@
 package dev.kafkarecovery.terminal;
 
 import com.googlecode.lanterna.SGR;
-import com.googlecode.lanterna.TextCharacter;
 import com.googlecode.lanterna.TextColor;
-import com.googlecode.lanterna.screen.Screen;
 import com.googlecode.lanterna.screen.TerminalScreen;
 import com.googlecode.lanterna.terminal.Terminal;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.OptionalInt;
 
-/** Shows canvases through lanterna's Screen layer, which sends only the cells that changed. */
+/** Shows canvases on a Lanterna terminal, sending only the text that changed. */
 public final class LanternaDisplay implements Display {
   private static final List<TextColor> ANSI =
       List.of(
@@ -42,15 +37,12 @@ public final class LanternaDisplay implements Display {
   private final TerminalScreen screen;
   private final Job job;
   private final Depth depth;
-  private final Map<Cell, TextCharacter> cells = new HashMap<>();
+
   private Theme theme;
   private boolean closed;
 
   /** The last frame, as far as its cells still look the same. */
   private Canvas last = NOTHING;
-
-  /** What the look of a cell depends on. */
-  private record Cell(char character, Role role, Ground ground) {}
 
   /**
    * Takes over a terminal and clears it.
@@ -100,11 +92,7 @@ public final class LanternaDisplay implements Display {
     }
   }
 
-  private TextColor colour(OptionalInt wanted) {
-    if (wanted.isEmpty()) {
-      return TextColor.ANSI.DEFAULT;
-    }
-    int rgb = wanted.getAsInt();
+  private TextColor colour(int rgb) {
     return switch (depth) {
       case NONE -> TextColor.ANSI.DEFAULT;
       case SIXTEEN -> ANSI.get(Palette.sixteen(rgb));
@@ -117,7 +105,7 @@ public final class LanternaDisplay implements Display {
   public synchronized void theme(Theme next) {
     if (!next.equals(theme)) {
       theme = next;
-      cells.clear();
+
       last = NOTHING;
     }
   }
@@ -133,66 +121,59 @@ public final class LanternaDisplay implements Display {
     if (closed) {
       return;
     }
-    fill(canvas, repaint);
+
     try {
       if (terminal instanceof RecoveryTerminal ours) {
         ours.beginFrame();
-        screen.refresh(type(repaint));
+        send(canvas, repaint);
         ours.endFrame();
       } else {
-        screen.refresh(type(repaint));
+        send(canvas, repaint);
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
   }
 
-  /** Hands the cells to lanterna that differ from those of the last frame. */
-  private void fill(Canvas canvas, boolean all) {
-    boolean comparable = !all && last.width() == canvas.width() && last.height() == canvas.height();
+  /**
+   * Lanterna's own refresh compares every cell as an object, which takes longer than drawing the
+   * frame.
+   */
+  private void send(Canvas canvas, boolean repaint) throws IOException {
+    boolean all = repaint || last.width() != canvas.width() || last.height() != canvas.height();
+    if (all) {
+      terminal.resetColorAndSGR();
+      terminal.clearScreen();
+      terminal.setCursorVisible(false);
+    }
     for (int y = 0; y < canvas.height(); y++) {
-      for (int x = 0; x < canvas.width(); x++) {
-        if (!comparable || !canvas.same(last, x, y)) {
-          screen.setCharacter(x, y, cell(canvas, x, y));
+      int x = all ? 0 : canvas.nextChange(last, 0, y);
+      while (x < canvas.width()) {
+        String run = canvas.run(x, y);
+        Style style = theme.look(canvas.roleAt(x, y), canvas.groundAt(x, y), depth);
+        if (!all || !run.isBlank() || style.background().isPresent() || !style.marks().isEmpty()) {
+          write(x, y, run, style);
         }
+        x = all ? x + run.length() : canvas.nextChange(last, x + run.length(), y);
       }
     }
+    terminal.flush();
     last = canvas;
   }
 
-  private static Screen.RefreshType type(boolean repaint) {
-    return repaint ? Screen.RefreshType.COMPLETE : Screen.RefreshType.DELTA;
-  }
-
-  private TextCharacter cell(Canvas canvas, int x, int y) {
-    return cells.computeIfAbsent(
-        new Cell(canvas.charAt(x, y), canvas.roleAt(x, y), canvas.groundAt(x, y)), this::made);
-  }
-
-  private TextCharacter made(Cell cell) {
-    Style style = theme.look(cell.role(), cell.ground(), depth);
-    SGR[] marks = style.marks().stream().map(LanternaDisplay::sgr).toArray(SGR[]::new);
-    return new OneColumn(
-        TextCharacter.fromCharacter(
-            cell.character(), colour(style.foreground()), colour(style.background()), marks)[0]);
-  }
-
-  /**
-   * A character of which the canvas has seen to it that it is one column wide. Lanterna would look
-   * it up in Unicode's blocks for each cell of each frame: two thirds of a frame's time.
-   */
-  private static final class OneColumn extends TextCharacter {
-    private static final long serialVersionUID = 1;
-
-    @SuppressWarnings("deprecation") // all constructors are, and a subclass needs one
-    OneColumn(TextCharacter measured) {
-      super(measured);
+  private void write(int x, int y, String text, Style style) throws IOException {
+    terminal.setCursorPosition(x, y);
+    terminal.resetColorAndSGR();
+    if (style.foreground().isPresent()) {
+      terminal.setForegroundColor(colour(style.foreground().getAsInt()));
     }
-
-    @Override
-    public boolean isDoubleWidth() {
-      return false;
+    if (style.background().isPresent()) {
+      terminal.setBackgroundColor(colour(style.background().getAsInt()));
     }
+    for (Style.Mark mark : style.marks()) {
+      terminal.enableSGR(sgr(mark));
+    }
+    terminal.putString(text);
   }
 
   private static SGR sgr(Style.Mark mark) {

@@ -56,6 +56,12 @@ final class RecoveryTerminal extends UnixTerminal {
     flush();
   }
 
+  /** The canvas holds only printable characters, so they need no check one by one. */
+  @Override
+  public void putString(String text) throws IOException {
+    writeToTerminal(text.getBytes(StandardCharsets.UTF_8));
+  }
+
   @Override
   public void flush() throws IOException {
     if (!inFrame) {

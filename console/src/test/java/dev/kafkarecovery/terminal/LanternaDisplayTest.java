@@ -72,4 +72,24 @@ class LanternaDisplayTest {
     display.show(canvas, /* repaint= */ true);
     assertThat(terminal.getCharacter(0, 0).getCharacterString()).isNotEqualTo("l");
   }
+
+  @Test
+  void a_later_frame_erases_text_and_changes_its_look() {
+    LanternaDisplay display = display(Depth.NONE);
+    Canvas first = new Canvas(20, 4, /* ascii= */ false);
+    first.put(0, 0, "1,204 records", Role.TEXT);
+    first.put(0, 1, "row", Role.TEXT);
+    first.select(1);
+    display.show(first, /* repaint= */ true);
+    Canvas second = new Canvas(20, 4, /* ascii= */ false);
+    second.put(0, 0, "1,2", Role.TEXT);
+    second.put(19, 0, "!", Role.OFFLINE);
+    second.put(0, 1, "row", Role.TEXT);
+    display.show(second, /* repaint= */ false);
+    for (int x = 0; x < 20; x++) {
+      assertThat(terminal.getCharacter(x, 0).getCharacterString())
+          .isEqualTo("" + second.charAt(x, 0));
+      assertThat(terminal.getCharacter(x, 1).getModifiers()).isEmpty();
+    }
+  }
 }
