@@ -22,6 +22,9 @@ final class Output {
     json
   }
 
+  /** Standard output is not buffered, so long tables are written in blocks. */
+  private static final int BLOCK_CHARS = 32 * 1024;
+
   private final Environment environment;
   private final Format format;
   private boolean printed;
@@ -45,7 +48,15 @@ final class Output {
 
   private void print(List<String> lines) {
     if (format != Format.json) {
-      lines.forEach(line -> environment.out().println(printable(line)));
+      StringBuilder block = new StringBuilder();
+      for (String line : lines) {
+        block.append(printable(line)).append('\n');
+        if (block.length() >= BLOCK_CHARS) {
+          environment.out().print(block);
+          block.setLength(0);
+        }
+      }
+      environment.out().print(block);
     }
   }
 

@@ -34,7 +34,7 @@ public final class DecisionText {
       parts.add(records(loss, loss.lost().getAsLong(), "record"));
     }
     if (!loss.unreadBrokers().isEmpty()) {
-      parts.add("unknown (%s)".formatted(Words.brokers(loss.unreadBrokers())));
+      parts.add("unknown (" + Words.brokers(loss.unreadBrokers()) + ")");
     }
     return loss.lost().isEmpty() ? "unknown" : String.join(" + ", parts);
   }

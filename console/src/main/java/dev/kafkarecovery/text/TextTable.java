@@ -19,6 +19,7 @@ public final class TextTable {
   private record Column(String title, Align align) {}
 
   private final List<Column> columns = new ArrayList<>();
+  private int[] widths = {};
 
   /**
    * Cells joined by tabs, which clean cells never hold: a string per cell takes too much memory.
@@ -28,6 +29,8 @@ public final class TextTable {
   /** Adds a column. All columns come before the first row. */
   public TextTable column(String title, Align align) {
     columns.add(new Column(title, align));
+    widths = Arrays.copyOf(widths, columns.size());
+    widths[widths.length - 1] = length(title);
     return this;
   }
 
@@ -39,7 +42,9 @@ public final class TextTable {
     }
     List<String> row = new ArrayList<>(cells.length);
     for (String cell : cells) {
-      row.add(Sanitizer.clean(cell));
+      String clean = Sanitizer.clean(cell);
+      widths[row.size()] = Math.max(widths[row.size()], length(clean));
+      row.add(clean);
     }
     rows.add(String.join("\t", row));
   }
@@ -47,11 +52,7 @@ public final class TextTable {
   /** The titles and a line for each row, in the order of adding. */
   public List<String> lines() {
     List<String> titles = columns.stream().map(Column::title).toList();
-    int[] widths = titles.stream().mapToInt(TextTable::length).toArray();
-    for (int row = 0; row < rows.size(); row++) {
-      List<String> cells = cells(row);
-      Arrays.setAll(widths, i -> Math.max(widths[i], length(cells.get(i))));
-    }
+    int[] widths = this.widths.clone();
     return new ComputedList<>(rows.size() + 1, i -> line(i == 0 ? titles : cells(i - 1), widths));
   }
 
@@ -81,7 +82,7 @@ public final class TextTable {
       String filler = " ".repeat(widths[i] - length(cells.get(i)));
       boolean left = columns.get(i).align() == Align.LEFT;
       line.append(i == 0 ? "" : "  ");
-      line.append(left ? cells.get(i) + filler : filler + cells.get(i));
+      line.append(left ? cells.get(i) : filler).append(left ? filler : cells.get(i));
     }
     return line.toString().stripTrailing();
   }

@@ -93,7 +93,8 @@ public final class Words {
       value /= 1024;
       unit++;
     }
-    return String.format(Locale.ROOT, unit == 0 ? "%.0f %s" : "%.1f %s", value, UNITS[unit]);
+    long tenths = Math.round(value * 10);
+    return unit == 0 ? bytes + " B" : tenths / 10 + "." + tenths % 10 + " " + UNITS[unit];
   }
 
   /** Short, and still good for a shell: {@code ~/plan.json}. */

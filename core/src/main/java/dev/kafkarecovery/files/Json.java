@@ -3,8 +3,6 @@ package dev.kafkarecovery.files;
 import com.fasterxml.jackson.annotation.JsonAutoDetect;
 import com.fasterxml.jackson.annotation.JsonInclude;
 import com.fasterxml.jackson.annotation.JsonSetter;
-import com.fasterxml.jackson.annotation.JsonSubTypes;
-import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import com.fasterxml.jackson.annotation.Nulls;
 import com.fasterxml.jackson.annotation.PropertyAccessor;
 import com.fasterxml.jackson.core.JsonGenerator;
@@ -45,12 +43,6 @@ import java.util.OptionalLong;
 
 /** Reads and writes records as JSON. */
 public final class Json {
-  @JsonTypeInfo(use = JsonTypeInfo.Id.DEDUCTION)
-  @JsonSubTypes({
-    @JsonSubTypes.Type(Observed.Known.class),
-    @JsonSubTypes.Type(Observed.Unknown.class)
-  })
-  private interface ObservedForm {}
 
   /** An unknown loss is written as such: a field that is missing could be read as none. */
   private abstract static class DataLossForm {
@@ -107,8 +99,9 @@ public final class Json {
           .addModules(
               new Jdk8Module(),
               new JavaTimeModule(),
-              new SimpleModule().addDeserializer(String.class, new SharedStrings()))
-          .addMixIn(Observed.class, ObservedForm.class)
+              new SimpleModule()
+                  .addDeserializer(String.class, new SharedStrings())
+                  .addDeserializer(Observed.class, new ObservedReader()))
           .addMixIn(DataLoss.class, DataLossForm.class)
           .defaultPropertyInclusion(
               JsonInclude.Value.construct(
