@@ -121,11 +121,11 @@ public final class ElectLeadersCommand implements Callable<Integer> {
     }
     try (Cluster cluster = connection.open(environment);
         WaitingNotice waiting = new WaitingNotice(cluster, environment)) {
+      Targets targets =
+          Targets.of(
+              plan.elections().stream().map(PlannedElection::id).collect(Collectors.toSet()));
       ClusterSnapshot snapshot =
-          cluster.snapshot(
-              Targets.of(
-                  plan.elections().stream().map(PlannedElection::id).collect(Collectors.toSet())),
-              LOOK);
+          SlowBrokers.await(cluster, cluster.snapshot(targets, LOOK), targets, LOOK, output);
       if (plan.clusterId().filter(id -> !id.equals(snapshot.clusterId())).isPresent()) {
         throw new UsageException(
             "%s is a plan for cluster %s, but this is %s"

@@ -234,6 +234,12 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
           .ifPresent(RecoveryWatch::close);
       ClusterSnapshot snapshot =
           new MetadataLogsRun(disks, timeLimit, output, report).snapshotOrRank(cluster, targets);
+      if (automated
+          || createEmpty
+          || planFile != null
+          || ConfigFile.of(command).typed("--recovery-duration-ms")) {
+        snapshot = SlowBrokers.await(cluster, snapshot, targets, timeLimit, output);
+      }
       connection.progress().select(ConfigFile.of(command), snapshot.clusterId());
       checkWaitHasSource();
       return run(cluster, snapshot, targets, output, report, runner);

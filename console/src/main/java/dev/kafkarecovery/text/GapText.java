@@ -3,7 +3,6 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
-import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.ArrayList;
 import java.util.List;
@@ -18,7 +17,10 @@ public final class GapText {
   public static String unseenPartitions(ClusterSnapshot snapshot) {
     List<String> why = new ArrayList<>();
     if (snapshot.has(Gap.Kind.CONTROLLER)) {
-      why.add(snapshot.quorum().filter(Quorum::lost).isPresent() ? "quorum lost" : "no controller");
+      why.add(
+          snapshot.quorum().filter(quorum -> quorum.confirmedLost(snapshot.brokers())).isPresent()
+              ? "quorum lost"
+              : "no controller");
     }
     if (snapshot.bootstrapOnly()) {
       why.add("brokers unreachable");
@@ -93,7 +95,7 @@ public final class GapText {
           "Broker %s did not report its log offsets%s.".formatted(gap.subject(), detail);
       case UNREACHABLE ->
           gap.subject().isEmpty()
-              ? "The bootstrap address answers, but no advertised broker address does%s. Replica logs cannot be read through a single port-forward: run this tool where those addresses are reachable, or use another listener."
+              ? "The bootstrap address answers, but no advertised broker address does%s. No replica log can be read. If this is a port-forward, run this tool where those addresses are reachable, or use another listener."
                   .formatted(detail)
               : "Broker %s is live in the metadata but does not answer from here%s."
                   .formatted(gap.subject(), detail);

@@ -39,7 +39,9 @@ public final class PartitionReport {
               .count();
       return "%s on %s, %s: %s"
           .formatted(
-              snapshot.quorum().get().lost() ? "KRaft quorum lost" : "No controller",
+              snapshot.quorum().get().confirmedLost(snapshot.brokers())
+                  ? "KRaft quorum lost"
+                  : "No controller",
               snapshot.clusterId(),
               Words.moment(snapshot.takenAt()),
               offline + stranded == 0

@@ -11,7 +11,7 @@ final class QuorumText {
 
   /** The cause, the effect and the next step, most urgent first. */
   static List<String> sentences(Quorum quorum, List<Broker> brokers, int partitionsNamed) {
-    List<String> lines = new ArrayList<>(List.of(cause(quorum)));
+    List<String> lines = new ArrayList<>(List.of(cause(quorum, brokers)));
     for (Quorum.Voter voter : quorum.known()) {
       lines.add(
           "- voter %sat %s %s"
@@ -30,7 +30,7 @@ final class QuorumText {
     if (brokers.stream().anyMatch(Broker::serving)) {
       lines.addAll(GapText.unreachableLeaders(brokers, partitionsNamed));
     }
-    if (quorum.dynamic() && quorum.voters().isKnown()) {
+    if (quorum.dynamic() && quorum.identified()) {
       lines.add(
           "The quorum is dynamic: these are the known controllers, and the voter set in the metadata log may differ.");
     }
@@ -41,13 +41,17 @@ final class QuorumText {
     return lines;
   }
 
-  private static String cause(Quorum quorum) {
+  private static String cause(Quorum quorum, List<Broker> brokers) {
     String count =
         "%d of %s %s up"
             .formatted(
                 quorum.up(), Words.count(quorum.known().size(), "voter"), Words.are(quorum.up()));
-    if (quorum.lost()) {
+    if (quorum.confirmedLost(brokers)) {
       return "The KRaft quorum is lost: %s, and at least %d more must return. The metadata is stale, and nothing can be elected."
+          .formatted(count, quorum.majority() - quorum.up());
+    }
+    if (quorum.lost()) {
+      return "No controller is responding, and the KRaft quorum is probably lost: as seen from here, %s, so at least %d more must return. The metadata may be stale, and nothing can be elected."
           .formatted(count, quorum.majority() - quorum.up());
     }
     String voters =
@@ -57,10 +61,13 @@ final class QuorumText {
             .map(why -> "The voters are unknown (%s).".formatted(why.detail()))
             .orElseGet(
                 () ->
-                    quorum.up() == 0
-                        ? "No voter answers from here: they are down or behind a firewall. The quorum needs %d of %d."
-                            .formatted(quorum.majority(), quorum.known().size())
-                        : count + ", which is a majority, but the brokers reach no leader.");
+                    !quorum.identified()
+                        ? "The quorum may be lost: it needs a majority of the voters, of which only the bootstrap addresses are known."
+                        : quorum.up() == 0
+                            ? "No voter answers from here: they are down or behind a firewall. The quorum needs %d of %d."
+                                .formatted(quorum.majority(), quorum.known().size())
+                            : count
+                                + ", which is a majority: the controller may be overloaded, or cut off from the others.");
     return "No controller is responding. The metadata may be stale, and nothing can be elected. "
         + voters;
   }

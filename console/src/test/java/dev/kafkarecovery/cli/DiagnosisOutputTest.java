@@ -2,13 +2,19 @@ package dev.kafkarecovery.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Quorum.Contact;
+import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.files.SnapshotFile;
 import dev.kafkarecovery.screen.DiagnosisScenes;
 import java.io.IOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Proxy;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -75,5 +81,41 @@ final class DiagnosisOutputTest {
     assertThat(run.out())
         .contains("node 7: unknown, offsets 0 to 39", "None of these logs can be used");
     assertThat(rig.files()).isEqualTo(before);
+  }
+
+  @Test
+  void silent_dedicated_voters_make_the_loss_only_probable() {
+    ClusterSnapshot five =
+        DiagnosisScenes.withoutController(
+            Contact.NO_RESPONSE,
+            Contact.ANSWERS,
+            Contact.ANSWERS,
+            Contact.NO_RESPONSE,
+            Contact.NO_RESPONSE);
+    assertThat(show(five, "table").err()).contains("probably lost", "2 of 5 voters");
+  }
+
+  @Test
+  void election_waits_for_brokers_that_are_slow_to_connect() {
+    Rig rig = new Rig(folder);
+    rig.fake.put(Partitions.partition("foo", 0).alive(1, "5:90").dead(3).isr(3));
+    AtomicInteger snapshots = new AtomicInteger();
+    InvocationHandler slow =
+        (proxy, method, arguments) -> {
+          if (method.getName().equals("snapshot") && snapshots.incrementAndGet() <= 2) {
+            return DiagnosisScenes.portForward();
+          }
+          return method.getName().equals("notResponding")
+              ? Set.of("kafka-1:9092")
+              : method.invoke(rig.fake, arguments);
+        };
+    rig.clusters =
+        (client, addOns, disks, clock) ->
+            (Cluster)
+                Proxy.newProxyInstance(
+                    getClass().getClassLoader(), new Class<?>[] {Cluster.class}, slow);
+    assertThat(rig.recovery("--all-offline-partitions", "--automated-recovery", "--yes").err())
+        .contains("has answered yet: kafka-1:9092");
+    assertThat(rig.fake.elections()).hasSize(1);
   }
 }

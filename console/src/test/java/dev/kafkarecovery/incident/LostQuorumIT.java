@@ -106,6 +106,7 @@ final class LostQuorumIT {
 
   private void prepare(Lab lab, boolean dynamic) throws IOException {
     layout.load(new StringReader(Files.readString(lab.dir().resolve("lab.properties"))));
+    variables.put("SAVED", folder.toString());
     String survivor = lab.dir().resolve("broker-1/metadata").toString();
     variables.putAll(
         Map.of(
@@ -141,13 +142,16 @@ final class LostQuorumIT {
 
   private void rebuild(Lab lab, int id, boolean dynamic, String ranking) throws Exception {
     Path node = onNode(lab, id);
+    run(command(4, 0), 0);
     if (id == LOST.get(0)) {
-      assertThat(run(command(4, 0), 1)).contains("already formatted");
+      run(command(4, 0), 0);
+      assertThat(run(command(4, 1), 1)).contains("already formatted");
     }
     for (String disk : List.of("metadata", "logs-1")) {
       Files.move(node.resolve(disk), node.resolve(disk + ".lost"));
     }
-    run(command(4, 0), 0);
+    run(command(4, 1), 0);
+    run(command(4, 2), 0);
     if (dynamic) {
       variables.put(
           "DIRECTORY_ID",
@@ -157,9 +161,18 @@ final class LostQuorumIT {
               .findFirst()
               .orElseThrow()
               .group(1));
-      run(command(4, 1), 0);
+      run(command(4, 3), 0);
     }
-    run(command(4, 2), 0);
+    String position =
+        Pattern.compile("epoch .* topics")
+            .matcher(ranking)
+            .results()
+            .findFirst()
+            .orElseThrow()
+            .group();
+    assertThat(run(command(4, 4), 0))
+        .startsWith("process.roles=controller\nMetadata logs")
+        .contains(position);
   }
 
   private static String command(int step, int index) throws IOException {

@@ -2,6 +2,8 @@ package dev.kafkarecovery.cluster;
 
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * What can be seen of a KRaft quorum while no controller responds through the brokers.
@@ -51,12 +53,39 @@ public record Quorum(Observed<List<Voter>> voters, boolean dynamic, List<Metadat
   }
 
   /**
-   * Whether too few voters are up. Silence from all of them proves nothing: it may be a firewall.
+   * Whether too few voters seem to be up. Silence from all of them proves nothing: it may be a
+   * firewall.
    */
   public boolean lost() {
-    return !known().isEmpty()
+    return identified()
         && up() < majority()
         && (up() > 0
             || known().stream().allMatch(voter -> voter.contact() == Contact.REFUSES_CONNECTIONS));
+  }
+
+  /** False if only bootstrap addresses are known, which need not be one per voter. */
+  public boolean identified() {
+    return !known().isEmpty() && known().stream().allMatch(voter -> voter.id().isPresent());
+  }
+
+  /**
+   * Whether {@link #lost} has more evidence than silence: the missing voters' brokers are gone too,
+   * or their ports are closed while another voter's is open.
+   */
+  public boolean confirmedLost(List<Broker> brokers) {
+    Set<Integer> gone =
+        brokers.stream()
+            .filter(broker -> !broker.serving())
+            .map(Broker::id)
+            .collect(Collectors.toSet());
+    long down =
+        known().stream()
+            .filter(voter -> !voter.contact().up())
+            .filter(
+                voter ->
+                    gone.contains(voter.id().orElse(-1))
+                        || (!dynamic && up() > 0 && voter.contact() == Contact.REFUSES_CONNECTIONS))
+            .count();
+    return lost() && known().size() - down < majority();
   }
 }

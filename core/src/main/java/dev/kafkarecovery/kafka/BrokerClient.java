@@ -240,12 +240,25 @@ final class BrokerClient implements AutoCloseable {
   /** The same of these brokers. */
   <T> T askAny(List<Node> candidates, Conversation<T> conversation, Deadline deadline)
       throws InterruptedException {
+    return askAny(candidates, Duration.ZERO, conversation, deadline);
+  }
+
+  /** The same, where the first broker is the only one asked for at least {@code headStart}. */
+  <T> T askAny(
+      List<Node> candidates, Duration headStart, Conversation<T> conversation, Deadline deadline)
+      throws InterruptedException {
     Map<String, CompletableFuture<Observed<T>>> asked = new LinkedHashMap<>();
     Map<String, Observed.Unknown<T>> failures = new LinkedHashMap<>();
     for (Node node : candidates) {
+      if (asked.containsKey(address(node))) {
+        continue;
+      }
       asked.put(address(node), ask(node, conversation));
       // However many are silent, each of the others has its turn before the deadline.
       Duration turn = deadline.remaining().dividedBy(candidates.size() + 1);
+      if (node.equals(candidates.get(0)) && turn.compareTo(headStart) < 0) {
+        turn = headStart;
+      }
       Observed<T> answer = first(asked, failures, deadline.atMost(PATIENCE).atMost(turn));
       if (answer instanceof Observed.Known<T> known) {
         return known.value();

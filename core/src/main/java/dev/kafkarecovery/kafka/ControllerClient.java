@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.AlterPartitionReassignmentsRequestData;
@@ -104,20 +105,19 @@ final class ControllerClient {
           }
           return new Reassignments(Optional.of(broker.node()), reassignments(answer));
         };
-    if (first.isPresent()) {
-      try {
-        return brokers.askAny(List.of(first.get()), ask, deadline.atMost(PATIENCE));
-      } catch (ClusterException e) {
-        // The others may reach the controller.
-      }
-    }
     try {
-      return brokers.askAny(route.nodes(), ask, deadline);
+      return brokers.askAny(
+          Stream.concat(first.stream(), route.nodes().stream()).toList(),
+          first.isPresent() ? PATIENCE : Duration.ZERO,
+          ask,
+          deadline);
     } catch (ClusterException e) {
       return new Reassignments(
           Optional.empty(),
           redirected.get()
-              ? Observed.unknown(Reason.UNREACHABLE, "no reachable broker is the controller")
+              ? Observed.unknown(
+                  Reason.UNREACHABLE,
+                  "no broker answered as the controller within " + deadline.allowedText())
               : Observed.unknown(
                   Reason.NOT_RESPONDING, "no response within " + deadline.allowedText()));
     }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.kafka;
 
+import dev.kafkarecovery.cluster.MetadataLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Quorum;
@@ -24,14 +25,18 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
+import org.apache.kafka.common.requests.DescribeQuorumResponse;
 
 /**
  * Finds and contacts the voters of a quorum without a leader. DescribeQuorum needs a leader, so the
@@ -39,6 +44,8 @@ import org.apache.kafka.common.requests.DescribeConfigsResponse;
  */
 record QuorumReader(BrokerClient brokers, BrokerDisks disks) {
   private static final Duration LIMIT = Duration.ofSeconds(3);
+  private static final Duration LEADER_LIMIT = Duration.ofSeconds(1);
+  private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(3);
   private static final String VOTERS = "controller.quorum.voters";
   private static final String BOOTSTRAP = "controller.quorum.bootstrap.servers";
   private static final String LISTENERS = "controller.listener.names";
@@ -85,11 +92,61 @@ record QuorumReader(BrokerClient brokers, BrokerDisks disks) {
     boolean dynamic =
         (kraft != null && kraft.maxVersionLevel() > 0)
             || settings.asOptional().filter(all -> nodes(all, VOTERS).isEmpty()).isPresent();
+    List<MetadataLog> logs = disks.metadataLogs(diskLimit);
     return Optional.of(
         new Quorum(
-            settings.flatMap(all -> voters(all, dynamic, serving)),
+            settings
+                .flatMap(all -> voters(all, dynamic, serving))
+                .map(all -> withoutObservers(all, logs)),
             dynamic,
-            disks.metadataLogs(diskLimit)));
+            logs));
+  }
+
+  /** Controllers stay registered after they have left the voter set, which only the log knows. */
+  private static List<Voter> withoutObservers(List<Voter> controllers, List<MetadataLog> ranked) {
+    Set<Integer> ids =
+        ranked.stream()
+            .findFirst()
+            .flatMap(log -> log.content().asOptional())
+            .map(log -> log.voterDirectories().keySet())
+            .orElse(Set.of());
+    List<Voter> voters =
+        controllers.stream().filter(one -> ids.contains(one.id().orElse(-1))).toList();
+    return !ids.isEmpty() && voters.size() == ids.size() ? voters : controllers;
+  }
+
+  /**
+   * Whether the quorum's leader has lost its majority. Before Kafka 3.7 such a leader does not
+   * resign: it answers reads, but commits nothing.
+   */
+  boolean leaderIsAlone(Node source) throws InterruptedException {
+    Deadline deadline = Deadline.after(LEADER_LIMIT);
+    DescribeQuorumRequest.Builder request =
+        new DescribeQuorumRequest.Builder(
+            DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION));
+    return BrokerClient.await(
+            brokers.ask(
+                source,
+                broker -> broker.send(request, DescribeQuorumResponse.class, deadline).data()),
+            deadline)
+        .asOptional()
+        .stream()
+        .flatMap(answer -> answer.topics().stream())
+        .flatMap(topic -> topic.partitions().stream())
+        .anyMatch(QuorumReader::stalled);
+  }
+
+  private static boolean stalled(DescribeQuorumResponseData.PartitionData quorum) {
+    var voters = quorum.currentVoters();
+    // The leader reports the current time as its own last fetch.
+    long now = voters.stream().mapToLong(voter -> voter.lastFetchTimestamp()).max().orElse(-1);
+    long fetching =
+        voters.stream()
+            .filter(voter -> now - voter.lastFetchTimestamp() < FETCH_TIMEOUT.toMillis())
+            .count();
+    return fetching <= voters.size() / 2
+        && quorum.highWatermark() >= 0
+        && voters.stream().anyMatch(voter -> voter.logEndOffset() > quorum.highWatermark());
   }
 
   private static Map<String, String> settings(BrokerConnection broker, int id, Deadline deadline)

@@ -171,11 +171,18 @@ final class SnapshotReader implements AutoCloseable {
             .why()
             .filter(why -> why.reason() != Reason.NOT_AUTHORIZED)
             .map(unreachable::controllerGap);
+    QuorumReader voters = new QuorumReader(checks, disks);
+    if (noController.isEmpty()
+        && !unreachable.failures().isEmpty()
+        && voters.leaderIsAlone(metadata.source())) {
+      noController =
+          Optional.of(new Gap(Gap.Kind.CONTROLLER, "", "the quorum's leader has no majority"));
+    }
     noController.ifPresent(gaps::add);
     hidden.join().ifPresent(gaps::add);
     Optional<Quorum> quorum =
         noController.filter(gap -> gap.subject().isEmpty()).isPresent()
-            ? new QuorumReader(checks, disks).read(metadata, unreachable.serving(), timeLimit)
+            ? voters.read(metadata, unreachable.serving(), timeLimit)
             : Optional.empty();
     return new Look(
         new ClusterSnapshot(

@@ -90,7 +90,7 @@ final class RecoveryHistory {
   }
 
   private BrokerRecovery notReported(Broker broker, Unknown<RecoveryGauges> why, double second) {
-    if (broker.live()) {
+    if (broker.serving()) {
       return recovery(broker, State.SERVING, Observed.known(Duration.ZERO), why.detail());
     }
     boolean busy = why.reason() == Reason.NOT_RESPONDING && second - lastReportAt <= BUSY_LIMIT;
@@ -101,7 +101,7 @@ final class RecoveryHistory {
   }
 
   private BrokerRecovery reported(Broker broker, RecoveryGauges gauges, double second) {
-    int state = gauges.brokerState().orElse(broker.live() ? RUNNING : -1);
+    int state = gauges.brokerState().orElse(broker.serving() ? RUNNING : -1);
     if (state == RUNNING) {
       process = new BrokerProcess();
       restarts = 0;

@@ -33,6 +33,7 @@ import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfi
 import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
+import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.message.ListPartitionReassignmentsResponseData;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
@@ -43,6 +44,7 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
+import org.apache.kafka.common.requests.DescribeQuorumRequest;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.junit.jupiter.api.AfterEach;
@@ -50,6 +52,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a snapshot says when brokers or controllers cannot be reached, over real sockets. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -265,5 +269,48 @@ final class DiagnosisTest {
       assertThat(cluster.snapshot(first, LIMIT).has(Gap.Kind.KEEP_DOWN)).isFalse();
       assertThat(fullMetadataReads).hasValue(1);
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"1000, true", "59900, false"})
+  void leader_that_has_not_resigned_needs_a_majority(long lastFetch, boolean lost)
+      throws Exception {
+    var state = new DescribeQuorumResponseData.PartitionData().setHighWatermark(5);
+    for (long fetched : List.of(60_000L, lastFetch, 1_000L)) {
+      state
+          .currentVoters()
+          .add(
+              new DescribeQuorumResponseData.ReplicaState()
+                  .setLastFetchTimestamp(fetched)
+                  .setLogEndOffset(fetched == 60_000 ? 9 : 5));
+    }
+    advertised.put(
+        1,
+        listen(
+            broker(() -> Errors.NONE)
+                .on(
+                    ApiKeys.DESCRIBE_QUORUM,
+                    DescribeQuorumRequest.class,
+                    request ->
+                        new DescribeQuorumResponseData()
+                            .setTopics(
+                                List.of(
+                                    new DescribeQuorumResponseData.TopicData()
+                                        .setPartitions(List.of(state)))))));
+    advertised.put(2, listen(FakePort.RESETS));
+    assertThat(snapshot(advertised.get(1)).quorum().isPresent()).isEqualTo(lost);
+  }
+
+  @Test
+  void late_answer_of_a_slow_controller_counts() throws Exception {
+    FakeBroker broker =
+        broker(
+            () -> {
+              LockSupport.parkNanos(Duration.ofSeconds(2).toNanos());
+              return Errors.NONE;
+            });
+    advertised.put(1, listen(broker));
+    assertThat(snapshot(advertised.get(1)).has(Gap.Kind.CONTROLLER)).isFalse();
+    assertThat(broker.heard).containsOnlyOnce(ApiKeys.LIST_PARTITION_REASSIGNMENTS);
   }
 }
