@@ -109,7 +109,12 @@ final class ProgressSourceScreen extends Screen {
       Map<SourceAddresses, RecoverySource> candidates = sources.candidates(typed);
       candidates.keySet().forEach(one -> one.checkDistinct(brokers));
       testing = true;
-      results = List.of(new Line("Testing ...", Role.WAITING));
+      results =
+          List.of(
+              new Line(
+                  "Testing. A busy broker may need up to %s ..."
+                      .formatted(Words.duration(SourceTrial.LIMIT)),
+                  Role.WAITING));
       background.execute(
           () -> {
             try {

@@ -173,6 +173,7 @@ final class SnapshotReader implements AutoCloseable {
             .map(unreachable::controllerGap);
     QuorumReader voters = new QuorumReader(checks, disks);
     if (noController.isEmpty()
+        && !bootstrapOnly
         && !unreachable.failures().isEmpty()
         && voters.leaderIsAlone(metadata.source())) {
       noController =

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -16,10 +17,18 @@ import java.util.concurrent.Executors;
 
 /** One reading from addresses that a user has just entered. */
 public record SourceTrial(SourceAddresses addresses, List<BrokerRecovery> readings) {
-  private static final Duration LIMIT = Duration.ofSeconds(8);
+  /** A broker that is recovering its logs can be very slow to answer. */
+  public static final Duration LIMIT = Duration.ofSeconds(30);
+
+  /** Once one broker has answered, the others get at most this long. */
+  private static final Duration STRAGGLERS = Duration.ofSeconds(2);
 
   /** Whether any broker reported its state. */
   public boolean works() {
+    return anyState(readings);
+  }
+
+  private static boolean anyState(Collection<BrokerRecovery> readings) {
     return readings.stream().anyMatch(one -> one.state() != BrokerRecovery.State.UNKNOWN);
   }
 
@@ -65,7 +74,11 @@ public record SourceTrial(SourceAddresses addresses, List<BrokerRecovery> readin
                               one.id(), one.host(), one.port(), one.rack(), Broker.State.FENCED)
                           : one)
               .toList());
-      return watch.await(any -> true, LIMIT.multipliedBy(2)).values().stream()
+      Collection<BrokerRecovery> readings;
+      do {
+        readings = watch.await(any -> true, STRAGGLERS).values();
+      } while (readings.size() < brokers.size() && !anyState(readings));
+      return readings.stream()
           .filter(one -> !one.timeLeft().isUnknown(Reason.NOT_REQUESTED))
           .toList();
     }
