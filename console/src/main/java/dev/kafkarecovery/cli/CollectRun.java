@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.execute.ExecutionSettings;
@@ -65,11 +66,9 @@ final class CollectRun {
         output.error(CollectText.incomplete(brokers));
         return ExitStatus.FAILED;
       }
-      brokers.forEach(
-          broker ->
-              output.line(
-                  "Broker %d: %s."
-                      .formatted(broker, CollectText.volume(collected.after().volume(broker)))));
+      DiskContents.assumed(disks.brokers(), disks.partitions())
+          .forEach(
+              (broker, disk) -> output.line(CollectText.verdict(collected.after(), broker, disk)));
       output.line(CollectText.complete(brokers, proposal.offloaded()));
       return ExitStatus.FINE;
     }

@@ -88,6 +88,11 @@ final class ProduceRun {
       description = "Keep the original timestamps even if retention then deletes the records.")
   private boolean keepTimestamps;
 
+  @Option(
+      names = "--again",
+      description = "Include restored records that the topic has deleted since.")
+  private boolean again;
+
   @Mixin private final ChangeOptions change = new ChangeOptions();
 
   @Mixin private final LegacyOptions.Produce legacy = new LegacyOptions.Produce();
@@ -174,6 +179,7 @@ final class ProduceRun {
   private RestoreOptions options(OptionalInt broker, Optional<Position> resumeAfter) {
     boolean anyValue = olderValues || legacy.plain;
     Map<Fate, Boolean> included = new EnumMap<>(Fate.class);
+    included.put(Fate.REMOVED_SINCE, again);
     included.put(Fate.ABORTED, withAborted);
     included.put(Fate.NEWER_VALUE, anyValue);
     included.put(Fate.POSSIBLY_DELETED, anyValue || withPossiblyDeleted);

@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 
@@ -28,10 +29,16 @@ final class BrokersPane {
 
   private final Incident incident;
   private final Predicate<Broker> needsSource;
+  private final IntFunction<Optional<String>> diskNote;
   private final ClusterSnapshot snapshot;
   private final List<Broker> absent = new ArrayList<>();
 
-  BrokersPane(Incident incident, ClusterSnapshot snapshot, Predicate<Broker> needsSource) {
+  BrokersPane(
+      Incident incident,
+      ClusterSnapshot snapshot,
+      Predicate<Broker> needsSource,
+      IntFunction<Optional<String>> diskNote) {
+    this.diskNote = diskNote;
     this.needsSource = needsSource;
     this.incident = incident;
     this.snapshot = snapshot;
@@ -131,6 +138,11 @@ final class BrokersPane {
     String outlook = incident.outlook(broker.id()).map(one -> one.text(coming)).orElse("");
     if (warns(broker)) {
       canvas.putRight(canvas.width(), y, outlook, Role.LOSS);
+      return;
+    }
+    Optional<String> disk = diskNote.apply(broker.id());
+    if (disk.isPresent() && !coming && (lost || incident.decisions().isEmpty())) {
+      canvas.putRight(canvas.width(), y, disk.get(), Role.TEXT);
       return;
     }
     if (broker.unreachable().isPresent()) {

@@ -236,11 +236,15 @@ final class Changes {
 
   /** Whether anything was begun from this console. */
   boolean any() {
-    return !runs.isEmpty() || session.repairs().any();
+    return !runs.isEmpty()
+        || session.repairs().any()
+        || session.salvageRuns().anyMatch(SalvageRun::any);
   }
 
   boolean running() {
-    return electing() || session.repairs().running();
+    return electing()
+        || session.repairs().running()
+        || session.salvageRuns().anyMatch(SalvageRun::running);
   }
 
   boolean stopped() {
@@ -262,6 +266,7 @@ final class Changes {
     runs.forEach(run -> last.putAll(run.results()));
     return !runs.stream().allMatch(RunningChange::clean)
         || session.repairs().failed()
+        || session.salvageRuns().anyMatch(SalvageRun::failed)
         || last.values().stream().anyMatch(one -> !one.code().outcome().success());
   }
 }

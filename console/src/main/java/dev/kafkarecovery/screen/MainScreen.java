@@ -277,7 +277,8 @@ final class MainScreen extends Screen {
       return;
     }
     BrokersPane brokers =
-        new BrokersPane(incident, snapshot.get(), session.progress()::needsSource);
+        new BrokersPane(
+            incident, snapshot.get(), session.progress()::needsSource, session.collect()::note);
     int above = brokers.height(canvas.height() >= 27 ? 5 : 3);
     if (above > 0) {
       brokers.draw(canvas.part(0, 1, canvas.width(), above));

@@ -17,6 +17,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
+import java.util.stream.Stream;
 
 /** The console's connection to a cluster, and what its screens share. */
 final class Session {
@@ -28,6 +29,8 @@ final class Session {
   private final Changes changes;
   private final FilePrompts files;
   private final Repairs repairs;
+  private final CollectStep collect;
+  private final RestoreStep restore;
   private final ProgressMonitor progress;
 
   private Optional<String> trouble = Optional.empty();
@@ -42,6 +45,8 @@ final class Session {
     this.background = background;
     changes = new Changes(app, this, setup, background);
     repairs = new Repairs(app, this, setup.disks(), background);
+    collect = new CollectStep(app, this, setup.disks(), background);
+    restore = new RestoreStep(app, this, background);
     files = new FilePrompts(app, incident, setup.settings().snapshotFolder());
     progress = new ProgressMonitor(app, incident, setup.progress(), background);
     setup.lostBrokers().forEach(incident::toggleLost);
@@ -65,7 +70,20 @@ final class Session {
 
   /** The steps that follow the elections. */
   List<StepRow> steps() {
-    return repairs.rows();
+    return Stream.of(
+            collect.rows(),
+            repairs.rows().stream().filter(row -> !row.key().equals(RestoreStep.KEY)).toList(),
+            restore.rows())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  CollectStep collect() {
+    return collect;
+  }
+
+  Stream<SalvageRun> salvageRuns() {
+    return Stream.of(collect.run(), restore.run());
   }
 
   FilePrompts files() {
@@ -85,6 +103,10 @@ final class Session {
     surprises.stream().findFirst().ifPresent(app::say);
     changes.see(look.snapshot(), returned);
     progress.see(look.snapshot());
+    if (setup.cluster().isPresent()) {
+      collect.see(look.snapshot());
+      restore.see();
+    }
   }
 
   String address() {
@@ -205,7 +227,9 @@ final class Session {
                     + " already sent are verified first. Quit?")
             : changes.running()
                 ? Optional.of(
-                    "A repair is running. If you quit, nothing new is sent. Kafka continues the moves under way, and temporary settings stay until you come back. Quit?")
+                    repairs.running()
+                        ? "A repair is running. If you quit, nothing new is sent. Kafka continues the moves under way, and temporary settings stay until you come back. Quit?"
+                        : "Records are being saved or restored. If you quit, that stops, and you can continue later. Quit?")
                 : incident.hasUnsavedChoices()
                     ? Optional.of("Quit without saving your overrides and notes?")
                     : Optional.empty();

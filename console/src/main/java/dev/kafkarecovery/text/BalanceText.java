@@ -19,6 +19,7 @@ public final class BalanceText {
     return switch (fate) {
       case PENDING -> "still to restore";
       case RESTORED -> "restored";
+      case REMOVED_SINCE -> "restored earlier and since deleted or compacted";
       case COPIED -> "produced to another topic";
       case NOT_TRUNCATED -> "still in the leader's log";
       case RESENT -> "resent by their producer";

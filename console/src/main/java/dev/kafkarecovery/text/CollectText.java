@@ -1,14 +1,17 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.text.TextTable.Align;
 import dev.kafkarecovery.workflow.CollectProposal;
 import dev.kafkarecovery.workflow.CollectWorkflow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** Messages of {@code kafka-salvage collect}. */
 public final class CollectText {
@@ -90,5 +93,65 @@ public final class CollectText {
         + (serving
             ? " is running and has already truncated its logs"
             : " is still live in the metadata; wait until the controller has fenced it");
+  }
+
+  /** Whether a broker's volume is still needed, and what a salvage does not cover. */
+  public static String verdict(CollectProposal proposal, int broker, DiskContents disk) {
+    CollectProposal.Volume volume = proposal.volume(broker, disk);
+    String verdict = "Broker %d: %s.".formatted(broker, volume(volume));
+    if (volume != CollectProposal.Volume.RELEASABLE) {
+      return verdict;
+    }
+    List<String> older =
+        proposal.olderRecords(broker).stream().map(TopicPartition::toString).toList();
+    return verdict
+        + (disk.metadataLog()
+            ? " If this node is also a controller, keep it for its metadata log."
+            : "")
+        + (older.isEmpty()
+            ? ""
+            : " Records before the leader's log start are not saved: %s."
+                .formatted(Words.few(older)));
+  }
+
+  /** How many replicas are not saved yet, and on which disks. */
+  public static String unsaved(CollectProposal proposal) {
+    return "%s on %s"
+        .formatted(
+            Words.count(proposal.unsaved().size(), "unsaved log"),
+            Words.brokers(
+                proposal.unsaved().stream().map(CollectProposal.Tail::broker).distinct().toList()));
+  }
+
+  public static String plan(Path directory) {
+    return "Copies the records that the leaders lack to %s. The cluster and the disks are not changed. Keep these brokers stopped until then: they truncate their logs at startup."
+        .formatted(Words.path(directory));
+  }
+
+  /** A line for each log that is not saved yet. */
+  public static List<String> table(CollectProposal proposal) {
+    TextTable table = new TextTable().column("PARTITION", Align.LEFT);
+    Stream.of("BROKER", "TRUNCATED FROM", "LOG END")
+        .forEach(title -> table.column(title, Align.RIGHT));
+    proposal
+        .unsaved()
+        .forEach(
+            tail ->
+                table.row(
+                    tail.id().toString(),
+                    String.valueOf(tail.broker()),
+                    tail.from().isPresent() ? Words.number(tail.from().getAsLong()) : "unknown",
+                    Words.number(tail.to())));
+    return table.lines();
+  }
+
+  /** For a broker's row. */
+  public static String note(CollectProposal.Volume volume, long saved) {
+    if (volume != CollectProposal.Volume.RELEASABLE) {
+      return volume(volume);
+    }
+    return (saved == 0 ? "nothing to save" : Words.count(saved, "record") + " saved")
+        + ": "
+        + volume(volume);
   }
 }

@@ -43,6 +43,9 @@ public final class RestoreText {
               .map(one -> Words.number(one.getValue()) + " " + skippedAs(one.getKey()))
               .collect(Collectors.joining(", ", "Skipped: ", ".")));
     }
+    if (skipped.containsKey(Fate.REMOVED_SINCE)) {
+      lines.add("--again repeats restored records that the topic no longer has.");
+    }
     if (skipped.containsKey(Fate.POSSIBLY_DELETED)) {
       lines.add(reason(Fate.POSSIBLY_DELETED) + " --with-possibly-deleted restores them anyway.");
     }
@@ -186,7 +189,7 @@ public final class RestoreText {
           "Add --new-timestamps, which keeps the original in a header, or raise that limit.";
       case TIMESTAMP_EXPIRED ->
           "Add --new-timestamps, which keeps the original in a header, raise retention.ms, or accept it with --keep-timestamps.";
-      case KEY_IN_TRANSACTION -> "Try again when that transaction has ended.";
+      case RUNNING_TRANSACTION -> "Try again when that transaction has ended.";
       case OVERWROTE_NEWER_VALUE ->
           "Write those newer values again, and pause the topic's producers before you continue.";
       case LOG_CHANGED ->

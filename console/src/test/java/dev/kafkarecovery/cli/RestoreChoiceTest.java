@@ -13,12 +13,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicClient;
+import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeTopics;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.history.Unrestored;
 import dev.kafkarecovery.workflow.IncidentLog;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.RestoreWorkflow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,6 +32,7 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
@@ -52,16 +57,18 @@ final class RestoreChoiceTest {
     leader = incident.leader;
   }
 
+  private IncidentLog log() {
+    return new IncidentLog(
+        new JournalStore(
+            Optional.empty(),
+            folder.resolve("state/kafka-recovery-console"),
+            folder,
+            Clock.fixed(Instant.ofEpochMilli(WRITTEN_MS), ZoneOffset.UTC)),
+        FakeCluster.ID);
+  }
+
   private long unrestored() {
-    IncidentLog log =
-        new IncidentLog(
-            new JournalStore(
-                Optional.empty(),
-                folder.resolve("state/kafka-recovery-console"),
-                folder,
-                Clock.fixed(Instant.ofEpochMilli(WRITTEN_MS), ZoneOffset.UTC)),
-            FakeCluster.ID);
-    return log.history().unrestored().stream().mapToLong(Unrestored::records).sum();
+    return log().history().unrestored().stream().mapToLong(Unrestored::records).sum();
   }
 
   @Test
@@ -240,7 +247,8 @@ final class RestoreChoiceTest {
     incident.produce();
     leader.logStart = 12;
 
-    assertThat(incident.produce().out()).contains("2 that are there already");
+    assertThat(incident.produce().out()).contains("2 restored earlier and since deleted");
+    assertThat(incident.produce("--again").out()).contains("Produced 2 of 2");
   }
 
   @Test
@@ -292,5 +300,62 @@ final class RestoreChoiceTest {
     assertThat(incident.report())
         .contains("Saved: 60,000 records. Restored: 30,000 records.", "within ");
     assertThat(unrestored()).isZero();
+  }
+
+  @Test
+  void retry_in_a_new_producer_epoch_stands_for_one_equal_record() throws Exception {
+    incident.lose(idempotent(0, 10, 7, 100, "+1 +1 +1"));
+    incident.leaderGets(
+        MemoryRecords.withIdempotentRecords(
+            10L, Compression.NONE, 7, (short) 1, 0, 9, RestoreRig.records("+1")));
+
+    assertThat(incident.produce("--skip-possibly-resent").out())
+        .contains("Produced 2 of 2", "1 resent by their producer");
+  }
+
+  @Test
+  void transaction_that_lost_only_its_marker_is_saved_before_the_abort() throws Exception {
+    incident.leaderGets(transactional(0, 8, 7, "a b"));
+    incident.lose(marker(0, 10, 7, COMMIT));
+    leader.hanging.put(7L, 8L);
+    new RestoreWorkflow(
+            new RecoveryContext(
+                incident.rig.cluster,
+                log(),
+                Optional.empty(),
+                Optional.empty(),
+                ExecutionSettings.DEFAULT))
+        .saveSplitTransactions(Set.of(PAY), () -> false);
+    assertThat(unrestored()).isEqualTo(2);
+
+    leader.hanging.clear();
+    leader.clean(PAY);
+    incident.produce();
+    assertThat(incident.restored()).isEqualTo("a b");
+    assertThat(unrestored()).isZero();
+  }
+
+  @Test
+  void transaction_that_is_still_running_is_waited_for() throws Exception {
+    incident.lose(transactional(0, 10, 7, "a"));
+    incident.leaderGets(transactional(9, 10, 7, "b"));
+
+    assertThat(incident.produce().err()).contains("is still running");
+    assertThat(incident.restored()).isEmpty();
+  }
+
+  @Test
+  void retry_does_not_overwrite_a_value_that_arrived_meanwhile() throws Exception {
+    leader.config.put("cleanup.policy", "compact");
+    leader.properties.clear();
+    incident.lose(plain(0, 10, "x=x1 y=y1"));
+    leader.script.add(
+        (id, batch) -> {
+          incident.leaderGets(plain(9, 10, "y=y2"));
+          throw new TopicClient.Failure("NOT_LEADER_OR_FOLLOWER", /* retriable= */ true, "moved");
+        });
+
+    assertThat(incident.produce().status()).isZero();
+    assertThat(incident.restored()).isEqualTo("x1");
   }
 }

@@ -36,6 +36,8 @@ final class PartitionLedger {
   /** Brokers whose disks were compared with the leader in full. */
   private final Set<Integer> collected = new HashSet<>();
 
+  private int beforeElection;
+
   PartitionLedger(TopicPartition id) {
     this.id = id;
   }
@@ -59,6 +61,21 @@ final class PartitionLedger {
             whole(Fate.RESTORED, event.span()),
             /* running= */ false,
             Optional.empty()));
+  }
+
+  /** Another election may truncate what was restored so far. */
+  void elected() {
+    beforeElection = accounts.size();
+  }
+
+  /** What was restored to a topic since the partition's last lossy election. */
+  List<FateRange> restoredSinceElection(String topic) {
+    FateLayers layers = new FateLayers();
+    accounts.stream()
+        .limit(accounts.size() - beforeElection)
+        .filter(one -> one.topic().equals(topic))
+        .forEach(one -> layers.addBelow(one.fates()));
+    return layers.toList().stream().filter(range -> range.fate() == Fate.RESTORED).toList();
   }
 
   void collected(int broker) {
@@ -98,7 +115,7 @@ final class PartitionLedger {
     return layers;
   }
 
-  List<FateRange> restoredTo(String topic) {
+  private List<FateRange> restoredTo(String topic) {
     return accountsOf(topic).toList().stream()
         .filter(range -> range.fate() == Fate.RESTORED)
         .toList();

@@ -7,6 +7,7 @@ import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.salvage.Salvage;
 import java.nio.file.Path;
 import java.util.EnumMap;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -15,7 +16,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** What the journals say about saved and restored records. Reads no salvage directory. */
+/** What the journals say about saved and restored records. */
 public final class SalvageLedger {
   private final Map<TopicPartition, PartitionLedger> partitions = new TreeMap<>();
   private final Set<Integer> collecting = new TreeSet<>();
@@ -29,6 +30,8 @@ public final class SalvageLedger {
       open(restored.span().partition()).add(restored);
     } else if (event instanceof IncidentEvent.Accounted account) {
       open(account.id()).add(account);
+    } else if (event instanceof IncidentEvent.Decided decided && !decided.impact().loss().none()) {
+      of(decided.id()).elected();
     } else if (event instanceof IncidentEvent.Collected disk) {
       disk.complete().forEach(id -> open(id).collected(disk.broker()));
       if (disk.running()) {
@@ -69,9 +72,9 @@ public final class SalvageLedger {
         .toList();
   }
 
-  /** The records of a partition that were restored to a topic. */
+  /** The records of a partition that were restored to a topic since its last election. */
   public List<FateRange> restored(TopicPartition source, String topic) {
-    return of(source).restoredTo(topic);
+    return of(source).restoredSinceElection(topic);
   }
 
   /** How many records have each fate. */
@@ -99,9 +102,13 @@ public final class SalvageLedger {
 
   /** The records still to restore. Several run folders are named by their parent. */
   List<Unrestored> unrestored() {
+    List<Path> all = directories();
     Map<Path, Long> siblings =
-        directories().stream()
-            .collect(Collectors.groupingBy(SalvageLedger::root, Collectors.counting()));
+        new HashMap<>(
+            all.stream()
+                .collect(Collectors.groupingBy(SalvageLedger::root, Collectors.counting())));
+    // A parent that also holds an earlier incident would restore too much.
+    siblings.keySet().removeIf(root -> !all.containsAll(Salvage.runFolders(root)));
     Map<Path, Map<TopicPartition, Long>> pending = new LinkedHashMap<>();
     partitions.forEach(
         (id, ledger) -> {

@@ -342,11 +342,14 @@ final class KafkaTopicClient implements TopicClient {
                         Optional.of(route.leaderEpoch()))))
             .setMaxBytes(maxBytes)
             .isolationLevel(isolation);
-    FetchResponse response;
-    do {
-      response = ask(partition, request, FetchResponse.class);
-      check(response.data().errorCode(), null);
-    } while (response.throttleTimeMs() > 0 && response.data().responses().isEmpty());
+    FetchResponse response = ask(partition, request, FetchResponse.class);
+    check(response.data().errorCode(), null);
+    if (response.throttleTimeMs() > 0 && response.data().responses().isEmpty()) {
+      throw new Failure(
+          Errors.THROTTLING_QUOTA_EXCEEDED.name(),
+          /* retriable= */ true,
+          "the consumer_byte_rate quota is too low to read offset " + offset);
+    }
     return only(only(response.data().responses()).partitions());
   }
 

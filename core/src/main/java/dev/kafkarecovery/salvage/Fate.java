@@ -5,11 +5,13 @@ public enum Fate {
   /** Missing from its topic, and still to be restored. */
   PENDING,
   RESTORED,
+  /** Restored earlier, and since removed by retention or compaction. Journalled as RESTORED. */
+  REMOVED_SINCE,
   /** Produced to another topic than its own. */
   COPIED,
   /** The leader has it at its original offset. */
   NOT_TRUNCATED,
-  /** Its producer sent it again: producer ID, epoch, sequence and content match. */
+  /** Its producer sent it again: producer ID, content, and sequence or timestamp match. */
   RESENT,
   /** Another salvaged record is a later or earlier copy of it. */
   DUPLICATE,

@@ -171,7 +171,8 @@ public final class Salvager implements RecordSaver, AutoCloseable {
     listener = receiver;
   }
 
-  private static SavedRange.Election election(PartitionState partition, ReplicaLog log) {
+  private static SavedRange.Election election(
+      PartitionState partition, int broker, ReplicaLog log) {
     ReplicaLog newest =
         partition.replicas().stream()
             .flatMap(replica -> replica.log().asOptional().stream())
@@ -180,7 +181,9 @@ public final class Salvager implements RecordSaver, AutoCloseable {
                 log,
                 (one, other) -> one.endsBefore(other.lastEpoch(), other.endOffset()) ? other : one);
     return new SavedRange.Election(
-        partition.leaderEpoch(), Truncation.divergence(newest, log).orElse(log.endOffset()));
+        partition.leaderEpoch(),
+        Truncation.divergence(newest, log).orElse(log.endOffset()),
+        partition.lastInSync().contains(broker));
   }
 
   private List<TruncatedRange> ranges(
@@ -218,7 +221,8 @@ public final class Salvager implements RecordSaver, AutoCloseable {
           ranges.add(
               new TruncatedRange(id, topicId, broker, leader, from.getAsLong(), end, leaderEnd));
           if (partition.offline()) {
-            elections.put(ranges.get(ranges.size() - 1), election(partition, log.orElseThrow()));
+            elections.put(
+                ranges.get(ranges.size() - 1), election(partition, broker, log.orElseThrow()));
           }
           long offloaded = Truncation.offloaded(partition, leader, broker);
           if (offloaded > 0) {

@@ -30,8 +30,9 @@ public record SavedRange(
    *
    * @param offlineEpoch the partition's leader epoch while it was offline
    * @param abandonedFrom the offset from which an earlier election had dropped the records
+   * @param inSync whether the replica had every committed record
    */
-  public record Election(int offlineEpoch, long abandonedFrom) {}
+  public record Election(int offlineEpoch, long abandonedFrom, boolean inSync) {}
 
   /** The offsets from one up to, but not including, another. */
   public record Offsets(long from, long to) {

@@ -2,11 +2,13 @@ package dev.kafkarecovery.workflow;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
+import dev.kafkarecovery.plan.Truncation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -21,6 +23,7 @@ import java.util.stream.Collectors;
  * @param removals each partition with its leader and the disks that it is compared with
  * @param unsaved the replicas among them that no salvage directory of this incident holds
  * @param unreadable logs on the disks that cannot be read
+ * @param withHoles brokers of whose logs damaged parts could not be saved
  * @param undecided offline partitions for which it is not known what a disk will truncate
  * @param alone how many partitions have no live replica, so that nothing truncates their logs
  * @param offloaded whether some truncated records are only in tiered storage
@@ -31,6 +34,7 @@ public record CollectProposal(
     List<Removal> removals,
     List<Tail> unsaved,
     List<Unreadable> unreadable,
+    Set<Integer> withHoles,
     List<TopicPartition> undecided,
     int alone,
     boolean offloaded) {
@@ -48,11 +52,11 @@ public record CollectProposal(
   public enum Volume {
     RUNNING,
     UNSAVED,
-    /** Some of its logs are damaged, unreadable or of unknown topics. */
+    /** Some of its logs are damaged, unreadable, of deleted topics, or further copies. */
     UNVERIFIED,
     /** It may hold the only copy of a partition that is still offline. */
     OFFLINE_PARTITIONS,
-    /** Every record on it is in a leader's log or in a salvage directory. */
+    /** Every record from the leaders' log start on is in their logs or in a salvage directory. */
     RELEASABLE
   }
 
@@ -71,7 +75,7 @@ public record CollectProposal(
         && undecided.isEmpty();
   }
 
-  public Volume volume(int broker) {
+  public Volume volume(int broker, DiskContents disk) {
     if (running().contains(broker)) {
       return Volume.RUNNING;
     }
@@ -87,12 +91,17 @@ public record CollectProposal(
             || damaged(snapshot, broker)
             || !undecided.isEmpty()
             || unreadable.stream().anyMatch(one -> one.replica().broker() == broker)
-            || snapshot.partitions().stream()
-                .anyMatch(
-                    one ->
-                        one.replicas().stream()
-                            .noneMatch(replica -> brokers.contains(replica.broker())));
-    return doubtful ? Volume.UNVERIFIED : Volume.RELEASABLE;
+            || withHoles.contains(broker)
+            || disk.folders().values().stream().anyMatch(count -> count > 1)
+            || !snapshot.partitions().stream()
+                .filter(one -> one.log(broker).isPresent())
+                .map(PartitionState::id)
+                .collect(Collectors.toSet())
+                .containsAll(disk.folders().keySet());
+    if (doubtful) {
+      return Volume.UNVERIFIED;
+    }
+    return Volume.RELEASABLE;
   }
 
   static boolean damaged(ClusterSnapshot seen, int broker) {
@@ -121,6 +130,27 @@ public record CollectProposal(
               removal.election()));
     }
     return new CollectProposal(
-        snapshot, brokers, rest, unsaved, unreadable, undecided, alone, offloaded);
+        snapshot, brokers, rest, unsaved, unreadable, withHoles, undecided, alone, offloaded);
+  }
+
+  /** The partitions of which a disk has records from before the leader's log start. */
+  public List<TopicPartition> olderRecords(int broker) {
+    return snapshot.partitions().stream()
+        .filter(
+            one ->
+                one.log(broker)
+                    .filter(disk -> !disk.empty())
+                    .flatMap(
+                        disk ->
+                            one.log(one.leader().orElse(-1))
+                                .filter(
+                                    kept ->
+                                        disk.startOffset()
+                                            < Math.min(
+                                                kept.startOffset(),
+                                                Truncation.offset(kept, disk).orElse(0))))
+                    .isPresent())
+        .map(PartitionState::id)
+        .toList();
   }
 }

@@ -19,7 +19,6 @@ import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.Salvager;
 import dev.kafkarecovery.salvage.SavedRange;
-import dev.kafkarecovery.salvage.TruncatedRange;
 import dev.kafkarecovery.workflow.CollectProposal.Tail;
 import dev.kafkarecovery.workflow.CollectProposal.Unreadable;
 import java.nio.file.Path;
@@ -35,6 +34,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
@@ -86,11 +86,12 @@ public final class CollectWorkflow {
 
   /** Compares the disks in a snapshot with the present or recommended leaders. */
   public CollectProposal propose(ClusterSnapshot snapshot, Set<Integer> brokers) {
-    Map<TopicPartition, List<TruncatedRange>> saved = savedRanges();
+    Map<TopicPartition, List<SavedRange>> saved = savedRanges();
     List<Removal> removals = new ArrayList<>();
     List<Tail> unsaved = new ArrayList<>();
     List<Unreadable> unreadable = new ArrayList<>();
     List<TopicPartition> undecided = new ArrayList<>();
+    Set<Integer> withHoles = new TreeSet<>();
     int alone = 0;
     boolean offloaded = false;
     for (PartitionState partition : snapshot.partitions()) {
@@ -123,6 +124,15 @@ public final class CollectWorkflow {
         for (int broker : partition.brokers(Replica::onDisk)) {
           unsaved(partition, leader, broker, saved.getOrDefault(id, List.of()))
               .ifPresent(unsaved::add);
+          long localStart =
+              partition.log(broker).map(log -> log.localStartOffset().orElse(0)).orElse(0L);
+          if (saved.getOrDefault(id, List.of()).stream()
+              .anyMatch(
+                  one ->
+                      one.range().broker() == broker
+                          && one.deleted().stream().anyMatch(hole -> hole.to() > localStart))) {
+            withHoles.add(broker);
+          }
           offloaded |= Truncation.offloaded(partition, leader, broker) > 0;
         }
       } else if (partition.replicas().stream().anyMatch(Replica::online)) {
@@ -132,11 +142,11 @@ public final class CollectWorkflow {
       }
     }
     return new CollectProposal(
-        snapshot, brokers, removals, unsaved, unreadable, undecided, alone, offloaded);
+        snapshot, brokers, removals, unsaved, unreadable, withHoles, undecided, alone, offloaded);
   }
 
   private static Optional<Tail> unsaved(
-      PartitionState partition, int leader, int broker, List<TruncatedRange> saved) {
+      PartitionState partition, int leader, int broker, List<SavedRange> saved) {
     Optional<ReplicaLog> log = partition.log(broker);
     long end = log.map(ReplicaLog::endOffset).orElse(0L);
     OptionalLong from =
@@ -146,6 +156,7 @@ public final class CollectWorkflow {
         from.isPresent()
             && (from.getAsLong() == end
                 || saved.stream()
+                    .map(SavedRange::range)
                     .anyMatch(
                         range ->
                             range.broker() == broker
@@ -156,8 +167,8 @@ public final class CollectWorkflow {
   }
 
   /** The ranges of this incident whose files are still in place. */
-  private Map<TopicPartition, List<TruncatedRange>> savedRanges() {
-    Map<TopicPartition, List<TruncatedRange>> ranges = new HashMap<>();
+  private Map<TopicPartition, List<SavedRange>> savedRanges() {
+    Map<TopicPartition, List<SavedRange>> ranges = new HashMap<>();
     for (Path directory : context.log().history().salvage().directories()) {
       try {
         for (SavedRange saved : Salvage.read(directory).ranges()) {
@@ -166,9 +177,7 @@ public final class CollectWorkflow {
                   file ->
                       saved.directory(directory).resolve(file.name()).toFile().length()
                           == file.bytes())) {
-            ranges
-                .computeIfAbsent(saved.range().partition(), id -> new ArrayList<>())
-                .add(saved.range());
+            ranges.computeIfAbsent(saved.range().partition(), id -> new ArrayList<>()).add(saved);
           }
         }
       } catch (SalvageException e) {
@@ -222,6 +231,7 @@ public final class CollectWorkflow {
                 .filter(tail -> saved.failed().containsKey(tail.id()))
                 .toList(),
             proposal.unreadable(),
+            proposal.withHoles(),
             proposal.undecided(),
             proposal.alone(),
             proposal.offloaded());

@@ -10,6 +10,7 @@ import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.IncidentHistory;
+import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
@@ -117,8 +118,7 @@ public final class RestoreWorkflow {
       checkCluster(salvage, topics);
     }
     IncidentHistory history = context.log().history();
-    boolean ownCluster =
-        salvage.clusterId().isEmpty() || salvage.clusterId().equals(context.log().clusterId());
+    boolean ownCluster = ofThisCluster(salvage);
     Map<TopicPartition, List<RestoreTask.Source>> byTarget = new TreeMap<>();
     ranges.forEach(
         (id, own) -> {
@@ -248,6 +248,77 @@ public final class RestoreWorkflow {
     }
     obstacle.ifPresent(why -> progress.stopped(review.task().target(), why));
     return obstacle;
+  }
+
+  /**
+   * Every directory in which this incident's records were saved, as one; empty if none is readable.
+   *
+   * @param unreadable told why a directory is left out
+   */
+  public Optional<Salvage> incidentSalvage(Consumer<String> unreadable) {
+    List<Salvage> parts = new ArrayList<>();
+    for (Path directory : context.log().history().salvage().directories()) {
+      try {
+        Optional.of(Salvage.read(directory)).filter(this::ofThisCluster).ifPresent(parts::add);
+      } catch (SalvageException e) {
+        unreadable.accept(String.valueOf(e.getMessage()));
+      }
+    }
+    return parts.stream().findFirst().map(first -> Salvage.combine(first.directory(), parts));
+  }
+
+  private boolean ofThisCluster(Salvage salvage) {
+    return salvage.clusterId().isEmpty() || salvage.clusterId().equals(context.log().clusterId());
+  }
+
+  /**
+   * To be called before transactions are aborted. If the salvage has the commit marker of one, its
+   * records are saved, before the cleaner can remove them, and journalled as still to restore.
+   *
+   * @return the partitions in which that failed, and why
+   */
+  public Map<TopicPartition, String> saveSplitTransactions(
+      Set<TopicPartition> partitions, BooleanSupplier stop) {
+    Map<TopicPartition, String> failed = new TreeMap<>();
+    Optional<Salvage> salvage =
+        incidentSalvage(why -> {})
+            .map(
+                all ->
+                    all.with(
+                        all.ranges().stream()
+                            .filter(
+                                saved ->
+                                    partitions.contains(saved.range().partition())
+                                        && !saved.range().partition().internal())
+                            .toList()))
+            .filter(some -> !some.ranges().isEmpty());
+    if (salvage.isEmpty()) {
+      return failed;
+    }
+    try (TopicClient client = context.cluster().topicClient()) {
+      for (RestoreTask task :
+          tasks(
+              salvage.get(),
+              RestoreOptions.intoSource(Set.of(), RestoreOptions.Timestamps.CHECK),
+              stop)) {
+        try {
+          List<FateRange> saved = task.saveSplitTransactions(new RetryingClient(client, stop));
+          if (!saved.isEmpty()) {
+            context
+                .log()
+                .record(
+                    RestoreRecorder.events(
+                        task,
+                        Map.of(task.target(), saved),
+                        /* running= */ false,
+                        Optional.empty()));
+          }
+        } catch (SalvageException e) {
+          failed.put(task.target(), String.valueOf(e.getMessage()));
+        }
+      }
+    }
+    return failed;
   }
 
   private synchronized void record(Change change, List<IncidentEvent> events) {

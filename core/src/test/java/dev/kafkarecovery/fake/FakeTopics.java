@@ -186,4 +186,9 @@ public final class FakeTopics implements TopicClient {
 
   @Override
   public void close() {}
+
+  /** Removes all batches so far, as the cleaner may. */
+  public synchronized void clean(TopicPartition id) {
+    logs.get(id).clear();
+  }
 }

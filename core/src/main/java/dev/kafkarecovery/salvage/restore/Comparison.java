@@ -3,6 +3,7 @@ package dev.kafkarecovery.salvage.restore;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.SalvagedRecord;
+import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
 import java.util.HashMap;
 import java.util.List;
@@ -54,8 +55,14 @@ final class Comparison implements AutoCloseable {
     if (guardsKeys() && log.keys.of(record) == KeyVersions.Version.UNDECIDED) {
       return Optional.of(
           new Obstacle(
-              Cause.KEY_IN_TRANSACTION,
+              Cause.RUNNING_TRANSACTION,
               "an open transaction has written the key of " + record.position()));
+    }
+    if (record.kind() == Kind.OPEN && log.markers.running(record)) {
+      return Optional.of(
+          new Obstacle(
+              Cause.RUNNING_TRANSACTION,
+              "the transaction of %s is still running".formatted(record.position())));
     }
     return encoder.refusal(record, nowMs);
   }

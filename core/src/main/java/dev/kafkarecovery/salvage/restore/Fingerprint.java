@@ -20,6 +20,12 @@ record Fingerprint(long high, long low) {
         SpillMap.mix(low, ((long) record.producerEpoch() << Integer.SIZE) + record.sequence()));
   }
 
+  /** The same content with the record's producer ID and timestamp. */
+  Fingerprint createdAs(SalvagedRecord record) {
+    return new Fingerprint(
+        SpillMap.mix(~high, record.producerId()), SpillMap.mix(low, record.timestampMs()));
+  }
+
   /** Two CRCs with different polynomials: both run in hardware, unlike a digest. */
   private static long checksum(Optional<ByteBuffer> bytes) {
     if (bytes.isEmpty()) {

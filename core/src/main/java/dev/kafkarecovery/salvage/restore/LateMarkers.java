@@ -3,11 +3,14 @@ package dev.kafkarecovery.salvage.restore;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
+import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TransactionOutcomes;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** Finds in the leader's log how the transactions ended that are open in the salvage. */
@@ -15,6 +18,7 @@ final class LateMarkers {
   private record Ended(Position first, Kind kind) {}
 
   private final Map<Long, RangeOutline.Unfinished> open = new HashMap<>();
+  private final Set<Long> continued = new HashSet<>();
   private final Map<Long, Ended> ended = new HashMap<>();
 
   LateMarkers(List<RangeOutline> ranges) {
@@ -22,6 +26,9 @@ final class LateMarkers {
         .max(
             Comparator.comparingInt(RangeOutline::lastEpoch)
                 .thenComparingLong(range -> range.saved.range().to()))
+
+        // The transaction of a lagging replica may have ended in a log that was not saved.
+        .filter(newest -> newest.saved.election().map(SavedRange.Election::inSync).orElse(true))
         .ifPresent(newest -> open.putAll(newest.unfinished));
   }
 
@@ -43,6 +50,7 @@ final class LateMarkers {
                 transaction.first(), marker == Kind.ABORT_MARKER ? Kind.ABORTED : Kind.COMMITTED));
       }
     } else if (bumps == 0 && batch.baseSequence() <= transaction.lastSequence() + 1L) {
+      continued.add(batch.producerId());
       // After a gap, the next marker could belong to a later transaction.
       open.put(
           batch.producerId(),
@@ -59,5 +67,10 @@ final class LateMarkers {
     return end != null && end.first().compareTo(record.position()) <= 0
         ? record.withKind(end.kind())
         : record;
+  }
+
+  /** Whether the transaction of this record went on at the leader, and has not ended. */
+  boolean running(SalvagedRecord record) {
+    return continued.contains(record.producerId()) && open.containsKey(record.producerId());
   }
 }

@@ -19,7 +19,7 @@ public record Obstacle(Cause cause, String detail) {
     TIMESTAMP_REJECTED,
     TIMESTAMP_EXPIRED,
     HANGING_TRANSACTION,
-    KEY_IN_TRANSACTION,
+    RUNNING_TRANSACTION,
     OVERWROTE_NEWER_VALUE,
     /** The leader's log is not as it was scanned. */
     LOG_CHANGED,

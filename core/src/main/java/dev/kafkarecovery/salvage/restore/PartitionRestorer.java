@@ -14,7 +14,6 @@ import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -23,7 +22,10 @@ import org.apache.kafka.common.KafkaException;
 
 /** Writes the missing records of one target partition in order, and stops at the first failure. */
 public final class PartitionRestorer {
-  private static final int ATTEMPTS = 3;
+  private static final int ATTEMPTS = 5;
+
+  /** What a new scan of the target may resolve. */
+  private static final Set<Cause> TRANSIENT = Set.of(Cause.LOG_CHANGED, Cause.RUNNING_TRANSACTION);
 
   /** Follows a restore. */
   public interface Listener {
@@ -98,7 +100,7 @@ public final class PartitionRestorer {
                     ::restore);
         return Optional.empty();
       } catch (Obstacle.Met met) {
-        if (met.obstacle().cause() != Cause.LOG_CHANGED
+        if (!TRANSIENT.contains(met.obstacle().cause())
             || attempt == ATTEMPTS
             || task.options().plain()) {
           return Optional.of(met.obstacle());
@@ -162,7 +164,7 @@ public final class PartitionRestorer {
       write(verdicts.subList(verdicts.size() / 2, verdicts.size()));
       return;
     }
-    TopicClient.Appended appended = writer.append(batch);
+    TopicClient.Appended appended = writer.append(batch, () -> requireCurrent(records));
     throttle = appended.throttle();
     settle(verdicts);
     listener.acknowledged(records.size(), records.get(records.size() - 1).position(), throttle);
@@ -171,15 +173,31 @@ public final class PartitionRestorer {
     }
   }
 
+  private long outdated(List<SalvagedRecord> records) {
+    return records.stream()
+        .map(comparison.log.keys::of)
+        .filter(
+            version ->
+                version == KeyVersions.Version.NEWER || version == KeyVersions.Version.UNDECIDED)
+        .count();
+  }
+
+  private void requireCurrent(List<SalvagedRecord> records) {
+    if (comparison.guardsKeys()) {
+      comparison.log.catchUp();
+      if (outdated(records) > 0) {
+        throw new Obstacle.Met(
+            Cause.LOG_CHANGED, "its keys keep changing while a batch is retried");
+      }
+    }
+  }
+
   /** Kafka has no conditional write, so a value can slip in between the last scan and a batch. */
   private void checkRace(List<SalvagedRecord> records, long baseOffset) {
     long scanned = comparison.log.end();
-    if (!comparison.log.skip(baseOffset, records.size())) {
+    if (baseOffset >= scanned && !comparison.log.skip(baseOffset, records.size())) {
       comparison.log.readUpTo(baseOffset);
-      Set<KeyVersions.Version> newer =
-          EnumSet.of(KeyVersions.Version.NEWER, KeyVersions.Version.UNDECIDED);
-      long hits =
-          records.stream().filter(record -> newer.contains(comparison.log.keys.of(record))).count();
+      long hits = outdated(records);
       if (hits > 0) {
         throw new Obstacle.Met(
             Cause.OVERWROTE_NEWER_VALUE,

@@ -53,7 +53,7 @@ final class RecordJudge implements AutoCloseable {
             });
       }
     }
-    log.split.filter(any -> home).ifPresent(split -> split.forEachHidden(visitor));
+    log.split.filter(any -> home).ifPresent(split -> split.forEachFirstRecord(visitor));
     try (SalvagedRecords records = SalvagedRecords.ofVerified(source.salvage())) {
       while (records.hasNext()) {
         SalvagedRecord record = records.next();
@@ -93,19 +93,26 @@ final class RecordJudge implements AutoCloseable {
   /** How the target already has this record; PENDING if it does not. */
   private Fate find(SalvagedRecord record) {
     Position position = record.position();
-    if (log.restored.contains(position) || (log.incomplete() && journalled(record))) {
+    boolean head = home && log.split.filter(split -> split.precedesSalvage(record)).isPresent();
+    Fate resent = home && !head ? log.resends.orElseThrow().judge(record) : Fate.PENDING;
+    if (log.restored.contains(position)) {
       return Fate.RESTORED;
     }
     if (home
+        && log.incomplete()
+        && journalled(record)
+        && !task.options().included().contains(Fate.REMOVED_SINCE)) {
+      return Fate.REMOVED_SINCE;
+    }
+    if (head) {
+      return log.split.orElseThrow().hides(record) ? Fate.PENDING : Fate.NOT_TRUNCATED;
+    }
+    if (home
         && position.leaderEpoch() >= 0
-        && position.offset() < log.epochEnds.getOrDefault(position.leaderEpoch(), 0L)
-        && log.split.filter(split -> split.hides(record)).isEmpty()) {
+        && position.offset() < log.epochEnds.getOrDefault(position.leaderEpoch(), 0L)) {
       return Fate.NOT_TRUNCATED;
     }
-    if (duplicate(record)) {
-      return Fate.DUPLICATE;
-    }
-    return home ? log.resends.orElseThrow().judge(record) : Fate.PENDING;
+    return duplicate(record) ? Fate.DUPLICATE : resent;
   }
 
   private void collectDoubts(SalvagedRecord record, Fate found) {

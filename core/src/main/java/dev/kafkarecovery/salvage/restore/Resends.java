@@ -3,22 +3,29 @@ package dev.kafkarecovery.salvage.restore;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvagedRecord;
+import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SalvagedRecords;
 import dev.kafkarecovery.salvage.SpillMap;
 
-/** Finds salvaged records that their producers sent again to the new leader. */
+/**
+ * Finds salvaged records that their producers sent again to the new leader. Where several are
+ * equal, each record of the leader stands for one of them, the last ones first.
+ */
 final class Resends implements AutoCloseable {
-  private static final long SALVAGED = 1;
-  private static final long ON_LEADER = 2;
+  /** A tally counts salvaged records in its upper half, and the leader's in its lower half. */
+  private static final long SALVAGED = 1L << Integer.SIZE;
 
   private final Salvage salvage;
   private final Runnable checkStop;
 
   /** Holds only content that was salvaged, however much the leader has received since. */
-  private final SpillMap fingerprints = new SpillMap();
+  private final SpillMap tallies = new SpillMap();
 
   /** The sequence that follows each producer session's last record in the leader's log. */
   private final SpillMap nextSequences = new SpillMap();
+
+  /** The epoch that follows each producer's last one in the salvage. */
+  private final SpillMap nextEpochs = new SpillMap();
 
   private boolean indexed;
   private boolean matched;
@@ -37,10 +44,17 @@ final class Resends implements AutoCloseable {
       nextSequences.put(record.producerId(), record.producerEpoch(), record.sequence() + 1L);
     }
     Fingerprint content = Fingerprint.of(record);
-    if (get(content) != 0) {
-      matched = true;
-      put(content, ON_LEADER);
-      put(content.sentAs(record), ON_LEADER);
+    if (tally(content) == 0) {
+      return;
+    }
+    matched = true;
+    count(content, 1);
+    long nextEpoch = nextEpochs.get(record.producerId(), 0);
+    if (nextEpoch > 0) {
+      // After an unclean election a retry is out of order, and is repeated in a new epoch.
+      count(
+          record.producerEpoch() < nextEpoch ? content.sentAs(record) : content.createdAs(record),
+          1);
     }
   }
 
@@ -49,19 +63,33 @@ final class Resends implements AutoCloseable {
     try (SalvagedRecords records = SalvagedRecords.ofVerified(salvage)) {
       while (records.hasNext()) {
         checkStop.run();
-        put(Fingerprint.of(records.next()), SALVAGED);
+        SalvagedRecord record = records.next();
+        if (record.truncated() && !record.kind().marker()) {
+          Fingerprint content = Fingerprint.of(record);
+          count(content, SALVAGED);
+          if (record.producerId() >= 0 && record.producerEpoch() >= 0) {
+            count(content.createdAs(record), SALVAGED);
+            nextEpochs.put(record.producerId(), 0, record.producerEpoch() + 1L);
+          }
+        }
       }
     }
   }
 
-  /** Returns RESENT, POSSIBLY_RESENT, or PENDING for a record that the leader lacks. */
+  /**
+   * To be called once for each salvaged record, in order.
+   *
+   * @return RESENT, POSSIBLY_RESENT, or PENDING for a record that the leader lacks
+   */
   Fate judge(SalvagedRecord record) {
     if (!matched) {
       return Fate.PENDING;
     }
     Fingerprint content = Fingerprint.of(record);
+    boolean equalContent = amongTheLast(content);
     if (record.producerId() >= 0) {
-      if (get(content.sentAs(record)) == ON_LEADER) {
+      boolean inNewEpoch = amongTheLast(content.createdAs(record)) && record.kind() == Kind.PLAIN;
+      if (inNewEpoch || tally(content.sentAs(record)) != 0) {
         return Fate.RESENT;
       }
       if (nextSequences.get(record.producerId(), record.producerEpoch()) > record.sequence()) {
@@ -69,20 +97,30 @@ final class Resends implements AutoCloseable {
         return Fate.PENDING;
       }
     }
-    return get(content) == ON_LEADER ? Fate.POSSIBLY_RESENT : Fate.PENDING;
+    return equalContent ? Fate.POSSIBLY_RESENT : Fate.PENDING;
   }
 
-  private long get(Fingerprint print) {
-    return fingerprints.get(print.high(), print.low());
+  /** Counts a salvaged record off; true if the leader has as many as were left. */
+  private boolean amongTheLast(Fingerprint print) {
+    long tally = tally(print);
+    if (tally >= 2 * SALVAGED) {
+      count(print, -SALVAGED);
+    }
+    return tally >= SALVAGED && tally / SALVAGED <= tally % SALVAGED;
   }
 
-  private void put(Fingerprint print, long value) {
-    fingerprints.put(print.high(), print.low(), value);
+  private long tally(Fingerprint print) {
+    return tallies.get(print.high(), print.low());
+  }
+
+  private void count(Fingerprint print, long more) {
+    tallies.put(print.high(), print.low(), tally(print) + more);
   }
 
   @Override
   public void close() {
-    fingerprints.close();
+    tallies.close();
     nextSequences.close();
+    nextEpochs.close();
   }
 }

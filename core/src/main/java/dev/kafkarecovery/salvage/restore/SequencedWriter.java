@@ -48,10 +48,14 @@ final class SequencedWriter {
     return sequence;
   }
 
-  /** Writes a batch that begins with {@link #sequence}, once. */
-  TopicClient.Appended append(ByteBuffer bytes) {
+  /**
+   * Writes a batch that begins with {@link #sequence}, once.
+   *
+   * @param beforeRetry throws if the batch has become outdated
+   */
+  TopicClient.Appended append(ByteBuffer bytes, Runnable beforeRetry) {
     RecordBatch batch = MemoryRecords.readableRecords(bytes).firstBatch();
-    TopicClient.Appended appended = client.call(topics -> attempt(topics, bytes));
+    TopicClient.Appended appended = client.call(topics -> attempt(topics, bytes, beforeRetry));
     unanswered = false;
     long offset = appended.baseOffset();
     if (contested
@@ -70,7 +74,7 @@ final class SequencedWriter {
     return appended;
   }
 
-  private TopicClient.Appended attempt(TopicClient topics, ByteBuffer bytes)
+  private TopicClient.Appended attempt(TopicClient topics, ByteBuffer bytes, Runnable beforeRetry)
       throws InterruptedException {
     if (unanswered) {
       // A broker expires producers by their records' timestamps, so it may not know a repetition.
@@ -82,6 +86,7 @@ final class SequencedWriter {
       if (written.isPresent()) {
         return new TopicClient.Appended(written.get().baseOffset(), Duration.ZERO);
       }
+      beforeRetry.run();
     }
     unanswered = true;
     return topics.append(partition, bytes.duplicate());

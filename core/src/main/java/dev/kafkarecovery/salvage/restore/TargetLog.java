@@ -8,6 +8,7 @@ import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.TransactionOutcomes;
 import dev.kafkarecovery.salvage.TruncatedRange;
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -21,6 +22,11 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 
 /** What a target partition has received since the salvaged records were truncated from it. */
 final class TargetLog implements AutoCloseable {
+  /** Keys change while a compacted log is read, so it is read on until a pass is short. */
+  private static final int PASSES = 5;
+
+  private static final long SHORT_PASS_NANOS = Duration.ofMillis(50).toNanos();
+
   /** The origins of the restored records in it. */
   final PositionSet restored = new PositionSet();
 
@@ -113,6 +119,7 @@ final class TargetLog implements AutoCloseable {
   }
 
   void scan(long nowMs) {
+    split.ifPresent(SplitTransactions::requireEnded);
     long start = Math.max(logStart, split.map(SplitTransactions::start).orElse(divergence));
     end = start;
     catchUp();
@@ -134,11 +141,18 @@ final class TargetLog implements AutoCloseable {
 
   /** Reads what was written since the last call. */
   void catchUp() {
-    readUpTo(client.call(topics -> topics.logEnd(id)));
+    for (int pass = 0; pass < PASSES; pass++) {
+      long begun = System.nanoTime();
+      readUpTo(client.call(topics -> topics.logEnd(id)));
+      if (!rules.compacted() || System.nanoTime() - begun < SHORT_PASS_NANOS) {
+        return;
+      }
+    }
   }
 
   void readUpTo(long to) {
     long from = end;
+    int lastEpoch = epochEnds.isEmpty() ? 0 : epochEnds.lastKey();
     AtomicLong firstTransaction = new AtomicLong(to);
     read(
         from,
@@ -162,6 +176,16 @@ final class TargetLog implements AutoCloseable {
         this::add);
     compactedSince |= Math.max(end, elected) < to;
     end = to;
+    // A new leader may lack what was read above the high watermark.
+    epochEnds
+        .tailMap(Math.max(0, lastEpoch))
+        .forEach(
+            (epoch, seen) -> {
+              if (client.call(topics -> topics.epochEnd(id, epoch)).orElse(seen) < seen) {
+                throw new Obstacle.Met(
+                    Obstacle.Cause.LOG_CHANGED, "its log was truncated before offset " + seen);
+              }
+            });
   }
 
   private void read(

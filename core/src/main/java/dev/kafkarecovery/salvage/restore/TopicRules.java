@@ -128,9 +128,11 @@ final class TopicRules {
       return Optional.empty();
     }
     long age = nowMs - timestampMs;
-    // A record at the limit would pass it on its way to the broker.
-    if (age > (mode == Timestamps.RENEW ? withMargin(before.ms()) : before.ms())
-        || -age > after.ms()) {
+    // A record at the limit would pass it on its way. A future timestamp more likely means that
+    // this machine's clock is behind, so it is left to the broker unless it may be replaced.
+    if (mode == Timestamps.RENEW
+        ? age > withMargin(before.ms()) || -age > after.ms()
+        : age > before.ms()) {
       return Optional.of(
           new Obstacle(
               Cause.TIMESTAMP_REJECTED,

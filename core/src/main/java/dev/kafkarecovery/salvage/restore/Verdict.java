@@ -14,6 +14,11 @@ record Verdict(SalvagedRecord record, Fate fate, boolean send) {
   void addTo(FateRanges ranges, Fate as) {
     Position position = record.position();
     ranges.add(
-        as, record.broker(), position.leaderEpoch(), position.offset(), position.offset() + 1, 1);
+        as == Fate.REMOVED_SINCE ? Fate.RESTORED : as,
+        record.broker(),
+        position.leaderEpoch(),
+        position.offset(),
+        position.offset() + 1,
+        1);
   }
 }
