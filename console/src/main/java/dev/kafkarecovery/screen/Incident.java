@@ -2,6 +2,7 @@ package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
@@ -41,6 +42,11 @@ final class Incident {
 
   /** Who made them. */
   private RecoveryPlanner planner = RecoveryPlanner.SNAPSHOT_ONLY;
+
+  /** What they rest on. Most refreshes change nothing, and keys wait while one is processed. */
+  private List<PartitionState> decided = List.of();
+
+  private List<Gap> decidedGaps = List.of();
 
   private Map<Integer, BrokerOutlook> outlooks = Map.of();
   private final Map<TopicPartition, Integer> chosenLeaders = new HashMap<>();
@@ -129,10 +135,21 @@ final class Incident {
   }
 
   private void decide(List<PartitionState> partitions) {
+    List<Gap> gaps = snapshot().map(ClusterSnapshot::gaps).orElse(List.of());
+    boolean sameEvidence =
+        decisions.size() == decided.size()
+            && lostBrokers.equals(planner.declaredLost())
+            && gaps.equals(decidedGaps)
+            && partitions.equals(decided);
+    if (sameEvidence && recovery.equals(planner.recovery())) {
+      return;
+    }
     Set<Integer> keepDown =
-        snapshot()
-            .map(seen -> KeepDown.brokers(seen.with(partitions), lostBrokers))
-            .orElse(Set.of());
+        sameEvidence
+            ? planner.keepDown()
+            : snapshot()
+                .map(seen -> KeepDown.brokers(seen.with(partitions), lostBrokers))
+                .orElse(Set.of());
     RecoveryPlanner next = new RecoveryPlanner(lostBrokers, recovery, keepDown);
     Map<TopicPartition, Decision> last = decisions;
     decisions = new LinkedHashMap<>();
@@ -156,7 +173,11 @@ final class Incident {
       }
     }
     planner = next;
-    outlooks = BrokerOutlook.of(decisions.values());
+    decided = decisions.values().stream().map(Decision::partition).toList();
+    decidedGaps = gaps;
+    if (!sameEvidence || !same) {
+      outlooks = BrokerOutlook.of(decisions.values());
+    }
     changes += same && decisions.size() == last.size() ? 0 : 1;
   }
 

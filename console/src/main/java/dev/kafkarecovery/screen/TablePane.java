@@ -1,6 +1,7 @@
 package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.screen.PartitionTable.Row;
 import dev.kafkarecovery.screen.TableCells.Cell;
@@ -10,6 +11,7 @@ import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.Words;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -23,6 +25,7 @@ final class TablePane {
   private final Incident incident;
   private final PartitionTable table;
   private int firstRow;
+  private boolean warm;
 
   TablePane(Incident incident, PartitionTable table) {
     this.incident = incident;
@@ -44,6 +47,10 @@ final class TablePane {
     List<Row> window = table.rows().subList(Math.min(firstRow, end), end);
     Layout layout = layout(window, canvas.width());
     TableColumns columns = layout.columns();
+    if (!warm && !window.isEmpty()) {
+      warm = true;
+      warmUp(window.get(0).cause(), columns, canvas.width());
+    }
     drawHead(canvas, filter, columns);
     List<List<Block>> rows =
         layout.window().stream().map(cells -> blocks(cells, columns, canvas.width())).toList();
@@ -62,6 +69,23 @@ final class TablePane {
       y += height(rows.get(i));
     }
     return drawNothing(canvas, y + 1, live) ? y + 2 : y;
+  }
+
+  /**
+   * Draws one partition off screen, so that the first key that shows one need not wait for Java to
+   * link that code.
+   */
+  private void warmUp(Situation cause, TableColumns columns, int width) {
+    Decision example = table.example(cause);
+    Canvas hidden = new Canvas(width, 1, /* ascii= */ false);
+    Row row = new Row(cause, Optional.of(example.id()));
+    drawRow(
+        hidden,
+        0,
+        blocks(new TableCells(incident, table, /* brief= */ false).of(row), columns, width),
+        /* underCursor= */ false);
+    hidden.put(0, 0, PartitionPane.metadata(example.partition()), Role.TEXT);
+    new PartitionPane(incident, Instant.EPOCH).draw(hidden, example);
   }
 
   private record Layout(List<Cells> window, TableColumns columns) {}

@@ -23,6 +23,10 @@ final class Glyphs {
   }
 
   private static boolean narrow(int point) {
+    if (point >= '─' && point <= '▟') {
+      // Borders and bars, hundreds of them in every frame.
+      return true;
+    }
     if (point > 0xffff || point < 0xa0) {
       return false;
     }
