@@ -9,6 +9,7 @@ import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.Progress;
 import dev.kafkarecovery.lab.incident.Scenario;
+import dev.kafkarecovery.text.FindingText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,9 +35,9 @@ final class ProductionIT {
 
   @ParameterizedTest
   @MethodSource("releases")
-  void automated_recovery_elects_the_expected_leaders_and_counts_the_loss(String release)
-      throws Exception {
-    try (Lab lab = start(release)) {
+  void tools_count_the_loss_and_make_applications_work(String release) throws Exception {
+    try (Lab lab = start(release);
+        RepairTruth repair = new RepairTruth(lab)) {
       ProductionTruth truth = new ProductionTruth(lab);
       truth.assertProductionSettings();
 
@@ -63,33 +64,48 @@ final class ProductionIT {
       assertThat(reported).containsExactlyInAnyOrderEntriesOf(truth.lost());
       assertThat(run.json().get("results")).hasSize(reported.size());
       assertReport(truth);
-      truth.assertRecovered();
+      truth.assertLeaders();
+
+      RepairTools tools = new RepairTools(folder, lab);
+      assertThat(tools.check(1)).contains("INTERNAL_BELOW_MIN_ISR", "BELOW_MIN_ISR");
+      tools.run(
+          0,
+          "replicas",
+          tools.lostBrokers(),
+          "--lower-replication-factor",
+          "--throttle=50MiB",
+          "--log-dirs=" + deadDisks(lab),
+          "--salvage-dir=" + folder.resolve("salvage"));
+      truth.assertRecords();
+      repair.resumeApplications();
+      tools.run(0, "offsets");
+      tools.run(0, "transactions");
+      assertThat(tools.check(0)).isSubsetOf("NOT_RESTORED", "GROUPS_SET_BACK");
+      repair.assertRepaired(folder);
     }
   }
 
   @ParameterizedTest
   @MethodSource("releases")
   @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
-  void console_elects_the_expected_leaders_and_counts_the_loss(String release) throws Exception {
+  void console_counts_the_loss_and_makes_applications_work(String release) throws Exception {
     try (Shell shell = new Shell(folder);
-        Lab lab = start(release)) {
+        Lab lab = start(release);
+        RepairTruth repair = new RepairTruth(lab)) {
       ProductionTruth truth = new ProductionTruth(lab);
       long losing = truth.lost().values().stream().filter(lost -> lost > 0).count();
 
-      shell
-          .resize(140, 80)
-          .start(
-              "%s --bootstrap-server %s --log-dirs %s --lost-brokers 3,4"
-                  .formatted(Shell.CONSOLE, lab.bootstrapServers(), deadDisks(lab)));
-      shell.await("PARTITIONS").await(" records  ");
-      int groups = (int) shell.screen().lines().filter(line -> line.contains("▸")).count();
-      shell.type(" j".repeat(groups)).await(truth.lost().size() + " selected");
-      shell.type("c").await("elect " + losing);
-      shell.type("elect " + losing).press("Enter").await("Run finished");
-      shell.press("Escape").await("PARTITIONS").type("q").await("status=0");
+      ConsoleOperator operator = new ConsoleOperator(shell);
+      assertThat(operator.electAll(lab, "--lost-brokers 3,4 --log-dirs " + deadDisks(lab)))
+          .isEqualTo("elect " + losing);
+      truth.assertLeaders();
+      operator.repairUntil(repair::moved);
+      truth.assertRecords();
+      repair.resumeApplications();
+      shell.await(FindingText.UNFINISHED).type("q").await("status=0");
 
       assertReport(truth);
-      truth.assertRecovered();
+      repair.assertRepaired(folder);
     }
   }
 

@@ -85,8 +85,7 @@ final class ProductionTruth {
     assertThat(lost).containsEntry(new TopicPartition("clicks.history", 2), 950L);
   }
 
-  /** The expected leaders lead, and a consumer misses exactly what {@link #lost} counts. */
-  void assertRecovered() throws Exception {
+  void assertLeaders() throws Exception {
     ClusterContract.soon(
         () -> {
           Map<TopicPartition, Integer> now = new HashMap<>();
@@ -96,10 +95,12 @@ final class ProductionTruth {
               .forEach((id, info) -> now.put(id, info.leader() == null ? -1 : info.leader().id()));
           assertThat(now).containsExactlyInAnyOrderEntriesOf(leaders);
         });
-    // Below min.insync.replicas the high watermark stays at its last checkpoint.
-    Map<TopicPartition, List<Integer>> survivors = new HashMap<>();
-    leaders.forEach((id, leader) -> survivors.put(id, leader == 1 ? List.of(1, 2) : List.of(2, 1)));
-    topics.reassign(survivors);
+  }
+
+  /**
+   * A consumer misses exactly what {@link #lost} counts. Needs the minimum ISR, and no new writes.
+   */
+  void assertRecords() {
 
     var acknowledged =
         lab.acknowledged().stream().collect(groupingBy(AcknowledgedRecord::topicPartition));

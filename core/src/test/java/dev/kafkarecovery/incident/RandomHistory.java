@@ -151,7 +151,8 @@ final class RandomHistory implements AutoCloseable {
   }
 
   /** Brings an incident about; returns how the partitions are then. */
-  Map<TopicPartition, PartitionState> next(long number, Random with) throws Exception {
+  Map<TopicPartition, PartitionState> next(
+      long number, Random with, Runnable whileHealthy, Runnable betweenFailures) throws Exception {
     random = with;
     begun = System.nanoTime();
     producerSettings = RandomSettings.producer(random);
@@ -171,6 +172,7 @@ final class RandomHistory implements AutoCloseable {
       create("random-%d-%d".formatted(number, kind), kind);
     }
     awaitSettled();
+    whileHealthy.run();
     write(0.9);
     awaitOffloading();
     int rounds = random.nextInt(3) == 0 ? 3 : 2;
@@ -185,6 +187,7 @@ final class RandomHistory implements AutoCloseable {
         reassign(down.get(0));
       }
       for (int broker : running.subList(0, leaving)) {
+        betweenFailures.run();
         write(0.5);
         deleteRecords();
         takeDown(broker, Exit.values()[random.nextInt(Exit.values().length)]);

@@ -108,7 +108,18 @@ final class RandomRecovery implements AutoCloseable {
   /** Brings an incident about and recovers from it; adds what is not as it was said. */
   String incident(long seed, List<String> wrong) throws Exception {
     Random random = new Random(new SplittableRandom(seed).nextLong());
-    Map<TopicPartition, PartitionState> before = history.next(seed, random);
+    // Its own draws, so that the repair does not change the incident of a seed.
+    Random ofRepair = new Random(new SplittableRandom(~seed).nextLong());
+    RandomApplications applications = new RandomApplications(lab, seed);
+    Map<TopicPartition, PartitionState> before;
+    try {
+      before =
+          history.next(
+              seed, random, () -> applications.start(lab.admin(), ofRepair), applications::work);
+    } finally {
+      applications.stop();
+      lab.closeClient();
+    }
     Path journal = lab.dir().resolve("journal-" + seed);
     Disturbance what = Disturbance.values()[Math.max(0, random.nextInt(15) - 7)];
     orderReported.clear();
@@ -136,8 +147,10 @@ final class RandomRecovery implements AutoCloseable {
     var after = checkOrders(before, journal, wrong);
     long left = after.values().stream().filter(PartitionState::offline).count();
     long offline = before.values().stream().filter(PartitionState::offline).count();
-    return "%d partitions, %d offline, %d elected, %s, %d warned drops, %s"
-        .formatted(before.size(), offline, offline - left, shapes, warnedDrops, what);
+    Path state = lab.dir().resolve("state-" + seed);
+    String repaired = new RandomRepair(lab, cluster, history, applications, state).run(ofRepair);
+    return "%d partitions, %d offline, %d elected, %s, %d warned drops, %s, %s"
+        .formatted(before.size(), offline, offline - left, shapes, warnedDrops, what, repaired);
   }
 
   /** Counts the candidates that lack local records, to show that the settings took effect. */

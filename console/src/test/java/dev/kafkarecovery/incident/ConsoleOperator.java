@@ -1,0 +1,84 @@
+package dev.kafkarecovery.incident;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.lab.Lab;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** Takes the steps that the console proposes, in its order and with the words that it asks for. */
+record ConsoleOperator(Shell shell) {
+  private static final Pattern CONSENT = Pattern.compile("[Tt]ype +([a-z-]+ \\d+) +here");
+  private static final Pattern CURSOR = Pattern.compile("(?m)^\\s*▶ ▸ +(?:[\\d,]+ )?(.+?)  ");
+  private static final int MOST_STEPS = 8;
+
+  /** Opens the console and elects all offline partitions; returns the words of consent. */
+  String electAll(Lab lab, String options) {
+    shell
+        .resize(160, 80)
+        .start(
+            "%s --bootstrap-server %s %s"
+                .formatted(Shell.CONSOLE, lab.bootstrapServers(), options));
+    shell.await("PARTITIONS").await(" records");
+    int groups =
+        (int)
+            shell
+                .screen()
+                .lines()
+                .takeWhile(line -> !line.contains("PROBLEM"))
+                .filter(line -> line.contains("▸"))
+                .count();
+    shell
+        .type(" j".repeat(groups - 1) + " ")
+        .await(lab.expected().partitions().size() + " selected");
+    String consent = reviewAndConfirm();
+    shell.await("Run finished").press("Escape").await("PROBLEM");
+    return consent;
+  }
+
+  void repairUntil(BooleanSupplier done) {
+    awaitIdle(Optional.empty());
+    for (int steps = 0; !done.getAsBoolean(); steps++) {
+      assertThat(steps).as(shell.screen()).isLessThan(MOST_STEPS);
+      Optional<String> step = step(shell.screen());
+      System.out.println(step.orElseThrow() + ": " + reviewAndConfirm());
+      awaitIdle(step);
+    }
+  }
+
+  /** Several captures in a row must agree, because one can show a half-drawn frame. */
+  private void awaitIdle(Optional<String> finished) {
+    AtomicInteger idle = new AtomicInteger();
+    shell.await(
+        "the step after " + finished,
+        screen -> {
+          boolean busy =
+              !screen.contains("Brokers")
+                  || step(screen).equals(finished)
+                  || Stream.of("working", " %", "Checking whether").anyMatch(screen::contains);
+          return idle.updateAndGet(count -> busy ? 0 : count + 1) == 10;
+        });
+  }
+
+  private static Optional<String> step(String screen) {
+    return CURSOR.matcher(screen).results().map(match -> match.group(1)).findFirst();
+  }
+
+  private String reviewAndConfirm() {
+    shell
+        .type("c")
+        .await(
+            "a question", screen -> CONSENT.matcher(screen).find() || screen.contains("Press y"));
+    Matcher consent = CONSENT.matcher(shell.screen());
+    if (consent.find()) {
+      shell.type(consent.group(1)).press("Enter");
+      return consent.group(1);
+    }
+    shell.type("y");
+    return "y";
+  }
+}
