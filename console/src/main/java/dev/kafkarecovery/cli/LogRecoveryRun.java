@@ -53,7 +53,7 @@ record LogRecoveryRun(
       return Map.of();
     }
     watch.watch(snapshot.brokers().stream().filter(broker -> !broker.live()).toList());
-    return watch.await(enough, ESTIMATE);
+    return watch.awaitAll(enough, ESTIMATE);
   }
 
   /** Prints one report; returns the exit status. */

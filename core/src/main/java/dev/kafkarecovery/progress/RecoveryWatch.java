@@ -117,6 +117,18 @@ public final class RecoveryWatch implements AutoCloseable {
     return latest;
   }
 
+  /** Like {@link #await}, but a broker without a reading by then counts as not responding. */
+  public synchronized Map<Integer, BrokerRecovery> awaitAll(
+      Predicate<BrokerRecovery> enough, Duration timeLimit) throws InterruptedException {
+    Map<Integer, BrokerRecovery> all = new TreeMap<>(await(enough, timeLimit));
+    Observed<RecoveryGauges> silence =
+        Observed.unknown(
+            Reason.NOT_RESPONDING, "no response within %d s".formatted(timeLimit.toSeconds()));
+    brokers.forEach(
+        (id, broker) -> all.putIfAbsent(id, new RecoveryHistory().add(broker, silence, 0)));
+    return all;
+  }
+
   private void tick() {
     try {
       Map<Integer, BrokerRecovery> recoveries = new TreeMap<>();

@@ -145,4 +145,20 @@ final class RecoveryWatchTest {
       assertUnknown(watch.await(any -> true, LIMIT).get(1), "use --addon, --jmx or --metrics-url");
     }
   }
+
+  @Test
+  void broker_whose_first_answer_is_outstanding_is_not_taken_for_down() throws Exception {
+    Duration hour = Duration.ofHours(1);
+    RecoverySource silent =
+        (broker, limit) -> {
+          Thread.sleep(hour.toMillis());
+          return Observed.unknown(Reason.UNREACHABLE, "");
+        };
+    try (RecoveryWatch watch = new RecoveryWatch(List.of(silent), hour, hour, known -> {})) {
+      watch.watch(List.of(new Broker(3, "", 0, "", Broker.State.FENCED)));
+      assertThat(watch.awaitAll(any -> true, Duration.ZERO).values())
+          .singleElement()
+          .matches(BrokerRecovery::sourceFailed);
+    }
+  }
 }
