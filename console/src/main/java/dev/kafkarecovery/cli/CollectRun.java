@@ -2,7 +2,6 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.execute.ExecutionSettings;
@@ -66,7 +65,8 @@ final class CollectRun {
         output.error(CollectText.incomplete(brokers));
         return ExitStatus.FAILED;
       }
-      DiskContents.assumed(disks.brokers(), disks.partitions())
+      disks
+          .contents()
           .forEach(
               (broker, disk) -> output.line(CollectText.verdict(collected.after(), broker, disk)));
       output.line(CollectText.complete(brokers, proposal.offloaded()));

@@ -79,8 +79,7 @@ final class CollectStep {
 
   /** Compares the disks again if something has changed. */
   void see(ClusterSnapshot snapshot) {
-    Map<Integer, DiskContents> stopped =
-        new TreeMap<>(DiskContents.assumed(disks.brokers(), disks.partitions()));
+    Map<Integer, DiskContents> stopped = new TreeMap<>(disks.contents());
     stopped.keySet().removeIf(id -> snapshot.broker(id).filter(Broker::live).isPresent());
     // Elections come first, and save what they truncate.
     boolean early =

@@ -110,4 +110,18 @@ final class SalvageConsoleTest {
         .contains("incomplete: restore", "pay-0: refused.");
     assertThat(console.status()).isEqualTo(1);
   }
+
+  @Test
+  void volume_with_a_folder_that_was_not_compared_is_kept() throws Exception {
+    leaveRecordsOnDisk();
+    incident.rig.tools.file("disk/pay-0." + "0".repeat(32) + "-stray/partition.metadata", "");
+
+    assertThat(
+            incident
+                .rig
+                .tools
+                .run(SalvageCommand::new, "collect", "@saved", "--log-dirs", "@disk")
+                .out())
+        .contains("Broker 3: keep the volume");
+  }
 }

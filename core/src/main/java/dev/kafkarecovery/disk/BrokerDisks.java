@@ -1,6 +1,7 @@
 package dev.kafkarecovery.disk;
 
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.MetadataLog;
@@ -14,6 +15,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -185,6 +187,27 @@ public final class BrokerDisks {
 
   public Set<Integer> brokers() {
     return new TreeSet<>(byBroker.keySet());
+  }
+
+  /** What each broker's directories contain, by their listings. */
+  public Map<Integer, DiskContents> contents() {
+    Map<Integer, DiskContents> contents = new TreeMap<>();
+    byBroker.forEach(
+        (broker, supplied) -> {
+          List<BrokerDisk> own = supplied.all.disks();
+          Map<TopicPartition, Long> folders = new HashMap<>();
+          own.forEach(
+              disk ->
+                  disk.logs()
+                      .forEach((id, logs) -> folders.merge(id, (long) logs.size(), Long::sum)));
+          contents.put(
+              broker,
+              new DiskContents(
+                  folders,
+                  own.stream()
+                      .anyMatch(disk -> disk.contents() != BrokerDisk.Contents.PARTITIONS)));
+        });
+    return contents;
   }
 
   /** All partitions that have a log on one of them. */

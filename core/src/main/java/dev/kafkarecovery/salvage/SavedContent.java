@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record SavedContent(RecordSpan span, Detail detail) {
   /**
+   * The range by its offsets.
+   *
    * @param covered the offsets of the partition's lost history that are saved, markers included
    * @param fates the records, as far as the range alone tells what they are
    */
