@@ -55,7 +55,10 @@ final class RangeSaver {
     checkSameLog(range, files.last());
     List<Offsets> deleted = new ArrayList<>();
     for (Offsets missing : files.missing(range)) {
-      copy(range, missing, files, deleted);
+      try (ReadAhead chunks =
+          new ReadAhead(offset -> read(range, offset, CHUNK_BYTES), missing.to())) {
+        copy(range, missing, chunks, files, deleted);
+      }
     }
     files.finish();
     return deleted;
@@ -90,11 +93,15 @@ final class RangeSaver {
   }
 
   private void copy(
-      TruncatedRange range, Offsets missing, ReplicaFiles files, List<Offsets> deleted)
+      TruncatedRange range,
+      Offsets missing,
+      ReadAhead chunks,
+      ReplicaFiles files,
+      List<Offsets> deleted)
       throws IOException, InterruptedException {
     long position = missing.from();
     while (position < missing.to()) {
-      LogChunk chunk = read(range, position, CHUNK_BYTES);
+      LogChunk chunk = chunks.read(position);
       if (chunk.endOffset() < range.to()) {
         throw new SalvageException(
             "its log ends at %d, and ended at %d when the election was decided"

@@ -28,12 +28,15 @@ import org.jspecify.annotations.Nullable;
 final class ReplicaFiles implements AutoCloseable {
   private static final String METADATA = "partition.metadata";
 
+  private static final int WRITE_BYTES = 256 * 1024;
+
   private final Path directory;
   private final long maxFileBytes;
   private final AtomicLong bytesWritten;
   private final TreeMap<Long, BatchSummary> finished = new TreeMap<>();
   private BatchSummary current = new BatchSummary();
   private @Nullable FileChannel channel;
+  private final FileWriteback writeback = new FileWriteback();
 
   /**
    * Makes the directory, or checks the files in it.
@@ -172,8 +175,12 @@ final class ReplicaFiles implements AutoCloseable {
     }
     bytesWritten.addAndGet(batches.remaining());
     while (batches.hasRemaining()) {
-      channel.write(batches);
+      // Java copies through a buffer of this size, which then stays in the processor's cache.
+      int at = batches.position();
+      batches.position(
+          at + channel.write(batches.slice(at, Math.min(WRITE_BYTES, batches.remaining()))));
     }
+    writeback.wrote(channel, batches.limit());
     return current.file().lastOffset() + 1;
   }
 
@@ -193,8 +200,15 @@ final class ReplicaFiles implements AutoCloseable {
   @Override
   public void close() throws IOException {
     if (channel != null) {
-      channel.close();
-      channel = null;
+      try {
+        writeback.await();
+      } catch (IOException e) {
+        Files.deleteIfExists(directory.resolve(current.file().name()));
+        throw e;
+      } finally {
+        channel.close();
+        channel = null;
+      }
     }
   }
 }

@@ -40,7 +40,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Saves records that elections are about to remove as files in a directory. */
 public final class Salvager implements RecordSaver, AutoCloseable {
-  /** Replicas that are read at the same time; each takes the memory of a chunk. */
+  /** Replicas that are read at the same time; each takes the memory of two chunks. */
   private static final int THREADS = 4;
 
   private final Path directory;

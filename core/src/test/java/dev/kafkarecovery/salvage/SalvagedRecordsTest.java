@@ -8,6 +8,7 @@ import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.ControlRecordType;
@@ -110,5 +111,22 @@ final class SalvagedRecordsTest {
     Files.write(file, content);
     assertThatThrownBy(() -> values(new SalvagedRecords(salvage, salvage.ranges())))
         .hasMessageContaining(file + " is damaged");
+  }
+
+  @Test
+  void large_log_is_saved_byte_for_byte_while_it_is_read_ahead() throws Exception {
+    FakeLogs.Log log = logs.log(P, 2);
+    logs.chunkBytes = 1_000_000;
+    while (log.end() < 400) {
+      log.batch(1, 3, 100_000);
+    }
+    save(0, 2);
+
+    assertThat(
+            Arrays.mismatch(
+                Files.readAllBytes(
+                    directory.resolve("broker-2/payments-3/00000000000000000000.log")),
+                log.bytesFrom(0)))
+        .isEqualTo(-1);
   }
 }

@@ -8,13 +8,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.apache.kafka.common.compress.Compression;
-import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.CompressionType;
-import org.apache.kafka.common.record.internal.DefaultRecordBatch;
-import org.apache.kafka.common.record.internal.MemoryRecords;
-import org.apache.kafka.common.record.internal.MemoryRecordsBuilder;
 import org.apache.kafka.common.utils.Utils;
+import org.jspecify.annotations.Nullable;
 
 /** Turns salvaged records into batches that their target topic accepts. */
 final class BatchEncoder {
@@ -30,6 +26,7 @@ final class BatchEncoder {
   private final RestoreOptions options;
   private final Optional<String> codec;
   private final long limit;
+  private @Nullable OriginHeaders origin;
 
   BatchEncoder(RestoreTask task, TopicRules rules) {
     this.rules = rules;
@@ -135,41 +132,26 @@ final class BatchEncoder {
       long producerId,
       int sequence,
       long nowMs) {
-    int room =
-        DefaultRecordBatch.RECORD_BATCH_OVERHEAD
-            + records.stream().mapToInt(BatchEncoder::weight).sum();
-    try (MemoryRecordsBuilder batch =
-        MemoryRecords.builder(
-            ByteBuffer.allocate(room),
-            compression,
-            0,
-            producerId,
-            (short) 0,
-            sequence,
-            /* isTransactional= */ false)) {
-      List<Header> headers = new ArrayList<>();
-      for (SalvagedRecord record : records) {
-        headers.clear();
-        for (SalvagedRecord.Header own : record.headers()) {
-          headers.add(new RecordHeader(own.key(), own.value().map(Utils::toArray).orElse(null)));
-        }
-        if (!options.plain()) {
-          headers.add(OriginHeaders.of(OriginHeaders.POSITION, record.position()));
-          if (described) {
-            OriginHeaders.describe(record, headers);
-          }
-        }
-        boolean renewed = renews(record, nowMs);
-        if (renewed) {
-          headers.add(OriginHeaders.of(OriginHeaders.TIMESTAMP, record.timestampMs()));
-        }
-        batch.append(
-            renewed || record.timestampMs() < 0 ? nowMs : record.timestampMs(),
-            record.key().orElse(null),
-            record.value().orElse(null),
-            headers.toArray(Header[]::new));
+    BatchBuilder batch = new BatchBuilder(records.stream().mapToInt(BatchEncoder::weight).sum());
+    List<byte[]> headers = new ArrayList<>();
+    for (SalvagedRecord record : records) {
+      headers.clear();
+      for (SalvagedRecord.Header own : record.headers()) {
+        headers.add(
+            BatchBuilder.header(
+                Utils.utf8(own.key()), own.value().map(Utils::toArray).orElse(null)));
       }
-      return batch.build().buffer();
+      if (!options.plain()) {
+        origin = origin != null && origin.fits(record) ? origin : new OriginHeaders(record);
+        origin.add(record, described, headers);
+      }
+      boolean renewed = renews(record, nowMs);
+      if (renewed) {
+        headers.add(OriginHeaders.of(OriginHeaders.TIMESTAMP, record.timestampMs()));
+      }
+      batch.append(
+          record, renewed || record.timestampMs() < 0 ? nowMs : record.timestampMs(), headers);
     }
+    return batch.build(compression, producerId, sequence);
   }
 }

@@ -11,7 +11,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.apache.kafka.common.header.Header;
-import org.apache.kafka.common.header.internals.RecordHeader;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.Utils;
@@ -21,17 +20,49 @@ final class OriginHeaders {
   static final String POSITION = "salvage.position";
   static final String TIMESTAMP = "salvage.timestamp";
 
-  private OriginHeaders() {}
+  private static final byte[] POSITION_KEY = Utils.utf8(POSITION);
+  private static final byte[] OFFSET_KEY = Utils.utf8("salvage.offset");
 
-  /** Adds all but {@link #POSITION} and {@link #TIMESTAMP}. */
-  static void describe(SalvagedRecord record, List<Header> headers) {
-    Position position = record.position();
-    headers.add(of("salvage.broker", record.broker()));
+  private final Position first;
+  private final int broker;
+  private final String prefix;
+  private final List<byte[]> replica;
+  private final byte[] epoch;
+
+  /** Encodes what the records of one replica and leader epoch share. */
+  OriginHeaders(SalvagedRecord record) {
+    first = record.position();
+    broker = record.broker();
+    prefix = first.toString().replaceFirst("\\d+$", "");
     // Consumers written for the first release read the position in parts.
-    headers.add(of("salvage.topic", position.partition().topic()));
-    headers.add(of("salvage.partition", position.partition().partition()));
-    headers.add(of("salvage.offset", position.offset()));
-    headers.add(of("salvage.epoch", position.leaderEpoch()));
+    replica =
+        List.of(
+            of("salvage.broker", broker),
+            of("salvage.topic", first.partition().topic()),
+            of("salvage.partition", first.partition().partition()));
+    epoch = of("salvage.epoch", first.leaderEpoch());
+  }
+
+  boolean fits(SalvagedRecord record) {
+    return record.broker() == broker
+        && record.position().leaderEpoch() == first.leaderEpoch()
+        && record.position().partition().equals(first.partition());
+  }
+
+  /**
+   * Adds the encoded headers of a record.
+   *
+   * @param described false for {@link #POSITION} alone
+   */
+  void add(SalvagedRecord record, boolean described, List<byte[]> headers) {
+    String offset = Long.toString(record.position().offset());
+    headers.add(BatchBuilder.header(POSITION_KEY, Utils.utf8(prefix + offset)));
+    if (!described) {
+      return;
+    }
+    headers.addAll(replica);
+    headers.add(BatchBuilder.header(OFFSET_KEY, Utils.utf8(offset)));
+    headers.add(epoch);
     if (record.kind() == Kind.OPEN || record.kind() == Kind.ABORTED) {
       headers.add(of("salvage.transaction", record.kind().name().toLowerCase(Locale.ROOT)));
     }
@@ -40,8 +71,8 @@ final class OriginHeaders {
     }
   }
 
-  static Header of(String key, Object value) {
-    return new RecordHeader(key, Utils.utf8(value.toString()));
+  static byte[] of(String key, Object value) {
+    return BatchBuilder.header(Utils.utf8(key), Utils.utf8(value.toString()));
   }
 
   /** The positions that a record had before it was restored, oldest first. */

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.record.internal.DefaultRecordBatch;
 
 /** Writes the missing records of one target partition in order, and stops at the first failure. */
 public final class PartitionRestorer {
@@ -39,11 +40,16 @@ public final class PartitionRestorer {
   private final RetryingClient client;
   private final Comparison comparison;
   private final SequencedWriter writer;
+  private final SendSlot slot;
   private final long producerId;
   private final Clock clock;
   private final Listener listener;
   private final List<SalvagedRecord> gathered = new ArrayList<>();
   private long weight;
+  private int sequence;
+
+  // The tasks in the slot use the fields below and the writer.
+
   private FateRanges fates = new FateRanges();
   private boolean lastWasSent;
   private Duration throttle = Duration.ZERO;
@@ -52,12 +58,15 @@ public final class PartitionRestorer {
       RetryingClient client,
       Comparison comparison,
       SequencedWriter writer,
+      SendSlot slot,
       long producerId,
       Clock clock,
       Listener listener) {
     this.client = client;
     this.comparison = comparison;
     this.writer = writer;
+    this.slot = slot;
+    sequence = writer.sequence();
     this.producerId = producerId;
     this.clock = clock;
     this.listener = listener;
@@ -76,7 +85,8 @@ public final class PartitionRestorer {
       Listener listener) {
     RestoreTask task = review.task();
     for (int attempt = 1; ; attempt++) {
-      try (Comparison comparison = new Comparison(client, task, OptionalLong.of(producer.id()))) {
+      try (Comparison comparison = new Comparison(client, task, OptionalLong.of(producer.id()));
+          SendSlot slot = new SendSlot()) {
         // Before the scan: a sequence must never stand for records that the scan has not seen.
         Optional<TopicClient.ProducerState> known =
             client.call(
@@ -96,7 +106,8 @@ public final class PartitionRestorer {
                 comparison.log.end());
         task.sources()
             .forEach(
-                new PartitionRestorer(client, comparison, writer, producer.id(), clock, listener)
+                new PartitionRestorer(
+                        client, comparison, writer, slot, producer.id(), clock, listener)
                     ::restore);
         return Optional.empty();
       } catch (Obstacle.Met met) {
@@ -124,13 +135,14 @@ public final class PartitionRestorer {
             weight += more;
           });
       flush(judge);
+      slot.await();
     }
   }
 
   private void flush(RecordJudge judge) {
-    client.pause(throttle);
-    throttle = Duration.ZERO;
+    client.checkStop();
     if (comparison.guardsKeys()) {
+      awaitQuota();
       comparison.log.catchUp();
     }
     long nowMs = clock.millis();
@@ -141,6 +153,7 @@ public final class PartitionRestorer {
           verdict.send() ? comparison.obstacle(record, nowMs) : Optional.empty();
       if (obstacle.isPresent()) {
         write(verdicts);
+        slot.await();
         throw new Obstacle.Met(obstacle.get());
       }
       verdicts.add(verdict);
@@ -154,16 +167,36 @@ public final class PartitionRestorer {
     List<SalvagedRecord> records =
         verdicts.stream().filter(Verdict::send).map(Verdict::record).toList();
     if (records.isEmpty()) {
+      slot.await();
       settle(verdicts);
       return;
     }
-    ByteBuffer batch =
-        comparison.encoder.encode(records, producerId, writer.sequence(), clock.millis());
+    ByteBuffer batch = comparison.encoder.encode(records, producerId, sequence, clock.millis());
     if (records.size() > 1 && !comparison.encoder.fits(batch)) {
       write(verdicts.subList(0, verdicts.size() / 2));
       write(verdicts.subList(verdicts.size() / 2, verdicts.size()));
       return;
     }
+    sequence = DefaultRecordBatch.incrementSequence(sequence, records.size());
+    slot.start(() -> send(batch, records, verdicts));
+    // The client is needed next to read the leader's log.
+    if (comparison.guardsKeys()
+        || comparison
+            .log
+            .split
+            .filter(split -> split.precedesSalvage(records.get(0)))
+            .isPresent()) {
+      slot.await();
+    }
+  }
+
+  private void awaitQuota() {
+    client.pause(throttle);
+    throttle = Duration.ZERO;
+  }
+
+  private void send(ByteBuffer batch, List<SalvagedRecord> records, List<Verdict> verdicts) {
+    awaitQuota();
     TopicClient.Appended appended = writer.append(batch, () -> requireCurrent(records));
     throttle = appended.throttle();
     settle(verdicts);
