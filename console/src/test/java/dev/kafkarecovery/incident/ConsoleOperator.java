@@ -57,7 +57,7 @@ record ConsoleOperator(Shell shell) {
         "the step after " + finished,
         screen -> {
           boolean busy =
-              !screen.contains("Brokers")
+              !screen.contains("KAFKA RECOVERY")
                   || step(screen).equals(finished)
                   || Stream.of("working", " %", "Checking whether").anyMatch(screen::contains);
           return idle.updateAndGet(count -> busy ? 0 : count + 1) == 10;
