@@ -123,7 +123,7 @@ final class InstallationIT {
     String name = tool.replace(".sh", "");
     String page = Files.readString(home.resolve("man/man1").resolve(name + ".1"));
     String completion = Files.readString(home.resolve("completion.bash"));
-    var options = Pattern.compile("(?m)^ +(?:-., )?(--[a-z.-]+)").matcher(help.out()).results();
+    var options = Pattern.compile("(?m)^ {2,6}(?:-., )?(--[a-z.-]+)").matcher(help.out()).results();
     assertThat(options.map(option -> option.group(1)))
         .contains("--version")
         .allSatisfy(
