@@ -78,7 +78,7 @@ public final class ConsoleCommand implements Callable<Integer> {
   @Option(
       names = "--journal",
       paramLabel = "<file>",
-      description = "Append every request to this file.")
+      description = "Journal the changes in this file.")
   private @Nullable Path journal;
 
   @Option(

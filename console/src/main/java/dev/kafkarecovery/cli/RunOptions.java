@@ -38,7 +38,7 @@ final class RunOptions extends ChangeOptions {
   @Option(
       names = "--journal",
       paramLabel = "<file>",
-      description = "Append every request to this file.")
+      description = "Journal the changes in this file.")
   private @Nullable Path journal;
 
   @Option(
