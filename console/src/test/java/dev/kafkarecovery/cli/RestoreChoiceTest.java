@@ -14,15 +14,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicClient;
-import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeTopics;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.history.Unrestored;
 import dev.kafkarecovery.workflow.IncidentLog;
-import dev.kafkarecovery.workflow.RecoveryContext;
-import dev.kafkarecovery.workflow.RestoreWorkflow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -32,7 +29,6 @@ import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.common.compress.Compression;
@@ -316,19 +312,13 @@ final class RestoreChoiceTest {
   @Test
   void transaction_that_lost_only_its_marker_is_saved_before_the_abort() throws Exception {
     incident.leaderGets(transactional(0, 8, 7, "a b"));
-    incident.lose(marker(0, 10, 7, COMMIT));
-    leader.hanging.put(7L, 8L);
-    new RestoreWorkflow(
-            new RecoveryContext(
-                incident.rig.cluster,
-                log(),
-                Optional.empty(),
-                Optional.empty(),
-                ExecutionSettings.DEFAULT))
-        .saveSplitTransactions(Set.of(PAY), () -> false);
+    incident.lose(
+        transactional(0, 6, 7, "earlier"),
+        marker(0, 7, 7, COMMIT),
+        transactional(0, 8, 7, "a b"),
+        marker(0, 10, 7, COMMIT));
     assertThat(unrestored()).isEqualTo(2);
 
-    leader.hanging.clear();
     leader.clean(PAY);
     incident.produce();
     assertThat(incident.restored()).isEqualTo("a b");

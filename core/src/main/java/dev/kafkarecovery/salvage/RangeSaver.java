@@ -132,6 +132,11 @@ final class RangeSaver {
     }
   }
 
+  /** Reads the log of a range's replica in small chunks. */
+  ReadAhead.Reader reader(TruncatedRange range) {
+    return offset -> read(range, offset, CHUNK_BYTES / 8);
+  }
+
   private LogChunk read(TruncatedRange range, long offset, int maxBytes)
       throws InterruptedException {
     int broker = range.broker();

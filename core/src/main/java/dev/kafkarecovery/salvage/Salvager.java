@@ -306,6 +306,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
               files.of(range),
               Optional.ofNullable(elections.get(range)),
               Optional.empty());
+      TransactionHeads.save(directory, done, saver.reader(range));
       manifest().add(done);
       listener.accept(SavedContent.read(directory, done));
       replicas.put(path, files);

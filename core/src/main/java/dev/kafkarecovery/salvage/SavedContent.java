@@ -24,6 +24,7 @@ public record SavedContent(RecordSpan span, Detail detail) {
 
   static SavedContent read(Path salvage, SavedRange saved) {
     try (Reader reader = new Reader(salvage, saved)) {
+      TransactionHeads.forEach(salvage, saved, reader::addHead);
       SavedBatches.forEach(salvage, saved, reader::add);
       return reader.content();
     }
@@ -40,6 +41,18 @@ public record SavedContent(RecordSpan span, Detail detail) {
       this.saved = saved;
       range = saved.range();
       kinds = new RangeKinds(salvage, saved);
+    }
+
+    void addHead(RecordBatch batch) {
+      for (Record record : batch) {
+        fates.add(
+            Fate.PENDING,
+            range.broker(),
+            batch.partitionLeaderEpoch(),
+            record.offset(),
+            record.offset() + 1,
+            1);
+      }
     }
 
     void add(RecordBatch batch) {

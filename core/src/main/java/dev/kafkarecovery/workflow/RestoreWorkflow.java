@@ -10,7 +10,6 @@ import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.IncidentHistory;
-import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
@@ -269,56 +268,6 @@ public final class RestoreWorkflow {
 
   private boolean ofThisCluster(Salvage salvage) {
     return salvage.clusterId().isEmpty() || salvage.clusterId().equals(context.log().clusterId());
-  }
-
-  /**
-   * To be called before transactions are aborted. If the salvage has the commit marker of one, its
-   * records are saved, before the cleaner can remove them, and journalled as still to restore.
-   *
-   * @return the partitions in which that failed, and why
-   */
-  public Map<TopicPartition, String> saveSplitTransactions(
-      Set<TopicPartition> partitions, BooleanSupplier stop) {
-    Map<TopicPartition, String> failed = new TreeMap<>();
-    Optional<Salvage> salvage =
-        incidentSalvage(why -> {})
-            .map(
-                all ->
-                    all.with(
-                        all.ranges().stream()
-                            .filter(
-                                saved ->
-                                    partitions.contains(saved.range().partition())
-                                        && !saved.range().partition().internal())
-                            .toList()))
-            .filter(some -> !some.ranges().isEmpty());
-    if (salvage.isEmpty()) {
-      return failed;
-    }
-    try (TopicClient client = context.cluster().topicClient()) {
-      for (RestoreTask task :
-          tasks(
-              salvage.get(),
-              RestoreOptions.intoSource(Set.of(), RestoreOptions.Timestamps.CHECK),
-              stop)) {
-        try {
-          List<FateRange> saved = task.saveSplitTransactions(new RetryingClient(client, stop));
-          if (!saved.isEmpty()) {
-            context
-                .log()
-                .record(
-                    RestoreRecorder.events(
-                        task,
-                        Map.of(task.target(), saved),
-                        /* running= */ false,
-                        Optional.empty()));
-          }
-        } catch (SalvageException e) {
-          failed.put(task.target(), String.valueOf(e.getMessage()));
-        }
-      }
-    }
-    return failed;
   }
 
   private synchronized void record(Change change, List<IncidentEvent> events) {

@@ -6,16 +6,13 @@ import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.Set;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.CompressionType;
 
 /**
@@ -62,23 +59,6 @@ public record RestoreTask(
     return topic
         .map(known -> known.partitions().get(target.partition()).leader())
         .orElse(OptionalInt.empty());
-  }
-
-  /**
-   * Saves the first records of hanging transactions whose commit marker is in the salvage.
-   *
-   * @return their ranges
-   * @throws SalvageException if that fails
-   */
-  public List<FateRange> saveSplitTransactions(RetryingClient client) {
-    if (topic.isEmpty()) {
-      return List.of();
-    }
-    try (Comparison comparison = new Comparison(client, this, OptionalLong.empty())) {
-      return comparison.log.split.isPresent() ? comparison.log.split.get().save() : List.of();
-    } catch (IOException | KafkaException | Obstacle.Met e) {
-      throw new SalvageException("its committed records could not be saved first", e);
-    }
   }
 
   /** The source whose history the target continues. */

@@ -2,46 +2,37 @@ package dev.kafkarecovery.salvage.restore;
 
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.salvage.BatchRecords;
-import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.salvage.FateRange;
-import dev.kafkarecovery.salvage.FateRanges;
-import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SavedBatches;
 import dev.kafkarecovery.salvage.SavedRange;
+import dev.kafkarecovery.salvage.TransactionHeads;
 import dev.kafkarecovery.salvage.TransactionOutcomes;
 import dev.kafkarecovery.salvage.TruncatedRange;
 import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
-import java.io.FileOutputStream;
-import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
-import org.apache.kafka.common.record.internal.FileRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.Utils;
 
 /**
  * Committed transactions that an election cut in two. The leader kept their first records and lost
  * the commit marker. Once such a transaction is aborted there, those records are invisible. They
- * are restored from a copy made before the abort, or else from the leader's own log.
+ * are restored from {@link TransactionHeads}, or else from the leader's own log.
  */
 final class SplitTransactions {
   private final RetryingClient client;
   private final TruncatedRange range;
-  private final Path copy;
+  private final Path salvage;
+  private final SavedRange saved;
 
   // Each of these has the first offset of a transaction, by producer ID.
   private final Map<Long, Long> hidden = new HashMap<>();
-  private final Map<Long, Long> hanging = new HashMap<>();
+
   private final Map<Long, Long> copied = new HashMap<>();
 
   private final OptionalLong blockedFrom;
@@ -52,7 +43,8 @@ final class SplitTransactions {
   SplitTransactions(RetryingClient client, Path salvage, SavedRange saved) {
     this.client = client;
     range = saved.range();
-    copy = saved.directory(salvage).resolve("before-" + range.from() + ".transactions");
+    this.salvage = salvage;
+    this.saved = saved;
     Map<Long, TopicClient.ProducerState> producers =
         client.call(topics -> topics.producers(range.partition()));
     hidden.putAll(client.call(topics -> topics.abortedAt(range.partition(), range.from())));
@@ -70,17 +62,14 @@ final class SplitTransactions {
         });
     firstMarkers.values().removeIf(marker -> marker != Kind.COMMIT_MARKER);
     hidden.keySet().retainAll(firstMarkers.keySet());
-    producers.forEach(
-        (id, state) -> state.openTransaction().ifPresent(first -> hanging.put(id, first)));
+
     // Any open transaction also keeps the leader from listing the aborted ones behind it.
     blockedFrom =
-        hanging.values().stream()
-            .mapToLong(Long::longValue)
+        producers.values().stream()
+            .flatMapToLong(state -> state.openTransaction().stream())
             .filter(first -> first <= range.from() && !firstMarkers.isEmpty())
             .min();
-    hanging
-        .entrySet()
-        .removeIf(one -> one.getValue() >= range.from() || !firstMarkers.containsKey(one.getKey()));
+
     forEachCopied(batch -> copied.putIfAbsent(batch.producerId(), batch.baseOffset()));
     // The cleaner removes an aborted transaction together with the note of it.
     Map<Long, Long> cleaned = new HashMap<>(copied);
@@ -91,7 +80,7 @@ final class SplitTransactions {
                 cleaned.remove(batch.producerId());
               }
             });
-    hidden.putAll(cleaned);
+    cleaned.forEach(hidden::putIfAbsent);
   }
 
   /** Throws while such a transaction may hang, because its first records must come first. */
@@ -102,39 +91,6 @@ final class SplitTransactions {
           "a transaction is open since offset %d, and the election truncated a commit marker"
               .formatted(blockedFrom.getAsLong()));
     }
-  }
-
-  /** Copies the first records of those that hang, beside the saved range; returns their ranges. */
-  List<FateRange> save() throws IOException {
-    if (hanging.isEmpty()) {
-      return List.of();
-    }
-    if (copied.isEmpty()) {
-      Path unfinished = copy.resolveSibling(copy.getFileName() + ".tmp");
-      try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
-        for (LeaderBatches batches = leaderBatches(hanging); batches.hasNext(); ) {
-          RecordBatch batch = batches.next();
-          if (belongs(batch, hanging)) {
-            ByteBuffer bytes = ByteBuffer.allocate(batch.sizeInBytes());
-            batch.writeTo(bytes);
-            out.write(bytes.array());
-          }
-        }
-        out.getFD().sync();
-      }
-      Utils.atomicMoveWithFallback(unfinished, copy);
-    }
-    FateRanges ranges = new FateRanges();
-    forEachCopied(
-        batch ->
-            ranges.add(
-                Fate.PENDING,
-                range.broker(),
-                batch.partitionLeaderEpoch(),
-                batch.baseOffset(),
-                batch.nextOffset(),
-                batch.countOrNull()));
-    return ranges.toList();
   }
 
   /** The offset of the first record; the truncation offset if there is none. */
@@ -156,7 +112,9 @@ final class SplitTransactions {
   /** Visits them in the order of their offsets. */
   void forEachFirstRecord(Consumer<SalvagedRecord> visitor) {
     Map<Long, Long> uncopied = new HashMap<>(hidden);
-    uncopied.keySet().removeAll(copied.keySet());
+    uncopied
+        .entrySet()
+        .removeIf(one -> one.getValue() >= copied.getOrDefault(one.getKey(), Long.MAX_VALUE));
     LeaderBatches leader = leaderBatches(uncopied);
     try (BatchRecords records = new BatchRecords(range.partition(), range.broker(), 0)) {
       Consumer<RecordBatch> visit =
@@ -169,7 +127,9 @@ final class SplitTransactions {
       LongConsumer visitLeaderBefore =
           offset -> {
             while (leader.hasNext() && leader.peek().baseOffset() < offset) {
-              Optional.of(leader.next()).filter(batch -> belongs(batch, uncopied)).ifPresent(visit);
+              Optional.of(leader.next())
+                  .filter(batch -> belongs(batch, uncopied) && !belongs(batch, copied))
+                  .ifPresent(visit);
             }
           };
       forEachCopied(
@@ -196,12 +156,6 @@ final class SplitTransactions {
   }
 
   private void forEachCopied(Consumer<RecordBatch> visitor) {
-    if (Files.exists(copy)) {
-      try (FileRecords file = FileRecords.open(copy.toFile(), /* mutable= */ false)) {
-        file.batches().forEach(visitor);
-      } catch (IOException e) {
-        throw new SalvageException("%s cannot be read".formatted(copy), e);
-      }
-    }
+    TransactionHeads.forEach(salvage, saved, visitor);
   }
 }

@@ -5,6 +5,7 @@ import dev.kafkarecovery.salvage.BatchRecords;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
+import dev.kafkarecovery.salvage.TransactionHeads;
 import dev.kafkarecovery.salvage.TransactionOutcomes;
 import dev.kafkarecovery.salvage.TruncatedRange;
 import java.nio.ByteBuffer;
@@ -94,9 +95,8 @@ final class TargetLog implements AutoCloseable {
             .filter(
                 range ->
                     range.hasMarkers()
-                        && range.saved.deleted().isEmpty()
-                        && range.saved.range().from() == divergence
-                        && range.saved.abandonedFrom() > divergence)
+                        && TransactionHeads.continuesLog(range.saved)
+                        && range.saved.range().from() == divergence(range))
             .max(
                 Comparator.comparingInt(RangeOutline::lastEpoch)
                     .thenComparingLong(range -> range.saved.range().to()))
@@ -120,7 +120,9 @@ final class TargetLog implements AutoCloseable {
 
   void scan(long nowMs) {
     split.ifPresent(SplitTransactions::requireEnded);
-    long start = Math.max(logStart, split.map(SplitTransactions::start).orElse(divergence));
+    long start =
+        Math.max(
+            logStart, Math.min(divergence, split.map(SplitTransactions::start).orElse(divergence)));
     end = start;
     catchUp();
     boolean expired =
