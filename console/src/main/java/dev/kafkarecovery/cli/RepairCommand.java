@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.MovePlanner;
@@ -295,7 +296,11 @@ public final class RepairCommand implements Callable<Integer> {
   private static boolean unavailable(Findings found, String topic) {
     return found.health().topic(topic).stream()
         .anyMatch(
-            one -> one.offline() || one.belowMinIsr() || found.coordinators().contains(one.id()));
+            one ->
+                one.offline()
+                    || one.belowMinIsr()
+                    || one.service() == PartitionHealth.Service.STALLED
+                    || found.coordinators().contains(one.id()));
   }
 
   private static void refuseUnknown(

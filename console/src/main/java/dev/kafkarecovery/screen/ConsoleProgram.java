@@ -32,6 +32,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Runs the console on the terminal of this process, and gives it back whatever happens. */
 public final class ConsoleProgram {
@@ -228,9 +229,8 @@ public final class ConsoleProgram {
       boolean ascii = setup.traits().ascii();
       onTerminal(
           () ->
-              session
-                  .changes()
-                  .report()
+              Stream.concat(
+                      session.changes().report().stream(), session.repairs().summary().stream())
                   .forEach(line -> shell.println(Sanitizer.printable(line, ascii))));
     }
     session.progress().close();

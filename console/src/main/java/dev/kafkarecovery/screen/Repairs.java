@@ -201,6 +201,17 @@ final class Repairs {
     return shown.map(Shown::done).orElse(List.of());
   }
 
+  /** The last check in a few lines, for the terminal after the console has closed. */
+  List<String> summary() {
+    return shown.stream()
+        .flatMap(
+            last ->
+                Stream.concat(
+                    Stream.of("", "At the last check: " + FindingText.verdict(last.found())),
+                    last.found().stream().map(one -> "- " + FindingText.problem(one))))
+        .toList();
+  }
+
   long notWritable() {
     return shown
         .map(last -> last.count(Kind.BELOW_MIN_ISR) + last.count(Kind.INTERNAL_BELOW_MIN_ISR))

@@ -51,6 +51,7 @@ final class ReviewScreen extends Screen {
   private List<String> remarks;
 
   private int first;
+  private int page = 1;
 
   /**
    * @param consent takes the proposal once the operator has agreed to it
@@ -132,8 +133,8 @@ final class ReviewScreen extends Screen {
     }
     bindings.add(Binding.move(Key.Kind.DOWN, () -> first++));
     bindings.add(Binding.move(Key.Kind.UP, () -> first--));
-    bindings.add(Binding.move(Key.Kind.PAGE_DOWN, () -> first += 10));
-    bindings.add(Binding.move(Key.Kind.PAGE_UP, () -> first -= 10));
+    bindings.add(Binding.move(Key.Kind.PAGE_DOWN, () -> first += page));
+    bindings.add(Binding.move(Key.Kind.PAGE_UP, () -> first -= page));
     bindings.add(Binding.of(Key.Kind.ESCAPE, "cancel", "change nothing", () -> app.close(this)));
     return bindings;
   }
@@ -208,6 +209,7 @@ final class ReviewScreen extends Screen {
     int warned = notes.size();
     remarks.forEach(sentence -> notes.addAll(Text.wrap(sentence, inside.width())));
     int height = Math.max(Math.min(MIN_ROWS, rows.size()), inside.height() - y - notes.size() - 5);
+    page = Math.max(1, height);
     int at = y + height + 3;
     int question = inside.height() - 1;
     int hidden = Math.max(0, notes.size() - (question - 1 - at));

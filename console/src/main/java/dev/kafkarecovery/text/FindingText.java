@@ -174,7 +174,7 @@ public record FindingText(Finding finding, Findings all) {
                                   one.planned().subject(),
                                   one.commit().offset(),
                                   one.to(),
-                                  one.estimated() ? " or earlier" : "")));
+                                  one.estimated() ? " (estimated: no journalled election)" : "")));
       case GROUPS_UNCHECKED ->
           all.unchecked()
               .forEach((group, type) -> lines.add("%s: %s group".formatted(group, type)));
@@ -235,7 +235,7 @@ public record FindingText(Finding finding, Findings all) {
       case GROUPS_UNCHECKED ->
           "Their positions are not committed offsets. For share groups, compare kafka-share-groups.sh --describe with the lost offsets in the report.";
       case HIGH_WATERMARK_BEHIND ->
-          "Consumers cannot read the last records until the next write, or until another replica joins the ISR.";
+          "Consumers cannot read the last records until the next write, or until another replica joins the ISR. In __consumer_offsets this also hides the latest commits from this check.";
       case HANGING_TRANSACTIONS ->
           "Their end markers are missing, and their producers have finished with them.";
       case OPEN_TRANSACTIONS ->
@@ -250,7 +250,7 @@ public record FindingText(Finding finding, Findings all) {
       case TEMPORARY_SETTINGS -> "This tool changed them. A move restores them when it completes.";
       case UNKNOWN -> "Problems may be hidden until these can be read:";
       case GROUPS_SET_BACK ->
-          "__consumer_offsets was elected with possible data loss. A group that is newer than the elected log is gone, and starts by auto.offset.reset.";
+          "__consumer_offsets was elected with possible data loss. A group that lost all its commits starts where auto.offset.reset says.";
       case GROUPS_MOVED_ON ->
           "Their present commits are valid in the new history, so they are not rewound.";
     };
@@ -289,7 +289,7 @@ public record FindingText(Finding finding, Findings all) {
           case OFFLINE ->
               "bin/kafka-unclean-recovery.sh --all-offline-partitions --show-replica-info";
           case NOT_RESTORED ->
-              "bin/kafka-salvage produce %s --into-source-topic"
+              "bin/kafka-salvage produce %s --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions"
                   .formatted(Words.path(Path.of(finding.subjects().get(0))));
           default -> repair.isEmpty() ? "" : "bin/kafka-repair " + repair;
         };

@@ -116,7 +116,7 @@ public final class ProposalText {
     List<String> sentences = new ArrayList<>();
     if (!groups.isEmpty()) {
       sentences.add(
-          "Consumer groups past the truncation offset, to rewind afterwards: %s.%s"
+          "Consumer groups past the truncation offset, to review afterwards: %s.%s"
               .formatted(
                   Words.few(ImpactText.groups(groups)),
                   proven == 0

@@ -98,6 +98,16 @@ public record RepairReview(
                           .distinct()
                           .toList())));
     }
+    List<String> replaced =
+        moves.stream()
+            .filter(one -> !one.resumed() && one.partition().reassignment().inFlight())
+            .map(one -> one.id().toString())
+            .toList();
+    if (!replaced.isEmpty()) {
+      warnings.add(
+          "Replaces reassignments in flight that have a lost broker as a target, and keeps their other targets: %s. Tell whoever began them."
+              .formatted(Words.few(replaced)));
+    }
     long cancelled = moves.stream().filter(ReplicaMove::cancelsFirst).count();
     if (cancelled > 0) {
       warnings.add(
@@ -130,7 +140,9 @@ public record RepairReview(
                   : "If a lost broker's disk can be mounted, salvage it before that broker starts.")
               + " A broker that returns discards the logs that were moved away.");
     }
-    remarks.add("Temporary settings are restored once the replicas are in sync.");
+    if (!findings.settings().isEmpty()) {
+      remarks.add("Temporary settings are restored once the replicas are in sync.");
+    }
     return new RepairReview(
         move, "Move replicas of " + Words.count(moves.size(), "partition"), warnings, remarks);
   }
@@ -174,7 +186,14 @@ public record RepairReview(
     }
     if (rewinds.stream().anyMatch(Rewind::estimated)) {
       warnings.add(
-          "Some elections are not journalled here. Their offsets come from the leader's epochs, and the histories may diverge earlier.");
+          "No journalled election explains the commits on %s. Those offsets come from the leader's epochs; if there was an election, the histories may diverge earlier."
+              .formatted(
+                  Words.few(
+                      rewinds.stream()
+                          .filter(Rewind::estimated)
+                          .map(one -> one.id().toString())
+                          .distinct()
+                          .toList())));
     }
     if (rewinds.isEmpty()) {
       return new RepairReview(

@@ -5,6 +5,7 @@ import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
+import dev.kafkarecovery.repair.ReplicaMove;
 import dev.kafkarecovery.text.TextTable.Align;
 import dev.kafkarecovery.workflow.MoveProgress;
 import java.util.ArrayList;
@@ -147,6 +148,16 @@ public final class RepairText {
               }
             },
             () -> facts.add("Not checked yet: bin/kafka-repair check tells whether they work."));
+    long lowered =
+        report.repairs().stream()
+            .map(RepairHistory.Entry::result)
+            .filter(ReplicaMove::lowered)
+            .count();
+    if (lowered > 0) {
+      facts.add(
+          "The replication factor of %s was lowered. Raise it again when there are enough brokers."
+              .formatted(Words.count(lowered, "partition")));
+    }
     facts.addAll(totals(report.repairs().stream().map(RepairHistory.Entry::result).toList()));
     return facts;
   }

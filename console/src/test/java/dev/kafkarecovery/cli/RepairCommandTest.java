@@ -71,7 +71,11 @@ final class RepairCommandTest {
     assertThat(followed).containsExactly("replicas", "offsets", "replicas", "transactions");
     assertThat(repair("check").status()).isZero();
     assertThat(repair("report", "--output", "markdown").out())
-        .contains("no repair is left", "group billing on orders-0", "COMMITTED");
+        .contains(
+            "no repair is left",
+            "group billing on orders-0",
+            "replication factor of 2 partitions was lowered",
+            "COMMITTED");
 
     WorkflowRig console = broken("console");
     HeadlessConsole screen = console.console("--lost-brokers", "3,4");

@@ -88,7 +88,7 @@ public final class MovePlanner {
     MovePlanner planner = new MovePlanner(health, disks, request);
     health.where(one -> !request.internalOnly() || one.id().internal()).stream()
         .sorted(Comparator.comparing(ReplicaMove::urgency))
-        .forEach(one -> planner.take(one, history));
+        .forEach(one -> planner.take(one, history.move(one.id())));
     Set<Integer> unmeasured = new TreeSet<>();
     planner.moves.forEach(move -> unmeasured.addAll(move.added()));
     unmeasured.removeAll(planner.room.keySet());
@@ -130,8 +130,7 @@ public final class MovePlanner {
     }
   }
 
-  private void take(PartitionHealth partition, RepairHistory history) {
-    Optional<RepairEvent.Moving> journalled = history.move(partition.id());
+  private void take(PartitionHealth partition, Optional<RepairEvent.Moving> journalled) {
     if (partition.down().isEmpty() && journalled.isEmpty()) {
       return;
     }
@@ -160,12 +159,8 @@ public final class MovePlanner {
       skip(partition, "it has no leader: elect one first");
     } else if (!health.reassignmentsKnown()) {
       skip(partition, "reassignments in flight could not be listed: run the check for the cause");
-    } else if (partition.reassignment().inFlight() && !history.sent(partition)) {
-      skip(
-          partition,
-          from.stream().anyMatch(lost)
-              ? "another reassignment waits for a lost broker: have its owner cancel it (kafka-reassign-partitions.sh --cancel)"
-              : "another reassignment is already moving it");
+    } else if (partition.reassignment().inFlight() && from.stream().noneMatch(lost)) {
+      skip(partition, "another reassignment is already moving it");
     } else {
       place(partition, from, new ArrayList<>(from.stream().filter(lost.negate()).toList()), size);
     }

@@ -46,7 +46,7 @@ public final class RepairHistory {
   private final Map<CommitKey, CommitSeen> commits = new LinkedHashMap<>();
   private final Map<CommitKey, GroupCommit> kept = new HashMap<>();
   private final Set<String> abandoned = new HashSet<>();
-  private final Map<String, Set<Set<Integer>>> targets = new HashMap<>();
+
   private final Set<String> accepted = new HashSet<>();
   private final Map<SettingKey, Setting> settings = new LinkedHashMap<>();
   private final Map<String, Moving> moves = new HashMap<>();
@@ -91,9 +91,7 @@ public final class RepairHistory {
       settings.remove(one.key());
     } else if (event instanceof Moving one) {
       moves.put(one.id().toString(), one);
-      targets
-          .computeIfAbsent(one.id().toString(), any -> new HashSet<>())
-          .add(Set.copyOf(one.to()));
+
       report(
           ReplicaMove.planned(one.id(), one.from(), one.to())
               .as(RepairResult.Status.UNVERIFIED, ""),
@@ -117,7 +115,7 @@ public final class RepairHistory {
                 : next);
     if (result.action() == RepairResult.Action.MOVE && result.success()) {
       moves.remove(result.subject());
-      targets.remove(result.subject());
+
     } else if (result.action() == RepairResult.Action.ABANDON) {
       abandoned.add(result.subject());
     }
@@ -190,13 +188,6 @@ public final class RepairHistory {
 
   public boolean abandoned(String transactionalId) {
     return abandoned.contains(transactionalId);
-  }
-
-  /** Whether this tool sent the reassignment in flight, even if it has planned another since. */
-  public boolean sent(PartitionHealth partition) {
-    return targets
-        .getOrDefault(partition.id().toString(), Set.of())
-        .contains(Set.copyOf(partition.target()));
   }
 
   public boolean accepted(String group) {

@@ -77,6 +77,15 @@ public record ReplicaMove(
         RepairResult.Action.MOVE, id.toString(), list(from) + " -> " + list(to));
   }
 
+  /** Whether a result is that of a completed move to fewer replicas. */
+  public static boolean lowered(RepairResult result) {
+    String[] sides = result.change().split(" -> ", -1);
+    return result.action() == RepairResult.Action.MOVE
+        && result.success()
+        && sides.length == 2
+        && sides[1].split(",", -1).length < sides[0].split(",", -1).length;
+  }
+
   private static String list(List<Integer> brokers) {
     return brokers.stream().map(String::valueOf).collect(Collectors.joining(","));
   }

@@ -327,7 +327,7 @@ public final class MoveWorkflow implements Repair {
     if (after.offline()) {
       return Optional.of("it lost its leader");
     }
-    if (move.from().stream()
+    if (before.down().stream()
         .anyMatch(broker -> !move.to().contains(broker) && !after.down().contains(broker))) {
       return Optional.of("a broker that was declared lost is back");
     }

@@ -112,13 +112,7 @@ public final class RepairCheck {
             past);
     unknown.addAll(groups.unknown());
     unknown(unknown, "Committed offsets could not be compared with the logs of", commits.unread());
-    unknown(
-        unknown,
-        "The latest commits are hidden until the high watermark moves in",
-        health.topic(ClusterHealth.OFFSETS).stream()
-            .filter(one -> one.service() == Service.STALLED && !one.belowMinIsr())
-            .map(PartitionHealth::id)
-            .toList());
+
     record(commits.evidence(), unknown);
 
     OpenTransactions open =

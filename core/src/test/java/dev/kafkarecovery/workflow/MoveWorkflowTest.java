@@ -84,7 +84,7 @@ final class MoveWorkflowTest {
             .alive(2, "")
             .isr(1)
             .leader(1)
-            .reassigning(List.of(2), List.of()));
+            .reassigning(List.of(2), List.of(3)));
     MoveWorkflow move = rig.move(false, UNTHROTTLED);
     rig.kafka.copies = true;
     assertThat(apply(move).toString())
@@ -190,5 +190,19 @@ final class MoveWorkflowTest {
     }
     assertThat(rig.cluster.state(ORDERS).reassignment().asOptional())
         .contains(new Reassignment(List.of(2), List.of(3, 4)));
+  }
+
+  @Test
+  void a_reassignment_that_targets_a_lost_broker_keeps_its_live_targets()
+      throws InterruptedException {
+    rig.cluster.put(
+        partition("orders", 0)
+            .dead(4)
+            .alive(1, "0:100")
+            .dead(3)
+            .isr(1)
+            .leader(1)
+            .reassigning(List.of(1), List.of(3)));
+    assertThat(plan(false)).containsExactly("PLANNED orders-0 4,1 -> 1,2");
   }
 }
