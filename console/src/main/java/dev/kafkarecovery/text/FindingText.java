@@ -239,7 +239,7 @@ public record FindingText(Finding finding, Findings all) {
       case HANGING_TRANSACTIONS ->
           "Their end markers are missing, and their producers have finished with them.";
       case OPEN_TRANSACTIONS ->
-          "They are not known to hang. Kafka ends an Ongoing transaction when its producer finishes it or restarts, or at its timeout. Fence it only if its producer is gone.";
+          "They are not known to hang. Kafka ends an Ongoing transaction when its producer finishes it or restarts, or at its timeout. One that no coordinator lists never ends, unless its ID is only hidden from this user. Fence only if the producer is gone.";
       case STUCK_TRANSACTIONAL_IDS ->
           "Their coordinators were set back to a producer epoch that the partitions refuse, so initTransactions() times out. Give these applications a new transactional.id, then abandon the old ones.";
       case REPLICAS_OFFLINE ->

@@ -52,7 +52,9 @@ public final class TransactionsWorkflow implements Repair {
           fence.contains(one.name())
               ? unwritable(one, health)
               : Optional.of(
-                  "it may be live: restart its producer, wait for its timeout, or name it in --fence");
+                  one.needsFencing()
+                      ? "it may be live: restart its producer, wait for its timeout, or name it in --fence"
+                      : "it hangs for good, unless its transactional ID is hidden from this user: if its producer is gone, name it in --fence");
     };
   }
 

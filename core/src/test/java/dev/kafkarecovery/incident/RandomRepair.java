@@ -11,6 +11,7 @@ import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.MovePlanner;
@@ -101,8 +102,7 @@ final class RandomRepair {
               found);
       found =
           apply(
-              new TransactionsWorkflow(
-                  context, found, found.transactions(), Set.of(applications.transactionalId())),
+              new TransactionsWorkflow(context, found, found.transactions(), goneProducers(found)),
               found);
     }
     assertThat(found.finished()).as("left after the repair: %s", found.rows()).isTrue();
@@ -110,6 +110,15 @@ final class RandomRepair {
         .allSatisfy((id, replicas) -> assertThat(replicas).as("%s", id).noneMatch(lost::contains));
     assertThat(admin.settings()).isEqualTo(settings);
     return "repaired %s, %d all-clears".formatted(seen, allClears);
+  }
+
+  /** The application's transactional ID, and its producer ID if the coordinator has lost that. */
+  private Set<String> goneProducers(Findings found) {
+    Set<String> names = new TreeSet<>(Set.of(applications.transactionalId()));
+    found.transactions().stream()
+        .filter(one -> one.verdict() == BlockingTransaction.Verdict.UNLISTED)
+        .forEach(one -> names.add(one.name()));
+    return names;
   }
 
   /** The applications' and internal partitions, and those without a live replica. */
