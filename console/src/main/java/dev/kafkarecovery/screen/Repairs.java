@@ -250,6 +250,7 @@ final class Repairs {
     return new TextScreen.Line(
         FindingText.verdict(last.get().found())
             + FindingText.limit(last.get().findings())
+                .or(() -> Optional.of("Records may still be lost: l shows the report."))
                 .filter(any -> clear)
                 .map(limit -> " " + limit)
                 .orElse(""),

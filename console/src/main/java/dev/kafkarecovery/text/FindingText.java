@@ -94,7 +94,10 @@ public record FindingText(Finding finding, Findings all) {
                   Words.count(rewinds().stream().mapToLong(Rewind::distance).sum(), "offset"));
       case GROUPS_UNCHECKED, UNKNOWN -> "unknown";
       case BELOW_MIN_ISR -> "acks=all writes fail";
-      case HIGH_WATERMARK_BEHIND -> "last records unreadable";
+      case HIGH_WATERMARK_BEHIND ->
+          finding.subjects().stream().anyMatch(id -> id.startsWith(ClusterHealth.OFFSETS))
+              ? "some groups not checked"
+              : "last records unreadable";
       case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS -> "read_committed is blocked";
       case STUCK_TRANSACTIONAL_IDS -> "producers cannot start";
       case REPLICAS_OFFLINE -> "no copy on " + Words.brokers(all.downBrokers());
@@ -235,7 +238,7 @@ public record FindingText(Finding finding, Findings all) {
       case GROUPS_UNCHECKED ->
           "Their positions are not committed offsets. For share groups, compare kafka-share-groups.sh --describe with the lost offsets in the report.";
       case HIGH_WATERMARK_BEHIND ->
-          "Consumers cannot read the last records until the next write, or until another replica joins the ISR. In __consumer_offsets this also hides the latest commits from this check.";
+          "Consumers cannot read the last records until the next write, or until another replica joins the ISR. In __consumer_offsets this also hides the latest commits from this check: keep the groups stored there stopped, because they may need a rewind.";
       case HANGING_TRANSACTIONS ->
           "Their end markers are missing, and their producers have finished with them.";
       case OPEN_TRANSACTIONS ->

@@ -117,6 +117,10 @@ public record RepairReview(
     List<String> remarks = new ArrayList<>();
     OptionalLong bytes = ReplicaMove.bytes(moves);
     OptionalLong throttle = move.request().throttle();
+    if (throttle.isPresent()) {
+      warnings.add(
+          "Keep the throttle above the producers' rate. A lower one can stall the copy, and delay acks=all writes to these partitions.");
+    }
     remarks.add(
         moves.stream().allMatch(one -> one.added().isEmpty())
             ? "No new replica is created, so nothing is copied."

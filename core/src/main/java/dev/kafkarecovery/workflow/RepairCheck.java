@@ -276,7 +276,15 @@ public final class RepairCheck {
       health
           .coordinator(ClusterHealth.OFFSETS, group.name())
           .filter(incident.repairs()::diverged)
-          .ifPresent(one -> setBack.put(group.name(), "may have lost commits in " + one.id()));
+          .ifPresent(
+              one ->
+                  setBack.put(
+                      group.name(),
+                      "may have lost commits in "
+                          + one.id()
+                          + (one.service() == Service.STALLED
+                              ? "; its latest commits cannot be checked yet, so keep it stopped"
+                              : "")));
     }
     for (PartitionHealth coordinator : coordinators) {
       if (!groups.complete() || coordinator.service() == Service.STALLED) {
