@@ -91,11 +91,17 @@ final class MetadataReader {
     List<Found> found = found(metadata, targets);
     Observed<Map<TopicPartition, DescribeTopicPartitionsResponsePartition>> eligible =
         eligible(topics(found.stream().map(Found::id).toList()));
+    // Before Kafka 4.0, only its replicas show that a broker is down.
+    for (MetadataResponseTopic topic : metadata.topics()) {
+      for (MetadataResponsePartition partition : topic.partitions()) {
+        for (int id : partition.replicaNodes()) {
+          brokers.computeIfAbsent(id, missing -> new Broker(missing, "", 0, "", absent));
+        }
+      }
+    }
     List<PartitionState> partitions = new ArrayList<>();
     for (Found one : found) {
-      for (int id : one.metadata().replicaNodes()) {
-        brokers.computeIfAbsent(id, missing -> new Broker(missing, "", 0, "", absent));
-      }
+
       partitions.add(partition(one, brokers, eligible));
     }
     partitions.sort(Comparator.comparing(PartitionState::id));

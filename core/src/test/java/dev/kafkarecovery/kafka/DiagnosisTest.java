@@ -177,7 +177,7 @@ final class DiagnosisTest {
     advertised.put(1, listen(broker(() -> Errors.NONE)));
     advertised.put(2, listen(FakePort.RESETS));
     ClusterSnapshot seen = snapshot(advertised.get(1));
-    assertThat(seen.brokers()).extracting(Broker::serving).containsExactly(true, false);
+    assertThat(seen.brokers()).extracting(Broker::serving).containsExactly(true, false, false);
     assertThat(seen.broker(2).orElseThrow().unreachable().orElseThrow().leads())
         .containsExactly(new TopicPartition("foo", 1), new TopicPartition("foo", 2));
   }
