@@ -60,23 +60,45 @@ final class HistoryReader {
   private final List<Line> lines = new ArrayList<>();
   private Optional<String> fault = Optional.empty();
 
-  private HistoryReader(Path journal, String clusterId) {
+  private long size = -1;
+  private int parsed;
+
+  HistoryReader(Path journal, String clusterId) {
     this.journal = journal;
     this.clusterId = clusterId;
   }
 
   /**
+   * Parses the lines that were appended since the last call, and gives all.
+   *
    * @param unread told of the first thing in the journal that is left out
    */
-  static List<Line> read(Path journal, String clusterId, Consumer<String> unread) {
-    HistoryReader reader = new HistoryReader(journal, clusterId);
-    try {
-      FileContent.of(journal, FileKind.JOURNAL).forEachLine(reader::takeLine);
-    } catch (FileException e) {
-      unread.accept(String.valueOf(e.getMessage()));
+  List<Line> read(Consumer<String> unread) {
+    long now = journal.toFile().length();
+    if (now != size) {
+      // An incomplete line may have been completed since.
+      if (now < size || fault.isPresent()) {
+        runs.clear();
+        lines.clear();
+        fault = Optional.empty();
+        parsed = 0;
+      }
+      try {
+        FileContent.of(journal, FileKind.JOURNAL)
+            .forEachLine(
+                (text, number) -> {
+                  if (number > parsed) {
+                    takeLine(text, number);
+                    parsed = number;
+                  }
+                });
+        size = now;
+      } catch (FileException e) {
+        unread.accept(String.valueOf(e.getMessage()));
+      }
     }
-    reader.fault.ifPresent(unread);
-    return reader.lines;
+    fault.ifPresent(unread);
+    return lines;
   }
 
   private void takeLine(String text, int number) {

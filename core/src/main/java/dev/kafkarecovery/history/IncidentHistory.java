@@ -12,7 +12,6 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -39,6 +38,7 @@ public final class IncidentHistory {
   private final Set<String> journals = new LinkedHashSet<>();
   private Instant first = Instant.MAX;
   private Instant last = Instant.EPOCH;
+  private int saves;
 
   private IncidentHistory(String clusterId, List<String> unread, RepairHistory repairs) {
     this.repairs = repairs;
@@ -47,12 +47,7 @@ public final class IncidentHistory {
     this.unread = new ArrayList<>(unread);
   }
 
-  /** Reads journals of any release. What cannot be read is named in the report. */
-  public static IncidentHistory read(List<Path> journals, String clusterId) {
-    List<String> unread = new ArrayList<>();
-    List<HistoryReader.Line> lines = new ArrayList<>();
-    journals.forEach(journal -> lines.addAll(HistoryReader.read(journal, clusterId, unread::add)));
-    lines.sort(Comparator.comparing(HistoryReader.Line::at));
+  static IncidentHistory of(List<HistoryReader.Line> lines, String clusterId, List<String> unread) {
 
     IncidentHistory history = new IncidentHistory(clusterId, unread, new RepairHistory());
     for (HistoryReader.Line line : lines) {
@@ -94,6 +89,7 @@ public final class IncidentHistory {
       if (event instanceof IncidentEvent.Repairs repair) {
         repairs.take(repair.event(), line.at(), line.by());
       } else if (event instanceof IncidentEvent.Saved saved) {
+        saves++;
         repairs.salvaged(
             saved.span().partition(), saved.span().fromOffset(), saved.span().toOffset());
       }
@@ -137,6 +133,11 @@ public final class IncidentHistory {
     return outages.keySet().stream()
         .filter(id -> current(id).orElseThrow().state().open())
         .toList();
+  }
+
+  /** Changes whenever records are salvaged. */
+  public int saves() {
+    return saves;
   }
 
   public SalvageLedger salvage() {

@@ -16,6 +16,7 @@ import dev.kafkarecovery.history.IncidentEvent.Offline;
 import dev.kafkarecovery.history.IncidentEvent.Settled;
 import dev.kafkarecovery.history.IncidentHistory;
 import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.history.ParsedJournals;
 import dev.kafkarecovery.plan.ResultCode;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,6 +39,7 @@ import java.util.concurrent.ConcurrentHashMap;
 public final class IncidentLog {
   private final JournalStore journals;
   private final String clusterId;
+  private final ParsedJournals parsed;
 
   /** When this process first saw each partition's latest outage. */
   private final Map<TopicPartition, Offline> firstSeen = new ConcurrentHashMap<>();
@@ -48,6 +50,7 @@ public final class IncidentLog {
   public IncidentLog(JournalStore journals, String clusterId) {
     this.journals = journals;
     this.clusterId = clusterId;
+    parsed = new ParsedJournals(clusterId);
   }
 
   String clusterId() {
@@ -112,17 +115,17 @@ public final class IncidentLog {
 
   /** The latest incident, by the journals alone. */
   public IncidentHistory history() {
-    return IncidentHistory.read(journals().recent(), clusterId);
+    return parsed.history(journals().recent());
   }
 
   /** The report by the journals alone; empty if they record no incident. */
   public Optional<IncidentReport> report() {
-    return IncidentHistory.read(journals().recent(), clusterId).report();
+    return history().report();
   }
 
   /** The same after recording which other partitions are offline now, and which are no longer. */
   synchronized Optional<IncidentReport> catchUp(Cluster cluster, Duration timeLimit) {
-    IncidentHistory history = IncidentHistory.read(journals().recent(), clusterId);
+    IncidentHistory history = history();
     try {
       List<IncidentEvent> news = news(history, cluster, timeLimit);
       record(news);

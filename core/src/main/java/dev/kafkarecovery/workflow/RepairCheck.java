@@ -45,8 +45,7 @@ public final class RepairCheck {
   private static final int NAMES_IN_JOURNAL = 100;
 
   private final RecoveryContext context;
-  private Map<Path, Long> journalSizes = Map.of();
-  private @Nullable IncidentHistory history;
+  private int saves;
   private @Nullable SalvagedEvidence salvaged;
 
   public RepairCheck(RecoveryContext context) {
@@ -84,7 +83,7 @@ public final class RepairCheck {
           "another cluster now answers at this address: " + health.cluster().clusterId());
     }
     // After the cluster, so that the journal has every election that the cluster shows.
-    IncidentHistory incident = history();
+    IncidentHistory incident = context.log().history();
     RepairHistory past = incident.repairs();
     List<String> unknown = new ArrayList<>(health.unknown());
     unknown(
@@ -179,21 +178,9 @@ public final class RepairCheck {
     return found;
   }
 
-  /** Read again only if a journal has grown. */
-  private IncidentHistory history() {
-    Map<Path, Long> sizes =
-        context.log().journals().recent().stream()
-            .collect(Collectors.toMap(file -> file, file -> file.toFile().length()));
-    if (history == null || !sizes.equals(journalSizes)) {
-      journalSizes = sizes;
-      salvaged = null;
-      history = context.log().history();
-    }
-    return history;
-  }
-
   private SalvagedEvidence salvaged(IncidentHistory incident) {
-    if (salvaged == null) {
+    if (salvaged == null || saves != incident.saves()) {
+      saves = incident.saves();
       salvaged = new SalvagedEvidence(incident.salvage().directories());
     }
     return salvaged;

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.EndTransactionMarker;
@@ -128,5 +129,25 @@ final class SalvagedRecordsTest {
                     directory.resolve("broker-2/payments-3/00000000000000000000.log")),
                 log.bytesFrom(0)))
         .isEqualTo(-1);
+  }
+
+  @Test
+  void salvaged_commits_are_the_highest_of_each_group_without_tombstones() throws Exception {
+    // Key version 1, group "g", topic "t", partition 7. Value version 3, then the offset.
+    byte[] key = {0, 1, 0, 1, 'g', 0, 1, 't', 0, 0, 0, 7};
+    byte[] groupMetadata = {0, 2, 0, 1, 'g'};
+    logs.log(P, 2)
+        .batch(
+            MemoryRecords.withRecords(
+                0L,
+                Compression.NONE,
+                1,
+                new SimpleRecord(groupMetadata, new byte[12]),
+                new SimpleRecord(key, null),
+                new SimpleRecord(key, new byte[] {0, 3, 0, 0, 0, 0, 0, 0, 0, 90}),
+                new SimpleRecord(key, new byte[] {0, 3, 0, 0, 0, 0, 0, 0, 0, 60})));
+    save(0, 2);
+    assertThat(new SalvagedEvidence(List.of(directory)).commits(P))
+        .isEqualTo(Map.of("g", Map.of(new TopicPartition("t", 7), 90L)));
   }
 }

@@ -142,4 +142,21 @@ final class IncidentLogTest {
 
     assertElectedWithLossOf30();
   }
+
+  @Test
+  void a_journal_that_is_read_while_it_is_written_gives_the_same_report() throws Exception {
+    elect("a", Optional.empty());
+    Path journal = store().recent().get(0);
+    String whole = Files.readString(journal);
+    IncidentLog reader = context(Optional.empty()).log();
+    int end = 0;
+    for (String line : whole.lines().toList()) {
+      end += line.length() + 1;
+      for (int length : line.contains("settled") ? List.of(end - 9, end - 1, end) : List.of(end)) {
+        Files.writeString(journal, whole.substring(0, length));
+        assertThat(reader.report()).isEqualTo(context(Optional.empty()).log().report());
+      }
+    }
+    assertThat(reader.report().orElseThrow().recoveredAt()).isPresent();
+  }
 }
