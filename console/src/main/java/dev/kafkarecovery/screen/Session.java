@@ -228,7 +228,7 @@ final class Session {
             : changes.running()
                 ? Optional.of(
                     repairs.running()
-                        ? "A repair is running. If you quit, nothing new is sent. Kafka continues the moves under way, and temporary settings stay until you come back. Quit?"
+                        ? "A repair is running. If you quit, nothing new is sent. Kafka continues the copies under way. The remaining moves and temporary settings wait until you come back. Quit?"
                         : "Records are being saved or restored. If you quit, that stops, and you can continue later. Quit?")
                 : incident.hasUnsavedChoices()
                     ? Optional.of("Quit without saving your overrides and notes?")

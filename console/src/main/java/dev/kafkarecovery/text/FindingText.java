@@ -8,6 +8,7 @@ import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Finding.Kind;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.workflow.HighWatermarks;
 import dev.kafkarecovery.workflow.TransactionsWorkflow;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -102,7 +103,12 @@ public record FindingText(Finding finding, Findings all) {
       case STUCK_TRANSACTIONAL_IDS -> "producers cannot start";
       case REPLICAS_OFFLINE -> "no copy on " + Words.brokers(all.downBrokers());
       case NOT_RESTORED -> "missing from their topics";
-      case TEMPORARY_SETTINGS -> lowered() ? "min ISR is lowered" : "replication is throttled";
+      case TEMPORARY_SETTINGS ->
+          !lowered()
+              ? "replication is throttled"
+              : all.settings().stream().allMatch(one -> one.key().isMinIsr())
+                  ? "min ISR is lowered"
+                  : "min ISR lowered, throttled";
       case GROUPS_SET_BACK -> "may read records again";
       case GROUPS_MOVED_ON -> "may have skipped records";
     };
@@ -124,7 +130,8 @@ public record FindingText(Finding finding, Findings all) {
               : waits() ? "rewind, after the move" : "rewind offsets";
       case GROUPS_UNCERTAIN -> "rewind or keep";
       case GROUPS_UNCHECKED -> "check by hand, accept";
-      case HIGH_WATERMARK_BEHIND -> waits() ? "wait for a write" : "move replicas";
+      case HIGH_WATERMARK_BEHIND ->
+          waits() ? "wait for a write" : advances() ? "advance" : "move replicas";
       case HANGING_TRANSACTIONS -> waits() ? "abort, after the move" : "abort";
       case OPEN_TRANSACTIONS ->
           fenceable().isEmpty()
@@ -283,7 +290,13 @@ public record FindingText(Finding finding, Findings all) {
                   + finding.subjects().stream()
                       .map(id -> " --abandon=" + Words.shell(id))
                       .collect(Collectors.joining());
-          case HIGH_WATERMARK_BEHIND -> waits() ? "check" : move();
+          case HIGH_WATERMARK_BEHIND ->
+              waits()
+                  ? "check"
+                  : advances()
+                      ? "min-isr"
+                          + topics().stream().collect(Collectors.joining(",", " --topic=", ""))
+                      : move();
           case COORDINATOR_UNAVAILABLE, UNKNOWN -> "check";
           case OFFLINE, NOT_RESTORED, GROUPS_SET_BACK, GROUPS_MOVED_ON -> "";
         };
@@ -320,12 +333,27 @@ public record FindingText(Finding finding, Findings all) {
 
   /** Whether this tool's reassignments cover all its partitions. */
   public boolean moving() {
+    List<Integer> live =
+        all.health().cluster().brokers().stream().filter(Broker::live).map(Broker::id).toList();
     return partitions().stream()
         .allMatch(
             one ->
-                one.reassignment().inFlight()
-                    && all.history().move(one.id()).isPresent()
-                    && Collections.disjoint(one.target(), one.down()));
+                (one.reassignment().inFlight()
+                        && all.history().move(one.id()).isPresent()
+                        && Collections.disjoint(one.target(), one.down()))
+                    || all.history()
+                        .partlySent(one)
+                        .filter(move -> live.containsAll(move.to()))
+                        .isPresent());
+  }
+
+  /** Whether a high watermark of this finding can be advanced without a move. */
+  public boolean advances() {
+    return partitions().stream().anyMatch(one -> HighWatermarks.worthTrying(one, all.history()));
+  }
+
+  public List<String> topics() {
+    return partitions().stream().map(one -> one.id().topic()).distinct().toList();
   }
 
   public boolean tooFewReplicas() {

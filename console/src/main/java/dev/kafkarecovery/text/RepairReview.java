@@ -100,7 +100,11 @@ public record RepairReview(
     }
     List<String> replaced =
         moves.stream()
-            .filter(one -> !one.resumed() && one.partition().reassignment().inFlight())
+            .filter(
+                one ->
+                    !one.resumed()
+                        && one.partition().reassignment().inFlight()
+                        && !one.partlySent(one.partition()))
             .map(one -> one.id().toString())
             .toList();
     if (!replaced.isEmpty()) {
@@ -131,6 +135,10 @@ public record RepairReview(
                         ? "throttled to %s/s per broker until it completes"
                             .formatted(Words.size(throttle.getAsLong()))
                         : "without a new throttle"));
+    if (moves.stream().anyMatch(one -> one.firstStep().isPresent())) {
+      remarks.add(
+          "Blocked partitions first get only the replicas that min ISR needs, so writes resume sooner. Keep this running for the rest, or run it again later.");
+    }
     long resumed = moves.stream().filter(ReplicaMove::resumed).count();
     if (resumed > 0) {
       remarks.add(
@@ -152,14 +160,30 @@ public record RepairReview(
   }
 
   public static RepairReview of(MinIsrWorkflow lower) {
+    List<String> remarks = new ArrayList<>();
+    if (lower.advanced() > 0) {
+      remarks.add(
+          "Consumers cannot read the last records of %s. To advance the high watermark there, the last two replicas of the assignment are swapped and swapped back. No record is written or copied."
+              .formatted(Words.count(lower.advanced(), "partition")));
+      if (lower.lowered() == 0) {
+        return new RepairReview(
+            lower,
+            "Advance " + Words.count(lower.advanced(), "high watermark"),
+            List.of(),
+            remarks);
+      }
+    }
+    remarks.add(
+        0,
+        "Previous values are journalled. They are restored when a move completes, or on request once the replicas have caught up.");
+
     return new RepairReview(
         lower,
-        "Lower min.insync.replicas of " + Words.count(lower.planned(), "topic"),
+        "Lower min.insync.replicas of " + Words.count(lower.lowered(), "topic"),
         List.of(
             "Writes are then acknowledged with fewer copies. With a minimum of 1, losing one more broker loses acknowledged records.",
             "Kafka forgets the eligible leader replicas (ELR) of these topics. Rewind groups and abort hanging transactions before producers resume."),
-        List.of(
-            "The previous values are journalled. They are restored when a move completes, or on request once the replicas have caught up."));
+        remarks);
   }
 
   public static RepairReview of(SettingsWorkflow restore) {
@@ -202,7 +226,9 @@ public record RepairReview(
     if (rewinds.isEmpty()) {
       return new RepairReview(
           offsets,
-          offsets.planned() > 0 ? "Keep these positions" : "Rewind groups",
+          offsets.planned() > 0
+              ? "Keep " + Words.count(offsets.planned(), "position")
+              : "Rewind groups",
           warnings,
           List.of());
     }
@@ -227,7 +253,8 @@ public record RepairReview(
         "An abort cannot be undone. If a transaction had been committed, read_committed consumers never see its records in these partitions, but do see those in others.");
     return new RepairReview(
         transactions,
-        "Abort " + Words.count(transactions.count(), "transaction"),
+        (transactions.mayBeLive() ? "Fence and abort " : "Abort ")
+            + Words.count(transactions.count(), "transaction"),
         warnings,
         List.of(
             "Consumers can then read on. Left open, these records would become part of their producer's next commit."));

@@ -97,7 +97,8 @@ public final class RepairText {
       case MOVE -> "Replica moves";
       case SET -> "Temporary settings";
       case RESTORE_SETTING -> "Settings restored";
-      case REWIND -> "Offset rewinds";
+      case ADVANCE -> "High watermarks advanced";
+      case REWIND -> "Offset rewinds, by partition";
       case KEEP -> "Positions kept";
       case ABORT -> "Aborts, by partition";
       case ABANDON -> "Transactional IDs abandoned";

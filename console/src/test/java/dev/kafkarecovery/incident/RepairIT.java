@@ -83,6 +83,7 @@ final class RepairIT {
       tools.elect();
       if (scenario == Scenario.PRODUCTION) {
         killed.run("min-isr");
+        assertThat(tools.check(1)).doesNotContain("HIGH_WATERMARK_BEHIND", "BELOW_MIN_ISR");
       }
       // In production this works only with the lowered minimum.
       truth.resumeApplications();

@@ -88,7 +88,7 @@ public final class MovePlanner {
     MovePlanner planner = new MovePlanner(health, disks, request);
     health.where(one -> !request.internalOnly() || one.id().internal()).stream()
         .sorted(Comparator.comparing(ReplicaMove::urgency))
-        .forEach(one -> planner.take(one, history.move(one.id())));
+        .forEach(one -> planner.take(one, history));
     Set<Integer> unmeasured = new TreeSet<>();
     planner.moves.forEach(move -> unmeasured.addAll(move.added()));
     unmeasured.removeAll(planner.room.keySet());
@@ -130,7 +130,8 @@ public final class MovePlanner {
     }
   }
 
-  private void take(PartitionHealth partition, Optional<RepairEvent.Moving> journalled) {
+  private void take(PartitionHealth partition, RepairHistory history) {
+    Optional<RepairEvent.Moving> journalled = history.move(partition.id());
     if (partition.down().isEmpty() && journalled.isEmpty()) {
       return;
     }
@@ -152,6 +153,11 @@ public final class MovePlanner {
           new ReplicaMove(partition, own.get().from(), own.get().to(), size, /* resumed= */ true));
       return;
     }
+    Optional<RepairEvent.Moving> begun =
+        history.partlySent(partition).filter(move -> move.to().stream().noneMatch(lost));
+    if (begun.isPresent() && continued(partition, begun.get(), size)) {
+      return;
+    }
     if (partition.replicas().stream().noneMatch(lost)) {
       return;
     }
@@ -166,6 +172,32 @@ public final class MovePlanner {
     }
   }
 
+  /** Plans the rest of a partly sent move, if its remaining targets can still take it. */
+  private boolean continued(PartitionHealth partition, RepairEvent.Moving move, OptionalLong size) {
+    List<Integer> rest =
+        move.to().stream().filter(id -> !partition.replicas().contains(id)).toList();
+    if (partition.offline()
+        || !targets.containsAll(rest)
+        || !rest.stream().allMatch(id -> fits(id, size) && !health.silent().contains(id))) {
+      return false;
+    }
+    rest.forEach(broker -> occupy(broker, size));
+    moves.add(new ReplicaMove(partition, move.from(), move.to(), size, /* resumed= */ false));
+    return true;
+  }
+
+  private boolean fits(int broker, OptionalLong size) {
+    return size.orElse(0)
+        <= Math.min(
+            room.getOrDefault(broker, Long.MAX_VALUE),
+            largestLog.getOrDefault(broker, Long.MAX_VALUE));
+  }
+
+  private void occupy(int broker, OptionalLong size) {
+    load.merge(broker, 1, Integer::sum);
+    reserve(broker, size.orElse(0));
+  }
+
   private void place(
       PartitionHealth partition, List<Integer> from, List<Integer> to, OptionalLong size) {
     List<Integer> free = new ArrayList<>(targets);
@@ -177,12 +209,7 @@ public final class MovePlanner {
     }
     // A broker that is silent or full is no reason to keep fewer replicas.
     boolean silent = free.removeAll(health.silent());
-    free.removeIf(
-        broker ->
-            size.orElse(0)
-                > Math.min(
-                    room.getOrDefault(broker, Long.MAX_VALUE),
-                    largestLog.getOrDefault(broker, Long.MAX_VALUE)));
+    free.removeIf(broker -> !fits(broker, size));
     if (to.size() + free.size() < factor) {
       skip(
           partition,
@@ -202,8 +229,7 @@ public final class MovePlanner {
                   .thenComparing(broker -> broker));
       free.remove(next);
       to.add(next);
-      load.merge(next, 1, Integer::sum);
-      reserve(next, size.orElse(0));
+      occupy(next, size);
     }
     List<Integer> before =
         ReplicaMove.cancelsFirst(partition, to)

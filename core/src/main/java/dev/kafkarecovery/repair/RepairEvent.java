@@ -6,6 +6,8 @@ import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Divergence;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -22,6 +24,7 @@ import java.util.Set;
   @JsonSubTypes.Type(name = "setting", value = RepairEvent.Setting.class),
   @JsonSubTypes.Type(name = "setting-closed", value = RepairEvent.SettingClosed.class),
   @JsonSubTypes.Type(name = "moving", value = RepairEvent.Moving.class),
+  @JsonSubTypes.Type(name = "swapping", value = RepairEvent.Swapping.class),
   @JsonSubTypes.Type(name = "result", value = RepairEvent.Reported.class),
   @JsonSubTypes.Type(name = "checked", value = RepairEvent.Checked.class)
 })
@@ -81,6 +84,15 @@ public sealed interface RepairEvent {
 
   /** A reassignment of this tool, written before it is sent. */
   record Moving(TopicPartition id, List<Integer> from, List<Integer> to) implements RepairEvent {}
+
+  /** The last two replicas of this assignment are about to be swapped for a moment. */
+  record Swapping(TopicPartition id, List<Integer> before) implements RepairEvent {
+    public List<Integer> swapped() {
+      List<Integer> order = new ArrayList<>(before);
+      Collections.swap(order, order.size() - 2, order.size() - 1);
+      return order;
+    }
+  }
 
   /** Replaces an earlier result for the same subject and change. */
   record Reported(RepairResult result) implements RepairEvent {}

@@ -51,6 +51,7 @@ public final class RepairHistory {
   private final Map<SettingKey, Setting> settings = new LinkedHashMap<>();
   private final Map<String, Moving> moves = new HashMap<>();
   private final Map<RepairResult, Entry> results = new LinkedHashMap<>();
+  private final Map<String, RepairEvent.Swapping> swaps = new HashMap<>();
   private Optional<LastCheck> lastCheck = Optional.empty();
 
   public void take(RepairEvent event, Instant at, String by) {
@@ -97,6 +98,8 @@ public final class RepairHistory {
               .as(RepairResult.Status.UNVERIFIED, ""),
           at,
           by);
+    } else if (event instanceof RepairEvent.Swapping one) {
+      swaps.put(one.id().toString(), one);
     } else if (event instanceof RepairEvent.Reported one) {
       report(one.result(), at, by);
     } else if (event instanceof RepairEvent.Checked one) {
@@ -116,6 +119,9 @@ public final class RepairHistory {
     if (result.action() == RepairResult.Action.MOVE && result.success()) {
       moves.remove(result.subject());
 
+    } else if (result.action() == RepairResult.Action.ADVANCE
+        && result.status() != RepairResult.Status.UNVERIFIED) {
+      swaps.remove(result.subject());
     } else if (result.action() == RepairResult.Action.ABANDON) {
       abandoned.add(result.subject());
     }
@@ -202,6 +208,28 @@ public final class RepairHistory {
   /** The reassignment that this tool began, if it was not seen to complete. */
   public Optional<Moving> move(TopicPartition id) {
     return moves.isEmpty() ? Optional.empty() : Optional.ofNullable(moves.get(id.toString()));
+  }
+
+  /** The same if only its first step was sent, and the brokers that it leaves are still down. */
+  public Optional<Moving> partlySent(PartitionHealth partition) {
+    return move(partition.id())
+        .filter(move -> ReplicaMove.partlySent(partition, move.from(), move.to()))
+        .filter(
+            move ->
+                partition.replicas().stream()
+                    .allMatch(id -> move.to().contains(id) || partition.down().contains(id)));
+  }
+
+  /** The swap of two replicas that was not seen to be undone, unless they have changed since. */
+  public Optional<RepairEvent.Swapping> swap(PartitionHealth partition) {
+    return Optional.ofNullable(swaps.get(partition.id().toString()))
+        .filter(one -> List.of(one.before(), one.swapped()).contains(partition.replicas()));
+  }
+
+  /** Whether the last attempt at this change failed. */
+  public boolean failed(RepairResult planned) {
+    Entry last = results.get(planned);
+    return last != null && last.result().status() == RepairResult.Status.FAILED;
   }
 
   public List<Entry> results() {

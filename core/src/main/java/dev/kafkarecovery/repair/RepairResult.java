@@ -14,6 +14,7 @@ public record RepairResult(
     MOVE,
     SET,
     RESTORE_SETTING,
+    ADVANCE,
     REWIND,
     KEEP,
     ABORT,

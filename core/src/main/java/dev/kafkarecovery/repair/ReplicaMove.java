@@ -2,8 +2,11 @@ package dev.kafkarecovery.repair;
 
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
 
@@ -51,6 +54,46 @@ public record ReplicaMove(
         && !to.containsAll(partition.reassignment().adding());
   }
 
+  /**
+   * An assignment to send before {@link #to}, with only as many new replicas as the minimum ISR
+   * needs. Lost brokers keep the other places, so an interrupted move keeps its replication factor.
+   * Empty if that would not unblock the partition sooner.
+   */
+  public Optional<List<Integer>> firstStep() {
+    if (resumed || !partition.belowMinIsr() || to.size() != from.size()) {
+      return Optional.empty();
+    }
+    List<Integer> step = new ArrayList<>(to.stream().filter(from::contains).toList());
+    long needed =
+        partition.minIsr().orElseThrow()
+            - step.stream().filter(id -> !partition.down().contains(id)).count();
+    List<Integer> added = new ArrayList<>(added());
+    if (needed <= 0 || needed >= added.size()) {
+      return Optional.empty();
+    }
+    // Spreads the first copies over the target brokers, in the same way in every run.
+    Collections.rotate(added, id().topic().hashCode() + id().partition());
+    added.stream().limit(needed).forEach(step::add);
+    from.stream().filter(id -> !to.contains(id)).limit(added.size() - needed).forEach(step::add);
+    boolean untouched = !partition.reassignment().inFlight() && partition.replicas().equals(from);
+    return untouched || partition.target().equals(step) ? Optional.of(step) : Optional.empty();
+  }
+
+  /** Whether a partition has some of the new replicas of this move, and no other change. */
+  public boolean partlySent(PartitionHealth now) {
+    return now.topicId().equals(partition.topicId()) && partlySent(now, from, to);
+  }
+
+  static boolean partlySent(PartitionHealth now, List<Integer> from, List<Integer> to) {
+    List<Integer> target = now.target();
+    return !now.replicas().containsAll(to)
+        && !from.containsAll(target)
+        && target.size() >= to.size()
+        && Collections.disjoint(now.reassignment().removing(), to)
+        && now.replicas().stream().allMatch(id -> from.contains(id) || to.contains(id))
+        && to.stream().filter(from::contains).allMatch(target::contains);
+  }
+
   public boolean lowersReplicationFactor() {
     return to.size() < from.size();
   }
@@ -59,7 +102,7 @@ public record ReplicaMove(
   public static OptionalLong bytes(Collection<ReplicaMove> moves) {
     long sum = 0;
     for (ReplicaMove move : moves) {
-      int copies = move.added().size();
+      long copies = move.added().stream().filter(id -> !move.partition.isr().contains(id)).count();
       if (copies > 0 && move.size.isEmpty()) {
         return OptionalLong.empty();
       }

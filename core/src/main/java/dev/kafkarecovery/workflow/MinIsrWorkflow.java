@@ -3,6 +3,7 @@ package dev.kafkarecovery.workflow;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.RepairResult;
 import java.util.ArrayList;
@@ -12,14 +13,20 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
 
-/** Lowers the minimum ISR of topics that refuse writes, no further than needed. */
+/**
+ * Lowers the minimum ISR of topics that refuse writes, no further than needed, and advances the
+ * high watermarks that it held back.
+ */
 public final class MinIsrWorkflow implements Repair {
   private final RecoveryContext context;
   private final Map<String, Integer> lowered = new TreeMap<>();
+  private final Set<TopicPartition> behind = new TreeSet<>();
   private final List<RepairResult> changes = new ArrayList<>();
 
   public MinIsrWorkflow(RecoveryContext context, Findings findings, Predicate<String> topics) {
@@ -37,6 +44,24 @@ public final class MinIsrWorkflow implements Repair {
             lowered.put(topic, value);
           }
         });
+    health
+        .where(
+            one ->
+                topics.test(one.id().topic())
+                    && (!one.belowMinIsr() || lowered.containsKey(one.id().topic()))
+                    && (HighWatermarks.stuck(one) || findings.history().swap(one).isPresent()))
+        .forEach(one -> behind.add(one.id()));
+    behind.forEach(id -> changes.add(HighWatermarks.planned(id)));
+  }
+
+  /** How many topics would get a lower minimum. */
+  public int lowered() {
+    return lowered.size();
+  }
+
+  /** How many high watermarks would be advanced. */
+  public int advanced() {
+    return behind.size();
   }
 
   private static RepairResult change(String topic, int value) {
@@ -50,7 +75,7 @@ public final class MinIsrWorkflow implements Repair {
 
   @Override
   public Optional<String> consent() {
-    return Optional.of("min-isr " + lowered.size());
+    return lowered.isEmpty() ? Optional.empty() : Optional.of("min-isr " + lowered.size());
   }
 
   @Override
@@ -83,6 +108,9 @@ public final class MinIsrWorkflow implements Repair {
               });
           if (!stop.getAsBoolean()) {
             TemporarySettings.set(run, wanted, before);
+          }
+          if (!stop.getAsBoolean() && !behind.isEmpty()) {
+            new HighWatermarks(run).advance(behind);
           }
         });
   }

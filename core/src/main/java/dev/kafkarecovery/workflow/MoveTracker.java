@@ -17,6 +17,7 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -33,7 +34,11 @@ final class MoveTracker {
 
   private record Sample(long nanoTime, long bytesLeft) {}
 
+  /** A number that changes as a broker copies blocked partitions, and when it last did. */
+  private record Copying(long mark, long since) {}
+
   private final RepairRun run;
+  private final Map<Integer, Copying> copies = new HashMap<>();
   private final BooleanSupplier stop;
   private final Duration patience;
   private final Set<ReplicaMove> unsent;
@@ -69,10 +74,24 @@ final class MoveTracker {
     inFlight.forEach(move -> open.put(move.id(), move));
   }
 
-  /** Waits while partitions that were blocked still are, and get on. */
+  boolean follows(ReplicaMove move) {
+    return open.containsKey(move.id());
+  }
+
+  void forget(Set<ReplicaMove> moves) {
+    moves.forEach(move -> open.remove(move.id()));
+  }
+
+  /** Waits while partitions are blocked, unless one of their target brokers makes no progress. */
   void awaitWritable() throws InterruptedException {
     blocked = open.values().stream().anyMatch(move -> move.partition().belowMinIsr());
-    waitWhile(() -> blocked, patience);
+    copies.clear();
+    waitWhile(
+        () ->
+            blocked
+                && copies.values().stream()
+                    .allMatch(one -> System.nanoTime() - one.since() < patience.toNanos()),
+        patience);
   }
 
   void awaitAll() throws InterruptedException {
@@ -127,11 +146,16 @@ final class MoveTracker {
       disks = run.cluster().disks(now, open.keySet(), run.limit());
       sizesRead = System.nanoTime();
     }
+    watchBlocked(now);
     measure(now, measured);
   }
 
   private Optional<RepairResult> outcome(ReplicaMove move, ClusterHealth health) {
     PartitionHealth now = health.partitions().get(move.id());
+    if (now != null && move.partlySent(now)) {
+      divergedSince.remove(move.id());
+      return Optional.empty();
+    }
     if (now == null || !Set.copyOf(now.target()).equals(Set.copyOf(move.to()))) {
       // The metadata lags behind the controller.
       boolean lasting =
@@ -170,16 +194,37 @@ final class MoveTracker {
                             .formatted(broker)));
   }
 
+  private void watchBlocked(ClusterHealth health) {
+    Map<Integer, Long> marks = new HashMap<>();
+    blocked = false;
+    for (ReplicaMove move : open.values()) {
+      PartitionHealth now = health.partition(move.id()).orElse(move.partition());
+      if (move.partition().belowMinIsr()
+          && !now.satisfies(move.partition().minIsr().orElseThrow())) {
+        blocked = true;
+        for (int broker : move.added()) {
+          if (now.replicas().contains(broker) && !now.isr().contains(broker)) {
+            marks.merge(broker, 2 + size(broker, move.id()).orElse(-1L), Long::sum);
+          }
+        }
+      }
+    }
+    copies
+        .entrySet()
+        .removeIf(one -> !Objects.equals(marks.get(one.getKey()), one.getValue().mark()));
+    marks.forEach(
+        (broker, mark) -> copies.putIfAbsent(broker, new Copying(mark, System.nanoTime())));
+  }
+
   private void measure(ClusterHealth health, boolean measured) {
     OptionalLong waiting = ReplicaMove.bytes(unsent);
     boolean known = waiting.isPresent();
     long left = waiting.orElse(0);
-    blocked = false;
+
     activity = done;
     for (ReplicaMove move : open.values()) {
       PartitionHealth now = health.partition(move.id()).orElse(move.partition());
-      blocked |=
-          move.partition().belowMinIsr() && !now.satisfies(move.partition().minIsr().orElseThrow());
+
       activity = 31 * activity + now.isr().size();
       for (int broker : move.to()) {
         if (!now.isr().contains(broker)) {

@@ -1,17 +1,12 @@
 package dev.kafkarecovery.workflow;
 
-import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.PartitionHealth;
-import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.execute.Reassignments;
 import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.MovePlanner;
-import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
 import dev.kafkarecovery.repair.ReplicaMove;
@@ -19,10 +14,8 @@ import dev.kafkarecovery.repair.ReplicaMove.Urgency;
 import dev.kafkarecovery.repair.Throttle;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
@@ -193,7 +186,12 @@ public final class MoveWorkflow implements Repair {
     MoveTracker moves = new MoveTracker(run, plan.moves(), stop);
     tracker = Optional.of(moves);
     CollectWorkflow collect = new CollectWorkflow(context);
+    MoveSender sender = new MoveSender(run);
     for (Urgency urgency : Urgency.values()) {
+      if (urgency == Urgency.OTHER) {
+        moves.forget(sender.complete(moves::follows, stop));
+      }
+
       List<ReplicaMove> wave =
           plan.moves().stream()
               .filter(move -> ReplicaMove.urgency(move.partition()) == urgency)
@@ -210,7 +208,7 @@ public final class MoveWorkflow implements Repair {
       Map<TopicPartition, String> unsaved =
           toSave.isEmpty() ? Map.of() : collect.saveMissing(toSave, stop);
       if (!stop.getAsBoolean()) {
-        moves.follow(wave, send(run, wave, unsaved));
+        moves.follow(wave, sender.begin(wave, unsaved));
       }
       moves.awaitWritable();
       if (urgency == Urgency.INTERNAL
@@ -221,119 +219,5 @@ public final class MoveWorkflow implements Repair {
       }
     }
     moves.awaitAll();
-  }
-
-  /** Gives the moves that may be in flight afterwards. */
-  private List<ReplicaMove> send(
-      RepairRun run, List<ReplicaMove> wave, Map<TopicPartition, String> unsaved)
-      throws InterruptedException {
-    ClusterHealth now =
-        run.cluster()
-            .assignments(
-                wave.stream().map(move -> move.id().topic()).collect(Collectors.toSet()),
-                run.limit());
-    List<ReplicaMove> inFlight =
-        new ArrayList<>(wave.stream().filter(ReplicaMove::resumed).toList());
-    List<ReplicaMove> ready = new ArrayList<>();
-    wave.stream()
-        .filter(move -> !move.resumed())
-        .forEach(
-            move ->
-                Optional.ofNullable(unsaved.get(move.id()))
-                    .map(why -> "the supplied disk is not salvaged: " + why)
-                    .or(() -> changed(move, now).map(why -> why + ": run it again for a new plan"))
-                    .ifPresentOrElse(
-                        why -> run.remember(move.planned().skipped(why)), () -> ready.add(move)));
-    run.sending(
-        List.of(),
-        ready.stream()
-            .map(move -> new RepairEvent.Moving(move.id(), move.from(), move.to()))
-            .toList());
-    Stream.concat(ready.stream(), inFlight.stream())
-        .forEach(move -> run.remember(move.planned().as(Status.UNVERIFIED, "")));
-    List<RepairResult> refused = cancelEarlier(run, ready);
-    Map<TopicPartition, ControllerAnswer> answers =
-        Reassignments.send(
-            context.cluster(),
-            run.requests(),
-            context.settings(),
-            ready.stream().collect(Collectors.toMap(ReplicaMove::id, ReplicaMove::to)),
-            ready.stream().collect(Collectors.toMap(ReplicaMove::id, ReplicaMove::from)));
-
-    for (ReplicaMove move : ready) {
-      ControllerAnswer answer = Objects.requireNonNull(answers.get(move.id()));
-      switch (answer.status()) {
-        case DONE, NOT_NEEDED, UNKNOWN -> inFlight.add(move);
-        case REFUSED, NOT_TAKEN, TOO_LARGE ->
-            refused.add(
-                move.planned()
-                    .as(
-                        Status.FAILED,
-                        answer.text()
-                            + answer
-                                .refusedBroker()
-                                .map(
-                                    broker ->
-                                        broker.getValue() == Replica.Restriction.UNREGISTERED
-                                            ? " Declare that broker lost too."
-                                            : " Uncordon one of its log directories.")
-                                .orElse("")));
-      }
-    }
-    run.report(refused, List.of());
-    return inFlight;
-  }
-
-  /**
-   * Removes the moves whose earlier reassignment could not be cancelled, and gives their results.
-   */
-  private static List<RepairResult> cancelEarlier(RepairRun run, List<ReplicaMove> ready)
-      throws InterruptedException {
-    Set<TopicPartition> ids =
-        ready.stream()
-            .filter(ReplicaMove::cancelsFirst)
-            .map(ReplicaMove::id)
-            .collect(Collectors.toSet());
-    Map<TopicPartition, String> errors =
-        ids.isEmpty() ? Map.of() : run.cluster().cancel(ids, run.limit());
-    List<RepairResult> refused = new ArrayList<>();
-    ready.stream()
-        .filter(move -> errors.containsKey(move.id()))
-        .forEach(
-            move ->
-                refused.add(
-                    RepairRun.notInPlace(
-                        move.planned(), Optional.ofNullable(errors.get(move.id())))));
-    ready.removeIf(move -> errors.containsKey(move.id()));
-    return refused;
-  }
-
-  private static Optional<String> changed(ReplicaMove move, ClusterHealth now) {
-    PartitionHealth before = move.partition();
-    PartitionHealth after = now.partitions().get(move.id());
-    if (!now.reassignmentsKnown()) {
-      return Optional.of("the controller did not list the reassignments");
-    }
-    if (after == null
-        || !after.topicId().equals(before.topicId())
-        || !after.replicas().equals(before.replicas())
-        || !after.reassignment().equals(before.reassignment())) {
-      return Optional.of("its assignment changed since the review");
-    }
-    if (move.cancelsFirst() && Collections.disjoint(move.from(), after.isr())) {
-      return Optional.of(
-          "only new replicas are in sync, so its earlier move cannot be cancelled; add a broker");
-    }
-    if (after.offline()) {
-      return Optional.of("it lost its leader");
-    }
-    if (before.down().stream()
-        .anyMatch(broker -> !move.to().contains(broker) && !after.down().contains(broker))) {
-      return Optional.of("a broker that was declared lost is back");
-    }
-    return move.added().stream()
-        .filter(id -> now.cluster().broker(id).filter(Broker::live).isEmpty())
-        .findFirst()
-        .map(id -> "broker %d went down".formatted(id));
   }
 }

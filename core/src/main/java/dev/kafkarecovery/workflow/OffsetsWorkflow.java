@@ -108,9 +108,8 @@ public final class OffsetsWorkflow implements Repair {
 
   @Override
   public Optional<String> consent() {
-    long uncertain = rewinds.stream().filter(one -> !one.certain()).count();
-    if (uncertain > 0) {
-      return Optional.of("rewind " + uncertain);
+    if (!rewinds.stream().allMatch(Rewind::certain)) {
+      return Optional.of("rewind " + rewinds.stream().map(Rewind::group).distinct().count());
     }
     return kept.isEmpty() ? Optional.empty() : Optional.of("keep " + kept.size());
   }

@@ -79,10 +79,6 @@ public final class TransactionsWorkflow implements Repair {
                         : " is below its minimum ISR: move its replicas first"));
   }
 
-  public List<BlockingTransaction> aborts() {
-    return aborts;
-  }
-
   public long count() {
     return aborts.stream().map(BlockingTransaction::name).distinct().count();
   }

@@ -380,6 +380,7 @@ public final class FakeCluster implements Cluster {
             }
           }
           change(id, state -> completed(movingTo(order, state)));
+          repairs().assigned(state(id));
           return ControllerAnswer.DONE;
         });
   }

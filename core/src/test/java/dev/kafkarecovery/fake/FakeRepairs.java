@@ -51,6 +51,9 @@ public final class FakeRepairs implements ClusterRepairs {
   public final Map<Integer, Long> freeBytes = new HashMap<>();
   public final Map<Integer, String> racks = new HashMap<>();
 
+  /** High watermarks that are behind until an assignment changes with the minimum ISR met. */
+  public final Set<TopicPartition> stalled = new TreeSet<>();
+
   /** Every request that would change the cluster. */
   public final List<String> sent = new ArrayList<>();
 
@@ -139,7 +142,7 @@ public final class FakeRepairs implements ClusterRepairs {
               inFlight(state),
               minimum(state.id().topic()),
               /* capped= */ true,
-              service));
+              stalled.contains(state.id()) ? Service.STALLED : service));
     }
     List<Broker> brokers =
         all.brokers().stream()
@@ -159,6 +162,12 @@ public final class FakeRepairs implements ClusterRepairs {
         /* reassignmentsKnown= */ true,
         Set.of(),
         List.of());
+  }
+
+  void assigned(PartitionState state) {
+    if (state.isr().size() >= minimum(state.id().topic()).orElse(1)) {
+      stalled.remove(state.id());
+    }
   }
 
   private static Reassignment inFlight(PartitionState state) {

@@ -2,10 +2,12 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.execute.ExecutionListener;
 import dev.kafkarecovery.execute.ExecutionSettings;
+import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.lab.Lab;
@@ -16,6 +18,7 @@ import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.MovePlanner;
 import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.repair.ReplicaMove;
 import dev.kafkarecovery.workflow.BrokerWait;
 import dev.kafkarecovery.workflow.ElectionWorkflow;
 import dev.kafkarecovery.workflow.EmptyReplicasWorkflow;
@@ -46,11 +49,22 @@ import java.util.TreeSet;
 final class RandomRepair {
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final int ROUNDS = 3;
+  private static final int MOST_KILLS = 100;
+
+  /** Less than a new process takes to connect. */
+  private static final long RESTART_MS = 300;
+
+  private interface Proposer {
+    Repair propose(RecoveryContext context, Findings now) throws InterruptedException;
+  }
 
   private final KafkaCluster cluster;
   private final RandomHistory history;
   private final RandomApplications applications;
-  private final RecoveryContext context;
+  private final JournalStore journals;
+  private final String clusterId;
+  private final KillPoints killPoints = new KillPoints();
+  private boolean killing;
   private final Set<Integer> lost = new TreeSet<>(RandomHistory.BROKERS);
   private final StockClients clients;
   private final Set<Finding.Kind> seen = EnumSet.noneOf(Finding.Kind.class);
@@ -68,15 +82,18 @@ final class RandomRepair {
     this.applications = applications;
     lost.removeAll(history.up);
     clients = new StockClients(lab, history.up, LIMIT);
-    JournalStore journals = new JournalStore(Optional.empty(), state, state, Clock.systemUTC());
-    String clusterId = cluster.snapshot(Targets.of(Set.of()), LIMIT).clusterId();
-    context =
-        new RecoveryContext(
-            cluster,
-            new IncidentLog(journals, clusterId),
-            Optional.empty(),
-            Optional.empty(),
-            ExecutionSettings.DEFAULT);
+    journals = new JournalStore(Optional.empty(), state, state, Clock.systemUTC());
+    clusterId = cluster.snapshot(Targets.of(Set.of()), LIMIT).clusterId();
+  }
+
+  /** As in a new process. */
+  private RecoveryContext context(Cluster through) {
+    return new RecoveryContext(
+        through,
+        new IncidentLog(journals, clusterId),
+        Optional.empty(),
+        Optional.empty(),
+        ExecutionSettings.DEFAULT);
   }
 
   /** Returns what the checks found. */
@@ -86,30 +103,40 @@ final class RandomRepair {
     check();
     electRemaining();
     Findings found = check();
+    killing = random.nextInt(3) > 0;
     if (random.nextBoolean()) {
-      found = apply(new MinIsrWorkflow(context, found, topic -> true), found);
+      found = apply((context, now) -> new MinIsrWorkflow(context, now, topic -> true), found);
     }
     OptionalLong throttle = random.nextBoolean() ? OptionalLong.of(10 << 20) : OptionalLong.empty();
     var request =
         new MovePlanner.Request(
             lost, /* internalOnly= */ false, /* lowerReplicationFactor= */ true, throttle);
+    List<ReplicaMove> reviewed =
+        MoveWorkflow.propose(context(cluster), found, request, Set.of()).plan().moves();
     for (int round = 0; round < ROUNDS && !found.finished(); round++) {
-      found = apply(MoveWorkflow.propose(context, found, request, Set.of()), found);
+      found = apply((context, now) -> MoveWorkflow.propose(context, now, request, Set.of()), found);
       found =
           apply(
-              new OffsetsWorkflow(
-                  context, found, found.rewinds(), Set.of(), OffsetsWorkflow.Uncertain.REWIND),
+              (context, now) ->
+                  new OffsetsWorkflow(
+                      context, now, now.rewinds(), Set.of(), OffsetsWorkflow.Uncertain.REWIND),
               found);
       found =
           apply(
-              new TransactionsWorkflow(context, found, found.transactions(), goneProducers(found)),
+              (context, now) ->
+                  new TransactionsWorkflow(context, now, now.transactions(), goneProducers(now)),
               found);
     }
     assertThat(found.finished()).as("left after the repair: %s", found.rows()).isTrue();
     assertThat(admin.assignments())
         .allSatisfy((id, replicas) -> assertThat(replicas).as("%s", id).noneMatch(lost::contains));
     assertThat(admin.settings()).isEqualTo(settings);
-    return "repaired %s, %d all-clears".formatted(seen, allClears);
+    for (ReplicaMove move : reviewed) {
+      assertThat(found.health().partition(move.id()).orElseThrow().replicas())
+          .as("replicas of %s", move.id())
+          .hasSameSizeAs(move.to());
+    }
+    return "repaired %s, %d kills, %d all-clears".formatted(seen, killPoints.kills(), allClears);
   }
 
   /** The application's transactional ID, and its producer ID if the coordinator has lost that. */
@@ -125,10 +152,10 @@ final class RandomRepair {
   private void electRemaining() throws InterruptedException {
     ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, LIMIT);
     var decisions = new RecoveryPlanner(lost, Map.of()).decide(snapshot);
-    var election = new ElectionWorkflow(context, BrokerWait.NONE);
+    var election = new ElectionWorkflow(context(cluster), BrokerWait.NONE);
     RecoveryPlan plan = ElectionWorkflow.plan(snapshot, decisions, lost, Map.of(), Map.of());
     elect(election, election.propose(plan, snapshot, decisions, OptionalLong.empty()));
-    var empty = new EmptyReplicasWorkflow(context);
+    var empty = new EmptyReplicasWorkflow(context(cluster));
     elect(empty, empty.propose(snapshot, decisions, lost, Map.of()));
   }
 
@@ -142,11 +169,20 @@ final class RandomRepair {
     history.say("", workflow.getClass().getSimpleName() + ": " + results);
   }
 
-  private Findings apply(Repair repair, Findings before) throws Exception {
+  private Findings apply(Proposer step, Findings before) throws Exception {
+    Repair repair = step.propose(context(killing ? killPoints.around(cluster) : cluster), before);
     if (repair.changes().isEmpty()) {
       return before;
     }
-    List<RepairResult> results = repair.apply(() -> false);
+    List<RepairResult> results;
+    try {
+      results = repair.apply(() -> false);
+    } catch (FakeRepairs.Killed e) {
+      history.say("", repair.getClass().getSimpleName() + " was killed");
+      assertThat(killPoints.kills()).as("repeated runs make progress").isLessThan(MOST_KILLS);
+      Thread.sleep(RESTART_MS);
+      return apply(step, check());
+    }
     history.say(
         "",
         "%s: %d changes, unsuccessful: %s"
@@ -158,7 +194,7 @@ final class RandomRepair {
   }
 
   private Findings check() throws Exception {
-    Findings found = new RepairCheck(context).afterChange();
+    Findings found = new RepairCheck(context(cluster)).afterChange();
     history.say("", "check: " + found.rows());
     found.rows().forEach(row -> seen.add(row.kind()));
     if (found.applicationsWork()) {

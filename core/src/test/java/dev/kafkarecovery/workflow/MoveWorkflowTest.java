@@ -12,15 +12,20 @@ import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.MovePlanner;
 import dev.kafkarecovery.repair.ReplicaMove;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Brokers 3 and 4 are lost; 1, 2, 5 and 6 are live. */
 final class MoveWorkflowTest {
@@ -91,7 +96,7 @@ final class MoveWorkflowTest {
         .contains("DONE orders-0", "SKIPPED offline-0", "SKIPPED theirs-0");
     assertThat(rig.cluster.orders())
         .extracting(sent -> sent.keySet().toString())
-        .containsExactly("[__consumer_offsets-0]", "[orders-0]", "[Audit-0]");
+        .containsExactly("[__consumer_offsets-0]", "[orders-0]", "[orders-0]", "[Audit-0]");
   }
 
   @Test
@@ -135,7 +140,7 @@ final class MoveWorkflowTest {
     rig.kafka.copies = true;
     apply(rig.move(false, UNTHROTTLED));
     assertThat(rig.kafka.settings).isEqualTo(Map.of(list, "7:2,8:6", rate, "999"));
-    assertThat(rig.cluster.orders()).hasSize(1);
+    assertThat(sent()).hasSize(2);
     assertThat(rig.check().finished()).isTrue();
   }
 
@@ -189,7 +194,7 @@ final class MoveWorkflowTest {
       apply(MoveWorkflow.propose(rig.context(), rig.check(), request, Set.of()));
     }
     assertThat(rig.cluster.state(ORDERS).reassignment().asOptional())
-        .contains(new Reassignment(List.of(2), List.of(3, 4)));
+        .contains(new Reassignment(List.of(2), List.of(5, 3, 4)));
   }
 
   @Test
@@ -204,5 +209,82 @@ final class MoveWorkflowTest {
             .leader(1)
             .reassigning(List.of(1), List.of(3)));
     assertThat(plan(false)).containsExactly("PLANNED orders-0 4,1 -> 1,2");
+  }
+
+  private List<List<Integer>> sent() {
+    return rig.cluster.orders().stream().map(request -> request.get(ORDERS)).toList();
+  }
+
+  @Test
+  void a_blocked_partition_first_gets_only_what_min_isr_needs() throws InterruptedException {
+    MoveWorkflow move = rig.move(false, UNTHROTTLED);
+    rig.kafka.copies = true;
+    assertThat(apply(move)).containsExactly("DONE orders-0 3,4,1 -> 1,2,5");
+    assertThat(sent()).containsExactly(List.of(1, 5, 3), List.of(1, 2, 5));
+  }
+
+  @Test
+  void an_unregistered_lost_broker_makes_it_one_step() throws InterruptedException {
+    rig.cluster.unregister(3);
+    rig.kafka.copies = true;
+    assertThat(apply(rig.move(false, UNTHROTTLED))).containsExactly("DONE orders-0 3,4,1 -> 1,2,5");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_move_stopped_after_its_first_step_is_continued_as_reviewed(boolean copied)
+      throws InterruptedException {
+    assertThat(rig.move(false, UNTHROTTLED).apply(() -> !sent().isEmpty()).get(0).detail())
+        .contains("run it again for the rest");
+    rig.kafka.copies = copied;
+    assertThat(rig.check().health().partitions().get(ORDERS).target()).hasSize(3);
+    assertThat(rig.check().finished()).isFalse();
+
+    var nobodyNamed = new MovePlanner.Request(Set.of(), false, false, UNTHROTTLED);
+    MoveWorkflow rest = MoveWorkflow.propose(rig.context(), rig.check(), nobodyNamed, Set.of());
+    assertThat(ReplicaMove.bytes(rest.plan().moves())).hasValue((copied ? 1 : 2) * 100 * 1024L);
+    rig.kafka.copies = true;
+    assertThat(apply(rest)).containsExactly("DONE orders-0 3,4,1 -> 1,2,5");
+    assertThat(rig.check().history().results()).hasSize(1);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3,is back", "6,assignment changed"})
+  void the_second_step_respects_what_happened_since_the_first(int third, String reason)
+      throws InterruptedException {
+    rig.kafka.step =
+        () -> {
+          if (sent().size() == 1) {
+            rig.cluster.put(
+                partition("orders", 0)
+                    .alive(1, "0:100")
+                    .alive(5, "0:100")
+                    .alive(third, "")
+                    .isr(1, 5)
+                    .leader(1));
+          }
+        };
+    assertThat(apply(rig.move(false, UNTHROTTLED))).singleElement().asString().contains(reason);
+    assertThat(sent()).hasSize(1);
+  }
+
+  @Test
+  void a_target_that_copies_nothing_is_not_hidden_by_one_that_does() throws InterruptedException {
+
+    rig.cluster.fence(6);
+    rig.cluster.put(partition("orders", 1).dead(3).dead(4).alive(1, "0:100").isr(1).leader(1));
+    AtomicInteger polls = new AtomicInteger();
+    rig.patience = Duration.ofMillis(300);
+    // The ISR of the other partition keeps changing, which counts as progress of the move.
+    rig.kafka.step =
+        () -> {
+          if (sent().size() == 1) {
+            Partitions state =
+                partition("orders", 1).alive(1, "0:100").alive(2, "").dead(3).leader(1);
+            rig.cluster.put(polls.incrementAndGet() % 2 == 0 ? state.isr(1) : state.isr(1, 2));
+          }
+        };
+    rig.move(false, UNTHROTTLED).apply(() -> polls.get() > 7 || sent().size() > 1);
+    assertThat(sent()).endsWith(List.of(1, 2, 5));
   }
 }

@@ -35,6 +35,7 @@ final class RepairRig {
   private final Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
   final FakeCluster cluster = new FakeCluster(clock);
   final FakeRepairs kafka = cluster.repairs();
+  Duration patience = Duration.ofMillis(80);
   private final Path folder;
 
   RepairRig(Path folder) {
@@ -50,7 +51,7 @@ final class RepairRig {
             FakeCluster.ID),
         Optional.empty(),
         Optional.empty(),
-        new ExecutionSettings(0, Duration.ofSeconds(1), Duration.ofMillis(80), 100));
+        new ExecutionSettings(0, Duration.ofSeconds(1), patience, 100));
   }
 
   Findings check() throws InterruptedException {
