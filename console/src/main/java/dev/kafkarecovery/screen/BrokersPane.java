@@ -25,7 +25,7 @@ final class BrokersPane {
 
   private static final int ID_WIDTH = 5;
   private static final int STATE_WIDTH = 17;
-  private static final String NEEDS_SOURCE = "progress needs a source: p";
+  private static final String NEEDS_SOURCE = "(progress needs a source: p)";
 
   private final Incident incident;
   private final Predicate<Broker> needsSource;
@@ -114,7 +114,13 @@ final class BrokersPane {
                 awaited.stream()
                     .filter(one -> needsSource.test(one) && !hintFits(one, width))
                     .findFirst()
-                    .map(any -> "Log recovery progress needs a source: press p"));
+                    .map(
+                        one ->
+                            "Log recovery progress%s needs a source: press p"
+                                .formatted(
+                                    awaited.stream().allMatch(needsSource)
+                                        ? ""
+                                        : " of broker " + one.id())));
   }
 
   private boolean hintFits(Broker broker, int width) {

@@ -230,20 +230,21 @@ final class CollectStep {
     Optional<Path> folder = workflow.runFolder();
     CollectProposal proposal = one.proposal();
     app.open(
-        new SalvageScreen(
+        new ConsentScreen(
             app,
-            new SalvageScreen.Content(
-                "Collect " + CollectText.unsaved(proposal),
-                folder.map(CollectText::plan).stream().toList(),
-                CollectText.doubts(proposal),
-                CollectText.table(proposal),
-                Optional.empty(),
-                session
-                    .readOnly()
-                    .or(
-                        () ->
-                            Optional.of("--salvage-dir is none: use kafka-salvage collect.")
-                                .filter(any -> folder.isEmpty()))),
+            new SalvagePage(
+                    "Collect " + CollectText.unsaved(proposal),
+                    folder.map(CollectText::plan).stream().toList(),
+                    CollectText.doubts(proposal),
+                    CollectText.table(proposal))
+                .text(app),
+            Optional.empty(),
+            session
+                .readOnly()
+                .or(
+                    () ->
+                        Optional.of("--salvage-dir is none: use kafka-salvage collect.")
+                            .filter(any -> folder.isEmpty())),
             List.of(),
             () -> apply(context, workflow, one, folder.orElseThrow())));
   }

@@ -202,7 +202,7 @@ final class Incident {
 
   /** What starting this broker would do; empty if no partition depends on it. */
   Optional<BrokerOutlook> outlook(int broker) {
-    return Optional.ofNullable(outlooks.get(broker));
+    return decisions.isEmpty() ? Optional.empty() : Optional.ofNullable(outlooks.get(broker));
   }
 
   /** The decisions about all offline partitions, by name. */

@@ -293,8 +293,9 @@ final class MainScreen extends Screen {
     int pane = canvas.height() - diagnosis < 20 ? 0 : PANE_ROWS + (canvas.height() > 35 ? 4 : 1);
     int rows = canvas.height() - 1 - above - pane;
     boolean live = session.live(app.clock().instant(), OLD);
-    whole.draw(canvas.part(0, 1 + above, canvas.width(), rows), filter, live);
+    int used = whole.draw(canvas.part(0, 1 + above, canvas.width(), rows), filter, live);
     if (pane > 0) {
+      pane = Math.max(pane, Math.min(canvas.height() / 2, pane + rows - used - 1));
       drawPane(canvas.part(0, canvas.height() - pane, canvas.width(), pane));
     }
   }
@@ -385,6 +386,10 @@ final class MainScreen extends Screen {
       for (String line : Text.wrap(sentence, inside.width())) {
         inside.put(0, y++, line, Role.TEXT);
       }
+    }
+    if (y < inside.height()) {
+      new PartitionPane(incident, app.clock().instant())
+          .drawReplicasIfTheyFit(inside.part(0, y, inside.width(), inside.height() - y), shown);
     }
     Frame.markOverflow(canvas, y, "open a partition");
   }

@@ -49,11 +49,7 @@ final class PartitionPane {
    */
   int draw(Canvas canvas, Decision decision) {
     PartitionState partition = decision.partition();
-    List<Row> rows = rows(decision, /* racks= */ true);
-    if (gap(rows, canvas.width()) < 1) {
-      rows = rows(decision, /* racks= */ false);
-    }
-    int y = drawTable(canvas, rows);
+    int y = drawTable(canvas, rows(decision, canvas.width()));
     TopicPartition id = decision.id();
     Optional<LedAgain> led = incident.ledAgain(id);
     if (led.isPresent()) {
@@ -92,6 +88,15 @@ final class PartitionPane {
     return y;
   }
 
+  /** Draws all replicas or none, because the one that is cut off could be the newest. */
+  void drawReplicasIfTheyFit(Canvas canvas, Decision decision) {
+    List<Row> rows = rows(decision, canvas.width());
+    int needed = drawTable(canvas.part(0, 0, canvas.width(), 0), rows);
+    if (needed <= canvas.height()) {
+      drawTable(canvas.part(0, needed < canvas.height() ? 1 : 0, canvas.width(), needed), rows);
+    }
+  }
+
   /** Gives the row after the sentence. */
   private static int draw(Canvas canvas, int first, String sentence, Role role) {
     int y = first;
@@ -99,6 +104,11 @@ final class PartitionPane {
       canvas.put(0, y++, line, role);
     }
     return y;
+  }
+
+  private List<Row> rows(Decision decision, int width) {
+    List<Row> rows = rows(decision, /* racks= */ true);
+    return gap(rows, width) < 1 ? rows(decision, /* racks= */ false) : rows;
   }
 
   private List<Row> rows(Decision decision, boolean racks) {

@@ -11,6 +11,9 @@ import java.util.Optional;
 
 /** The main screen's table: the partitions, then the steps that follow, under one cursor. */
 final class RecoveryTable {
+  /** The verdict is left out before the steps get fewer lines than this. */
+  private static final int MIN_STEP_LINES = 5;
+
   private final Session session;
   private final PartitionTable partitions;
   private final TablePane pane;
@@ -90,9 +93,11 @@ final class RecoveryTable {
   }
 
   /**
+   * Gives the number of lines that it used.
+   *
    * @param live whether what is shown is true now
    */
-  void draw(Canvas canvas, Optional<LineInput> filter, boolean live) {
+  int draw(Canvas canvas, Optional<LineInput> filter, boolean live) {
     int width = canvas.width();
     TextScreen.Line verdict =
         session.repairs().verdict(session.steps().stream().anyMatch(row -> row.role() != Role.DIM));
@@ -112,7 +117,7 @@ final class RecoveryTable {
     int least = step().isPresent() ? (offline ? 3 : 0) : canvas.height() * 2 / 3;
     int above = Math.min(canvas.height(), Math.max(least, canvas.height() - wanted));
     int y =
-        above < 2
+        above < (partitions.rows().isEmpty() && filter.isEmpty() ? 3 : 2)
             ? 0
             : Math.min(
                 above, pane.draw(canvas.part(0, 0, width, above), filter, live, step().isEmpty()));
@@ -123,13 +128,18 @@ final class RecoveryTable {
     }
     if (!steps.isEmpty() && y + 1 < canvas.height()) {
       y += y > 0 && y + wanted < canvas.height() ? 1 : 0;
-      int height = Math.min(steps.height(width), canvas.height() - y);
+      int room = canvas.height() - y;
+      int height =
+          Math.min(
+              steps.height(width),
+              room - closing.size() >= MIN_STEP_LINES ? room - closing.size() : room);
       steps.draw(canvas.part(0, y, width, height), step().isPresent());
       y += height + (y + wanted < canvas.height() ? 1 : 0);
     }
     for (String line : closing) {
       canvas.put(3, y++, line, verdict.role());
     }
+    return y;
   }
 
   void drawDetails(Canvas canvas) {

@@ -89,7 +89,10 @@ record RepairReviews(
                       kind,
                       (context, found) ->
                           RepairReview.of(new AbandonWorkflow(context, found.stuck()))));
-      case HIGH_WATERMARK_BEHIND -> text.waits() ? Optional.empty() : Optional.of(() -> move(text));
+      case HIGH_WATERMARK_BEHIND ->
+          text.waits()
+              ? Optional.empty()
+              : Optional.of(text.advances() ? () -> advance(text.topics()) : () -> move(text));
       case TEMPORARY_SETTINGS ->
           Optional.of(
               () ->
@@ -120,6 +123,12 @@ record RepairReviews(
                                 || new TopicPartition(topic, 0).internal()
                             : only.equals(topic))),
         review -> List.of(only("topic", name -> minIsr(kind, name))));
+  }
+
+  private void advance(List<String> topics) {
+    open(
+        Kind.HIGH_WATERMARK_BEHIND,
+        (context, found) -> RepairReview.of(new MinIsrWorkflow(context, found, topics::contains)));
   }
 
   private void uncertain(Uncertain choice, String only) {
@@ -277,10 +286,11 @@ record RepairReviews(
             replace(
                 waiting,
                 () ->
-                    new RepairScreen(
+                    new ConsentScreen(
                         app,
-                        session,
-                        review,
+                        new RepairPage(review).text(app, session.clusterName()),
+                        review.repair().consent(),
+                        session.readOnly().or(() -> repairs.obstacle(review)),
                         options.apply(review),
                         () -> repairs.apply(kind, review)));
           } catch (ClusterException e) {

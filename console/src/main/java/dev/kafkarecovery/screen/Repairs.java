@@ -265,7 +265,8 @@ final class Repairs {
     return Binding.of(
             'm',
             notWritable() > 0 ? "lower min ISR" : "",
-            "lower min.insync.replicas of blocked topics for now",
+            "lower min.insync.replicas of blocked %stopics for now"
+                .formatted(kind == Kind.BELOW_MIN_ISR ? "" : "internal "),
             () -> reviews.minIsr(kind))
         .unless(
             () ->
@@ -274,12 +275,18 @@ final class Repairs {
                     : Optional.of("No partition is below its minimum ISR."));
   }
 
-  void apply(Kind kind, RepairReview review) {
+  /** Why this repair cannot be applied now. */
+  Optional<String> obstacle(RepairReview review) {
     if (running.stream()
         .anyMatch(other -> other.review().repair().getClass().equals(review.repair().getClass()))) {
-      app.say("Nothing was sent: a repair of this kind is still running.");
-      return;
+      return Optional.of("A repair of this kind is still running: wait for its result.");
     }
+    return review.repair().planned() > 0
+        ? Optional.empty()
+        : Optional.of("Nothing can be changed now.");
+  }
+
+  void apply(Kind kind, RepairReview review) {
     Running run = new Running(kind, review);
     running.add(run);
     failures.remove(kind.name());

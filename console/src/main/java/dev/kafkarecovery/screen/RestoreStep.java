@@ -274,20 +274,21 @@ final class RestoreStep {
 
   private Screen screen(RecoveryContext context, RestoreProposal proposal, List<String> warnings) {
     RestoreReview text = new RestoreReview(proposal);
-    return new SalvageScreen(
+    return new ConsentScreen(
         app,
-        new SalvageScreen.Content(
-            text.action() + " on " + session.clusterName(),
-            Stream.concat(Stream.of(text.effect(), ""), text.classes().stream()).toList(),
-            Stream.of(
-                    warnings,
-                    RestoreText.warnings(proposal),
-                    RestoreText.blocked(proposal, RestoreReview::advice))
-                .flatMap(List::stream)
-                .toList(),
-            text.preview(app.clock().instant()),
-            text.consent(),
-            session.readOnly()),
+        new SalvagePage(
+                text.action() + " on " + session.clusterName(),
+                Stream.concat(Stream.of(text.effect(), ""), text.classes().stream()).toList(),
+                Stream.of(
+                        warnings,
+                        RestoreText.warnings(proposal),
+                        RestoreText.blocked(proposal, RestoreReview::advice))
+                    .flatMap(List::stream)
+                    .toList(),
+                text.preview(app.clock().instant()))
+            .text(app),
+        text.consent(),
+        session.readOnly(),
         choices(proposal),
         () -> apply(context, proposal));
   }

@@ -250,7 +250,7 @@ class ConsoleRig implements Display {
     turn(key);
     turn();
     // A review that was made in the background is drawn now.
-    if (app.top() instanceof RepairScreen) {
+    if (app.top() instanceof ConsentScreen) {
       turn();
     }
   }

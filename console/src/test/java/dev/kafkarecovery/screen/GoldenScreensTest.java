@@ -114,6 +114,6 @@ class GoldenScreensTest {
             "12,000,000,100",
             "stopped, on disk",
             "truncates 90 records",
-            "more lines: press enter");
+            height < 30 ? "more lines: press enter" : "Broker 3: 1.1 TiB");
   }
 }
