@@ -5,7 +5,9 @@ import dev.kafkarecovery.execute.OrderChange;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.text.Sanitizer;
 import java.io.FileDescriptor;
@@ -17,6 +19,7 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -46,8 +49,18 @@ public final class Commands {
 
   /** The body of a main method: runs the command and ends the process with its status. */
   static void main(Function<Environment, Callable<Integer>> command, String[] arguments) {
+    main(command, arguments, Commands::prepareElection);
+  }
+
+  /**
+   * @param warmUp runs on another core while the options are parsed
+   */
+  static void main(
+      Function<Environment, Callable<Integer>> command, String[] arguments, Runnable warmUp) {
     logMore(arguments);
-    prepareJournal();
+    Thread thread = new Thread(warmUp, "warm-up");
+    thread.setDaemon(true);
+    thread.start();
     WatchedStream out = new WatchedStream(new FileOutputStream(FileDescriptor.out));
     Environment environment = Environment.system(out);
     int status = run(command.apply(environment), arguments, environment);
@@ -71,21 +84,19 @@ public final class Commands {
     }
   }
 
-  /** Starts Jackson on another core: the first election has to wait for its journal line. */
-  private static void prepareJournal() {
-    Thread thread =
-        new Thread(
-            () ->
-                Json.prepare(
-                    IncidentEvent[].class,
-                    IncidentEvent.Offline.class,
-                    IncidentEvent.Decided.class,
-                    OrderChange.class,
-                    PlannedElection.class,
-                    PlannedElection.Basis.class),
-            "prepare-journal");
-    thread.setDaemon(true);
-    thread.start();
+  /** Starts Jackson: the first election has to wait for its journal line. */
+  private static void prepareElection() {
+    Json.prepare(
+        IncidentEvent[].class,
+        IncidentEvent.Offline.class,
+        IncidentEvent.Decided.class,
+        IncidentEvent.Repairs.class,
+        RepairEvent.Diverged.class,
+        Divergence.Branch.class,
+        Instant.class,
+        OrderChange.class,
+        PlannedElection.class,
+        PlannedElection.Basis.class);
   }
 
   /** Runs the command; gives the exit status and never throws. */

@@ -30,6 +30,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Supplier;
 
 /** The document that the tools print with {@code --output json} (docs/tools.md). */
 final class JsonReport {
@@ -108,7 +109,7 @@ final class JsonReport {
   private final List<String> warnings = new ArrayList<>();
   private Map<Integer, BrokerRecovery> recovery = Map.of();
   private List<Decision> decisions = List.of();
-  private final Map<TopicPartition, Result> results = new TreeMap<>();
+  private final Map<TopicPartition, Supplier<Result>> results = new TreeMap<>();
   private final Map<TopicPartition, Integer> designated = new HashMap<>();
   private Set<Integer> declaredLost = Set.of();
   private final List<OrderResult> orders = new ArrayList<>();
@@ -199,19 +200,20 @@ final class JsonReport {
     for (PlannedElection one : elections) {
       results.put(
           one.id(),
-          new Result(
-              one.id().topic(),
-              one.id().partition(),
-              ResultCode.Outcome.UNKNOWN,
-              ResultCode.NO_LEADER_YET,
-              one.leader(),
-              OptionalInt.empty(),
-              RunText.RESULT_UNKNOWN));
+          () ->
+              new Result(
+                  one.id().topic(),
+                  one.id().partition(),
+                  ResultCode.Outcome.UNKNOWN,
+                  ResultCode.NO_LEADER_YET,
+                  one.leader(),
+                  OptionalInt.empty(),
+                  RunText.RESULT_UNKNOWN));
     }
   }
 
   synchronized void result(ElectionResult result) {
-    results.put(result.id(), Result.of(result));
+    results.put(result.id(), () -> Result.of(result));
     versionOne.ifPresent(old -> old.result(result));
   }
 
@@ -243,7 +245,7 @@ final class JsonReport {
         List.copyOf(warnings),
         recovery.values(),
         ComputedList.of(decisions, this::partition),
-        List.copyOf(results.values()),
+        results.values().stream().map(Supplier::get).toList(),
         List.copyOf(orders),
         planFile,
         journal,

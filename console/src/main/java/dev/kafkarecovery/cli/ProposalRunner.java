@@ -26,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Supplier;
 
 /** Prints a proposal, asks for consent, hands it to its workflow and prints the results. */
 final class ProposalRunner {
@@ -175,15 +176,17 @@ final class ProposalRunner {
 
   private synchronized void settle(ElectionResult result, Proposal proposal) {
     boolean fine = result.code().outcome().success();
-    String line = result.id() + ": " + ResultText.clause(result, proposal);
+    // Worded when it is printed, so that the other elections are verified first.
+    Supplier<String> line = () -> result.id() + ": " + ResultText.clause(result, proposal);
     // The document's results are those of elections among existing replicas.
     if (proposal.newReplicas().isEmpty()) {
       report.result(result);
     } else if (!fine) {
-      report.warn(line);
+      report.warn(line.get());
     }
     success &= fine;
-    unprinted.put(result.id(), fine ? () -> output.line(line) : () -> output.error(line));
+    unprinted.put(
+        result.id(), fine ? () -> output.line(line.get()) : () -> output.error(line.get()));
   }
 
   private synchronized void printResults() {

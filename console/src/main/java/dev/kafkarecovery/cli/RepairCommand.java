@@ -2,9 +2,12 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.files.TextFile;
+import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.MovePlanner;
+import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.Words;
@@ -64,7 +67,17 @@ public final class RepairCommand implements Callable<Integer> {
   }
 
   public static void main(String[] arguments) {
-    Commands.main(RepairCommand::new, arguments);
+    Commands.main(
+        RepairCommand::new,
+        arguments,
+        () ->
+            Json.prepareReading(
+                IncidentEvent.class,
+                IncidentEvent.Offline.class,
+                IncidentEvent.Decided.class,
+                IncidentEvent.Settled.class,
+                IncidentEvent.Repairs.class,
+                RepairEvent.Diverged.class));
   }
 
   @Override

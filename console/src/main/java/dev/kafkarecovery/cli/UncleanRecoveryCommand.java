@@ -25,6 +25,7 @@ import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.RecoveryText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.WarningText;
+import dev.kafkarecovery.workflow.Ahead;
 import dev.kafkarecovery.workflow.BrokerWait;
 import dev.kafkarecovery.workflow.ElectionWorkflow;
 import dev.kafkarecovery.workflow.EmptyReplicasWorkflow;
@@ -219,7 +220,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       ClusterSnapshot saved =
           SnapshotFile.read(snapshotFile)
               .only(one -> targets.listed().map(ids -> ids.contains(one.id())).orElse(true));
-      report(saved, targets, Map.of(), output, report, runner);
+      report(saved, targets, decide(saved, Map.of()), Map.of(), output, report, runner);
       return runner.finish();
     }
     BrokerDisks disks =
@@ -268,33 +269,42 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       RecoveryContext context =
           automated || createEmpty ? options.context(environment, cluster, snapshot) : null;
       Map<Integer, BrokerRecovery> recovery = logRecovery.estimate(snapshot);
-      List<Decision> decisions = report(snapshot, targets, recovery, output, report, runner);
-      warnings.start(recovery);
-      if (context != null) {
+      List<Decision> decisions = decide(snapshot, recovery);
+      Runnable print =
+          () -> {
+            report(snapshot, targets, decisions, recovery, output, report, runner);
+            warnings.start(recovery);
+          };
+      if (context == null) {
+        print.run();
+      } else {
         BrokerWait held =
             wait == null || watch == null
                 ? BrokerWait.NONE
                 : new BrokerWait(awaited(decisions, recovery), wait.duration(), watch::latest);
-        change(context, snapshot, decisions, held, output, runner);
+        change(context, snapshot, decisions, held, print, output, runner);
       }
     }
     return runner.finish();
   }
 
+  private List<Decision> decide(ClusterSnapshot snapshot, Map<Integer, BrokerRecovery> recovery) {
+    return new RecoveryPlanner(lostBrokers.ids(), recovery)
+        .decide(snapshot).stream()
+            // What keeps whole applications from working comes first.
+            .sorted(Comparator.comparing((Decision one) -> !one.id().internal()))
+            .toList();
+  }
+
   /** Prints what was seen, and writes the files that were asked for. */
-  private List<Decision> report(
+  private void report(
       ClusterSnapshot snapshot,
       Targets targets,
+      List<Decision> decisions,
       Map<Integer, BrokerRecovery> recovery,
       Output output,
       JsonReport report,
       ProposalRunner runner) {
-    List<Decision> decisions =
-        new RecoveryPlanner(lostBrokers.ids(), recovery)
-            .decide(snapshot).stream()
-                // What keeps whole applications from working comes first.
-                .sorted(Comparator.comparing((Decision one) -> !one.id().internal()))
-                .toList();
     report.seen(snapshot, decisions, recovery);
     output.line(PartitionReport.heading(snapshot, targets, decisions));
     output.lines(PartitionReport.brokers(snapshot, decisions, recovery));
@@ -357,7 +367,6 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       runner.leaveOut(plan.elections().stream().filter(within.negate()).toList());
       writePlan(plan.with(plan.elections().stream().filter(within).toList()), output, report);
     }
-    return decisions;
   }
 
   /** Partitions of the input that the snapshot does not have. */
@@ -402,19 +411,27 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       ClusterSnapshot snapshot,
       List<Decision> decisions,
       BrokerWait held,
+      Runnable printSnapshot,
       Output output,
       ProposalRunner runner)
       throws InterruptedException {
     if (automated) {
       ElectionWorkflow elections = new ElectionWorkflow(context, held);
-      Proposal proposal =
-          elections
-              .propose(plan(snapshot, decisions), snapshot, decisions, options.maxLoss())
-              .withClients(context);
+      Ahead<Proposal> proposed =
+          new Ahead<>(
+              "propose",
+              () ->
+                  elections
+                      .propose(plan(snapshot, decisions), snapshot, decisions, options.maxLoss())
+                      .withClients(context));
+      printSnapshot.run();
+      Proposal proposal = proposed.get();
       if (!proposal.plan().elections().isEmpty() && (options.dryRun() || !options.yes())) {
         output.table(new ProposalText(proposal).table());
       }
       runner.run(elections, proposal, held);
+    } else {
+      printSnapshot.run();
     }
     if (createEmpty && !environment.stop().requested()) {
       EmptyReplicasWorkflow empty = new EmptyReplicasWorkflow(context);

@@ -106,6 +106,9 @@ public final class ProposalText {
     List<String> open = new ArrayList<>();
     long proven = 0;
     for (PlannedElection election : elections) {
+      if (!proposal.clients().orElseThrow().concerns(election.id())) {
+        continue;
+      }
       Impact impact = proposal.impact(election);
       impact.groups().forEach((group, offsets) -> groups.merge(group, offsets, Long::sum));
       proven += impact.atLeast().orElse(0);

@@ -41,4 +41,9 @@ public record Dependents(
   public int openTransactions(TopicPartition partition, int broker) {
     return openTransactions.getOrDefault(partition, Map.of()).getOrDefault(broker, 0);
   }
+
+  /** Whether a commit or an open transaction is known in this partition. */
+  public boolean concerns(TopicPartition id) {
+    return committed.containsKey(id) || openTransactions.containsKey(id);
+  }
 }

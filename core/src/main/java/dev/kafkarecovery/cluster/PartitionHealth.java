@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cluster;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -55,7 +56,9 @@ public record PartitionHealth(
 
   /** The replicas once the reassignment in flight, if any, has completed. */
   public List<Integer> target() {
-    return replicas.stream().filter(broker -> !reassignment.removing().contains(broker)).toList();
+    List<Integer> target = new ArrayList<>(replicas);
+    target.removeAll(reassignment.removing());
+    return target;
   }
 
   public PartitionHealth with(Reassignment inFlight) {

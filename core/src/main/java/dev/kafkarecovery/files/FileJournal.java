@@ -11,9 +11,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.Arrays;
+import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import java.util.UUID;
+import java.util.concurrent.ThreadLocalRandom;
 
 /**
  * A journal in a file: a JSON object a line, {@code {"at":"2026-11-29T12:04:31Z","event":"..."}},
@@ -28,7 +29,7 @@ public final class FileJournal implements Journal, AutoCloseable {
   private boolean written;
 
   /** Tells the runs of a file apart: several can write to it at once. */
-  private final String run = UUID.randomUUID().toString().substring(0, 8);
+  private final String run = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
 
   /**
    * @param made whether there was no such file before

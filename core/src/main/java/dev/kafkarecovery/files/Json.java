@@ -38,8 +38,10 @@ import dev.kafkarecovery.plan.DataLoss;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 
 /** Reads and writes records as JSON. */
 public final class Json {
@@ -164,6 +166,13 @@ public final class Json {
     }
   }
 
+  /** The same for the deserializers. */
+  public static void prepareReading(Class<?>... types) {
+    for (Class<?> type : types) {
+      var unused = MAPPER.readerFor(type);
+    }
+  }
+
   /** A record as a tree that can be edited before it is written. */
   public static ObjectNode tree(Object value) {
     return MAPPER.valueToTree(value);
@@ -216,6 +225,44 @@ public final class Json {
         return Optional.empty();
       }
       throw new IllegalArgumentException(JsonMistake.describe(e), e);
+    }
+  }
+
+  /**
+   * Parses a line without building its whole tree. Objects within it keep only their plain values,
+   * and the entries of one list are converted directly. Empty if anything is wrong; {@link #parse}
+   * and {@link #value} then tell what.
+   */
+  public static <T> Optional<JsonNode> outline(
+      String line, String list, Class<T> type, Consumer<T> entries) {
+    try (JsonParser parser = MAPPER.createParser(line)) {
+      if (parser.nextToken() != JsonToken.START_OBJECT) {
+        return Optional.empty();
+      }
+      ObjectNode outline = MAPPER.createObjectNode();
+      for (String name = parser.nextFieldName(); name != null; name = parser.nextFieldName()) {
+        JsonToken value = parser.nextToken();
+        if (value == JsonToken.START_OBJECT) {
+          ObjectNode inner = outline.putObject(name);
+          for (String key = parser.nextFieldName(); key != null; key = parser.nextFieldName()) {
+            inner.put(key, parser.nextToken().isScalarValue() ? parser.getText() : "");
+            parser.skipChildren();
+          }
+        } else if (value.isScalarValue()) {
+          outline.put(name, parser.getText());
+        } else if (name.equals(list)) {
+          MAPPER
+              .readerForListOf(type)
+              .without(DeserializationFeature.FAIL_ON_TRAILING_TOKENS)
+              .<List<T>>readValue(parser)
+              .forEach(entries);
+        } else {
+          return Optional.empty();
+        }
+      }
+      return parser.nextToken() == null ? Optional.of(outline) : Optional.empty();
+    } catch (IOException e) {
+      return Optional.empty();
     }
   }
 

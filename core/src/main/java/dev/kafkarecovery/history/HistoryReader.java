@@ -103,18 +103,33 @@ final class HistoryReader {
 
   private void takeLine(String text, int number) {
     try {
+      List<IncidentEvent> events = new ArrayList<>();
+      Optional<JsonNode> outline =
+          Json.outline(text, "events", IncidentEvent.class, events::add)
+              .filter(this::ofRunWithEvents);
+      if (outline.isPresent()) {
+        take(outline.get(), events);
+        return;
+      }
       Optional<JsonNode> line = Json.parse(text);
       if (line.isEmpty()) {
         throw new IllegalArgumentException("it is incomplete");
       }
-      take(line.get());
+      take(line.get(), new ArrayList<>());
     } catch (IllegalArgumentException | DateTimeException e) {
       fault =
           fault.or(() -> Optional.of("%s, line %d: %s".formatted(journal, number, e.getMessage())));
     }
   }
 
-  private void take(JsonNode line) {
+  /** Of such a run's requests, only the partition names and the answers are needed. */
+  private boolean ofRunWithEvents(JsonNode line) {
+    Run run = runs.get(line.path("run").asText());
+    return line.path("event").asText().equals(JournalReader.HISTORY)
+        || (run != null && run.hasEvents);
+  }
+
+  private void take(JsonNode line, List<IncidentEvent> events) {
     JournalReader.checkVersion(journal, line);
     Run run = runs.computeIfAbsent(line.path("run").asText(), id -> new Run());
     run.clusterId = line.path("clusterId").asText(run.clusterId);
@@ -126,7 +141,6 @@ final class HistoryReader {
       return;
     }
     Instant at = Instant.parse(line.path("at").asText());
-    List<IncidentEvent> events = new ArrayList<>();
     Set<TopicPartition> sent = Set.of();
     Set<TopicPartition> accepted = new HashSet<>();
     switch (line.path("event").asText()) {

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 
 /** A cluster's journals, of which each line is parsed once while memory allows. Thread-safe. */
 public final class ParsedJournals {
@@ -20,7 +21,12 @@ public final class ParsedJournals {
   }
 
   /** Reads journals of any release. What cannot be read is named in the report. */
-  public synchronized IncidentHistory history(List<Path> journals) {
+  public IncidentHistory history(List<Path> journals) {
+    return parse(journals).get();
+  }
+
+  /** The same in two steps, of which this is the slow one. */
+  public synchronized Supplier<IncidentHistory> parse(List<Path> journals) {
     List<String> unread = new ArrayList<>();
     List<HistoryReader.Line> lines = new ArrayList<>();
     readers.keySet().retainAll(Set.copyOf(journals));
@@ -33,6 +39,6 @@ public final class ParsedJournals {
       lines.addAll(reader.read(unread::add));
     }
     lines.sort(Comparator.comparing(HistoryReader.Line::at));
-    return IncidentHistory.of(lines, clusterId, unread);
+    return () -> IncidentHistory.of(lines, clusterId, unread);
   }
 }

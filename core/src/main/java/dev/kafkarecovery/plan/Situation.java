@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
@@ -189,5 +190,22 @@ public record Situation(
     return Set.of(Reason.NOT_RESPONDING, Reason.UNREACHABLE, Reason.NO_REPLICA).containsAll(reasons)
         ? Cause.SILENT
         : Cause.LOGS_UNREADABLE;
+  }
+
+  /** Written out because linking the generated methods delays the first election. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof Situation that
+        && kind == that.kind
+        && cause == that.cause
+        && evidence == that.evidence
+        && step == that.step
+        && about.equals(that.about)
+        && actOn.equals(that.actOn);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(kind, cause, about, evidence, step, actOn);
   }
 }

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.repair;
 
+import java.util.Objects;
+
 /**
  * What became of one change.
  *
@@ -58,5 +60,21 @@ public record RepairResult(
 
   boolean sent() {
     return status == Status.DONE || status == Status.UNVERIFIED;
+  }
+
+  /** Written out because results are map keys, and the generated methods are slow with C1. */
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof RepairResult that
+        && action == that.action
+        && status == that.status
+        && subject.equals(that.subject)
+        && change.equals(that.change)
+        && detail.equals(that.detail);
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(action, subject, change, status, detail);
   }
 }

@@ -41,7 +41,9 @@ public record ReplicaMove(
   }
 
   public List<Integer> added() {
-    return to.stream().filter(broker -> !from.contains(broker)).toList();
+    List<Integer> added = new ArrayList<>(to);
+    added.removeAll(from);
+    return added;
   }
 
   /** Kafka keeps waiting for a dropped new replica unless the new assignment adds another. */

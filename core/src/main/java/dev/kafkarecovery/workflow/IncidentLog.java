@@ -118,6 +118,11 @@ public final class IncidentLog {
     return parsed.history(journals().recent());
   }
 
+  /** Begins to parse the journals on another thread, so that {@link #history} returns sooner. */
+  public void readAhead() {
+    var unused = new Ahead<>("read-journals", () -> parsed.parse(journals().recent()));
+  }
+
   /** The report by the journals alone; empty if they record no incident. */
   public Optional<IncidentReport> report() {
     return history().report();

@@ -15,7 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -93,16 +93,18 @@ final class MoveSender {
    * Sends the rest of the moves that began with a first step.
    *
    * @param open whether a move has no result yet
-   * @return the moves that stay incomplete
+   * @return the partitions whose moves stay incomplete
    */
-  Set<ReplicaMove> complete(Predicate<ReplicaMove> open, BooleanSupplier stop)
+  Set<TopicPartition> complete(Predicate<ReplicaMove> open, BooleanSupplier stop)
       throws InterruptedException {
-    Set<ReplicaMove> waiting = new LinkedHashSet<>(partlySent.stream().filter(open).toList());
+    List<ReplicaMove> waiting = partlySent.stream().filter(open).toList();
+    Set<TopicPartition> unsent =
+        waiting.stream().map(ReplicaMove::id).collect(Collectors.toCollection(HashSet::new));
     partlySent.clear();
     if (waiting.isEmpty() || stop.getAsBoolean()) {
       run.report(
           waiting.stream().map(move -> incomplete(move, "it was stopped")).toList(), List.of());
-      return waiting;
+      return unsent;
     }
     ClusterHealth now = read(waiting);
     List<ReplicaMove> ready = new ArrayList<>();
@@ -112,8 +114,9 @@ final class MoveSender {
           .ifPresentOrElse(why -> left.add(incomplete(move, why)), () -> ready.add(move));
     }
     run.report(left, List.of());
-    withoutRefused(ready, assign(ready, ReplicaMove::to, now)).forEach(waiting::remove);
-    return waiting;
+    withoutRefused(ready, assign(ready, ReplicaMove::to, now))
+        .forEach(move -> unsent.remove(move.id()));
+    return unsent;
   }
 
   private static RepairResult incomplete(ReplicaMove move, String why) {

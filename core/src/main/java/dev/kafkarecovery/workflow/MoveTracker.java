@@ -13,7 +13,6 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +31,11 @@ final class MoveTracker {
   private static final long SIZES_EVERY_NANOS = Duration.ofSeconds(2).toNanos();
   private static final int RATE_SAMPLES = 30;
 
+  /** Polls compete with the copying, so each is followed by this many times its duration. */
+  private static final int REST = 6;
+
+  private static final long LONGEST_REST_MS = 3_000;
+
   private record Sample(long nanoTime, long bytesLeft) {}
 
   /** A number that changes as a broker copies blocked partitions, and when it last did. */
@@ -41,7 +45,7 @@ final class MoveTracker {
   private final Map<Integer, Copying> copies = new HashMap<>();
   private final BooleanSupplier stop;
   private final Duration patience;
-  private final Set<ReplicaMove> unsent;
+  private final Map<TopicPartition, ReplicaMove> unsent = new HashMap<>();
   private final Map<TopicPartition, ReplicaMove> open = new LinkedHashMap<>();
   private final Map<TopicPartition, Long> divergedSince = new HashMap<>();
   private final Deque<Sample> samples = new ArrayDeque<>();
@@ -60,7 +64,7 @@ final class MoveTracker {
     this.run = run;
     this.stop = stop;
     patience = run.context().settings().verifyTimeout();
-    unsent = new HashSet<>(moves);
+    moves.forEach(move -> unsent.put(move.id(), move));
     mostBytes = ReplicaMove.bytes(moves).orElse(0);
   }
 
@@ -70,7 +74,7 @@ final class MoveTracker {
 
   /** Follows those moves of a wave that are in flight, and gives up the others. */
   void follow(List<ReplicaMove> wave, List<ReplicaMove> inFlight) {
-    wave.forEach(unsent::remove);
+    wave.forEach(move -> unsent.remove(move.id()));
     inFlight.forEach(move -> open.put(move.id(), move));
   }
 
@@ -78,8 +82,8 @@ final class MoveTracker {
     return open.containsKey(move.id());
   }
 
-  void forget(Set<ReplicaMove> moves) {
-    moves.forEach(move -> open.remove(move.id()));
+  void forget(Set<TopicPartition> ids) {
+    ids.forEach(open::remove);
   }
 
   /** Waits while partitions are blocked, unless one of their target brokers makes no progress. */
@@ -110,13 +114,15 @@ final class MoveTracker {
 
   private void waitWhile(BooleanSupplier wanted, Duration idleLimit) throws InterruptedException {
     long active = System.nanoTime();
+    long rest = 0;
     for (long pause = 100;
         !open.isEmpty()
             && wanted.getAsBoolean()
             && !stop.getAsBoolean()
             && System.nanoTime() - active < idleLimit.toNanos();
         pause = Math.min(1_000, pause * 3 / 2)) {
-      Thread.sleep(pause);
+      Thread.sleep(Math.max(pause, rest));
+      long begun = System.nanoTime();
       long before = activity;
       try {
         poll();
@@ -124,6 +130,8 @@ final class MoveTracker {
         // Copying can take hours, and outlasts a restart of the broker that was asked.
         continue;
       }
+      rest =
+          Math.min(LONGEST_REST_MS, REST * Duration.ofNanos(System.nanoTime() - begun).toMillis());
       active = activity == before ? active : System.nanoTime();
     }
   }
@@ -217,7 +225,7 @@ final class MoveTracker {
   }
 
   private void measure(ClusterHealth health, boolean measured) {
-    OptionalLong waiting = ReplicaMove.bytes(unsent);
+    OptionalLong waiting = ReplicaMove.bytes(unsent.values());
     boolean known = waiting.isPresent();
     long left = waiting.orElse(0);
 

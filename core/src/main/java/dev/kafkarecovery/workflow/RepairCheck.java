@@ -76,6 +76,7 @@ public final class RepairCheck {
   public synchronized Findings run() throws InterruptedException {
     ClusterRepairs cluster = context.cluster().repairs();
     Duration limit = limit(context);
+    context.log().readAhead();
     ClusterHealth health = cluster.health(limit);
     if (!health.cluster().clusterId().equals(context.log().clusterId())) {
       throw new ClusterException(
