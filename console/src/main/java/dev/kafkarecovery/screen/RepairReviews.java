@@ -92,7 +92,8 @@ record RepairReviews(
       case HIGH_WATERMARK_BEHIND ->
           text.waits()
               ? Optional.empty()
-              : Optional.of(text.advances() ? () -> advance(text.topics()) : () -> move(text));
+              : Optional.of(text.advances() ? () -> advance(text) : () -> move(text));
+      case REPLICAS_SWAPPED -> Optional.of(() -> advance(text));
       case TEMPORARY_SETTINGS ->
           Optional.of(
               () ->
@@ -125,9 +126,10 @@ record RepairReviews(
         review -> List.of(only("topic", name -> minIsr(kind, name))));
   }
 
-  private void advance(List<String> topics) {
+  private void advance(FindingText text) {
+    Set<String> topics = Set.copyOf(text.topics());
     open(
-        Kind.HIGH_WATERMARK_BEHIND,
+        text.finding().kind(),
         (context, found) -> RepairReview.of(new MinIsrWorkflow(context, found, topics::contains)));
   }
 

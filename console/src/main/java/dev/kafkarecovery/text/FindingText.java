@@ -43,6 +43,7 @@ public record FindingText(Finding finding, Findings all) {
       case OPEN_TRANSACTIONS -> Words.count(n, "transaction") + " still open";
       case STUCK_TRANSACTIONAL_IDS -> Words.count(n, "stuck transactional ID");
       case REPLICAS_OFFLINE -> Words.count(n, "partition") + " with offline replicas";
+      case REPLICAS_SWAPPED -> Words.count(n, "partition") + " with swapped replicas";
       case NOT_RESTORED -> Words.count(n, "salvaged record") + " not restored";
       case TEMPORARY_SETTINGS -> Words.count(n, "temporary setting");
       case UNKNOWN -> Words.count(n, "check") + " incomplete";
@@ -102,6 +103,7 @@ public record FindingText(Finding finding, Findings all) {
       case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS -> "read_committed is blocked";
       case STUCK_TRANSACTIONAL_IDS -> "producers cannot start";
       case REPLICAS_OFFLINE -> "no copy on " + Words.brokers(all.downBrokers());
+      case REPLICAS_SWAPPED -> "replica order differs";
       case NOT_RESTORED -> "missing from their topics";
       case TEMPORARY_SETTINGS ->
           !lowered()
@@ -138,6 +140,7 @@ public record FindingText(Finding finding, Findings all) {
               ? "see details"
               : waits() ? "end, after the move" : "wait, or fence";
       case STUCK_TRANSACTIONAL_IDS -> "use new IDs";
+      case REPLICAS_SWAPPED -> "swap back";
       case NOT_RESTORED -> "restore";
       case TEMPORARY_SETTINGS ->
           all.partitions(Kind.REPLICAS_OFFLINE).isEmpty()
@@ -255,6 +258,8 @@ public record FindingText(Finding finding, Findings all) {
       case REPLICAS_OFFLINE ->
           "Start %s, or move the replicas if the data is lost for good."
               .formatted(Words.brokers(all.downBrokers()));
+      case REPLICAS_SWAPPED ->
+          "A run that advanced their high watermarks ended before it had restored their replica order.";
       case NOT_RESTORED ->
           "Restore them after the rewinds, once their partitions accept acks=all writes.";
       case TEMPORARY_SETTINGS -> "This tool changed them. A move restores them when it completes.";
@@ -290,13 +295,8 @@ public record FindingText(Finding finding, Findings all) {
                   + finding.subjects().stream()
                       .map(id -> " --abandon=" + Words.shell(id))
                       .collect(Collectors.joining());
-          case HIGH_WATERMARK_BEHIND ->
-              waits()
-                  ? "check"
-                  : advances()
-                      ? "min-isr"
-                          + topics().stream().collect(Collectors.joining(",", " --topic=", ""))
-                      : move();
+          case HIGH_WATERMARK_BEHIND -> waits() ? "check" : advances() ? advance() : move();
+          case REPLICAS_SWAPPED -> advance();
           case COORDINATOR_UNAVAILABLE, UNKNOWN -> "check";
           case OFFLINE, NOT_RESTORED, GROUPS_SET_BACK, GROUPS_MOVED_ON -> "";
         };
@@ -310,6 +310,10 @@ public record FindingText(Finding finding, Findings all) {
           default -> repair.isEmpty() ? "" : "bin/kafka-repair " + repair;
         };
     return command.isEmpty() ? Optional.empty() : Optional.of(command + " " + connection);
+  }
+
+  private String advance() {
+    return "min-isr --topic=" + String.join(",", topics());
   }
 
   private String move() {

@@ -32,6 +32,7 @@ public record Finding(Kind kind, long count, List<String> subjects) {
     HANGING_TRANSACTIONS(Severity.BLOCKING),
     OPEN_TRANSACTIONS(Severity.BLOCKING),
     STUCK_TRANSACTIONAL_IDS(Severity.BLOCKING),
+    REPLICAS_SWAPPED(Severity.PENDING),
     REPLICAS_OFFLINE(Severity.PENDING),
     NOT_RESTORED(Severity.PENDING),
     TEMPORARY_SETTINGS(Severity.PENDING),

@@ -62,6 +62,7 @@ public record Findings(
           INTERNAL_BELOW_MIN_ISR,
           BELOW_MIN_ISR,
           HIGH_WATERMARK_BEHIND,
+          REPLICAS_SWAPPED,
           REPLICAS_OFFLINE ->
           partitions(kind).stream().map(PartitionHealth::id);
       case COORDINATOR_UNAVAILABLE -> coordinators.stream();
@@ -94,6 +95,11 @@ public record Findings(
               case HIGH_WATERMARK_BEHIND ->
                   one.service() == PartitionHealth.Service.STALLED && !one.belowMinIsr();
               case REPLICAS_OFFLINE -> !one.offline() && !one.down().isEmpty();
+              case REPLICAS_SWAPPED ->
+                  history
+                      .swap(one)
+                      .filter(swap -> swap.swapped().equals(one.replicas()))
+                      .isPresent();
               default -> false;
             });
   }

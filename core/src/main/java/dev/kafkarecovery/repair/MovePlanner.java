@@ -145,7 +145,8 @@ public final class MovePlanner {
                 Set.copyOf(from).equals(Set.copyOf(move.to()))
                     || (!partition.reassignment().inFlight()
                         && from.containsAll(move.to())
-                        && from.containsAll(move.from())
+                        && from.stream()
+                            .allMatch(id -> move.to().contains(id) || move.from().contains(id))
                         && from.size() > move.from().size()));
     OptionalLong size = size(partition.id(), partition.leader());
     if (own.isPresent() && own.get().to().stream().noneMatch(lost)) {
@@ -159,12 +160,19 @@ public final class MovePlanner {
       return;
     }
     if (partition.replicas().stream().noneMatch(lost)) {
+      begun.ifPresent(
+          move ->
+              skip(
+                  partition,
+                  "its earlier move cannot go on, because it has no leader or a target is down, full or cordoned: plan it again with --lost-brokers"));
       return;
     }
     if (partition.offline()) {
       skip(partition, "it has no leader: elect one first");
     } else if (!health.reassignmentsKnown()) {
       skip(partition, "reassignments in flight could not be listed: run the check for the cause");
+    } else if (!partition.replicas().containsAll(partition.reassignment().adding())) {
+      skip(partition, "the metadata does not show its reassignment yet: run it again");
     } else if (partition.reassignment().inFlight() && from.stream().noneMatch(lost)) {
       skip(partition, "another reassignment is already moving it");
     } else {

@@ -24,6 +24,7 @@ import java.util.Set;
   @JsonSubTypes.Type(name = "setting", value = RepairEvent.Setting.class),
   @JsonSubTypes.Type(name = "setting-closed", value = RepairEvent.SettingClosed.class),
   @JsonSubTypes.Type(name = "moving", value = RepairEvent.Moving.class),
+  @JsonSubTypes.Type(name = "move-closed", value = RepairEvent.MoveClosed.class),
   @JsonSubTypes.Type(name = "swapping", value = RepairEvent.Swapping.class),
   @JsonSubTypes.Type(name = "result", value = RepairEvent.Reported.class),
   @JsonSubTypes.Type(name = "checked", value = RepairEvent.Checked.class)
@@ -84,6 +85,9 @@ public sealed interface RepairEvent {
 
   /** A reassignment of this tool, written before it is sent. */
   record Moving(TopicPartition id, List<Integer> from, List<Integer> to) implements RepairEvent {}
+
+  /** That reassignment will not be completed. */
+  record MoveClosed(TopicPartition id) implements RepairEvent {}
 
   /** The last two replicas of this assignment are about to be swapped for a moment. */
   record Swapping(TopicPartition id, List<Integer> before) implements RepairEvent {

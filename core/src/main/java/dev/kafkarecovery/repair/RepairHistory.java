@@ -1,5 +1,6 @@
 package dev.kafkarecovery.repair;
 
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.SettingKey;
@@ -47,6 +48,7 @@ public final class RepairHistory {
   private final Map<CommitKey, GroupCommit> kept = new HashMap<>();
   private final Set<String> abandoned = new HashSet<>();
 
+  private final Set<String> earlierMoves = new HashSet<>();
   private final Set<String> accepted = new HashSet<>();
   private final Map<SettingKey, Setting> settings = new LinkedHashMap<>();
   private final Map<String, Moving> moves = new HashMap<>();
@@ -92,12 +94,15 @@ public final class RepairHistory {
       settings.remove(one.key());
     } else if (event instanceof Moving one) {
       moves.put(one.id().toString(), one);
+      earlierMoves.remove(one.id().toString());
 
       report(
           ReplicaMove.planned(one.id(), one.from(), one.to())
               .as(RepairResult.Status.UNVERIFIED, ""),
           at,
           by);
+    } else if (event instanceof RepairEvent.MoveClosed one) {
+      moves.remove(one.id().toString());
     } else if (event instanceof RepairEvent.Swapping one) {
       swaps.put(one.id().toString(), one);
     } else if (event instanceof RepairEvent.Reported one) {
@@ -152,6 +157,7 @@ public final class RepairHistory {
   public void newIncident() {
     results.clear();
     accepted.clear();
+    earlierMoves.addAll(moves.keySet());
     lastCheck = Optional.empty();
   }
 
@@ -210,9 +216,13 @@ public final class RepairHistory {
     return moves.isEmpty() ? Optional.empty() : Optional.ofNullable(moves.get(id.toString()));
   }
 
-  /** The same if only its first step was sent, and the brokers that it leaves are still down. */
+  /**
+   * The same if only its first step was sent, in this incident, and the brokers that it leaves are
+   * still down.
+   */
   public Optional<Moving> partlySent(PartitionHealth partition) {
     return move(partition.id())
+        .filter(move -> !earlierMoves.contains(move.id().toString()))
         .filter(move -> ReplicaMove.partlySent(partition, move.from(), move.to()))
         .filter(
             move ->
@@ -220,10 +230,34 @@ public final class RepairHistory {
                     .allMatch(id -> move.to().contains(id) || partition.down().contains(id)));
   }
 
+  /** Ends the moves whose partitions became healthy on other replicas, as when a broker returns. */
+  public List<RepairEvent> overtakenMoves(ClusterHealth health) {
+    List<RepairEvent> events = new ArrayList<>();
+    for (Moving move : moves.values()) {
+      PartitionHealth now = health.partitions().get(move.id());
+      if (now != null
+          && health.reassignmentsKnown()
+          && now.down().isEmpty()
+          && !now.reassignment().inFlight()
+          && !now.replicas().containsAll(move.to())) {
+        events.add(new RepairEvent.MoveClosed(move.id()));
+        events.add(
+            new RepairEvent.Reported(
+                ReplicaMove.planned(move.id(), move.from(), move.to())
+                    .skipped(
+                        "not completed: its replicas are %s, and all are live"
+                            .formatted(now.replicas()))));
+      }
+    }
+    return events;
+  }
+
   /** The swap of two replicas that was not seen to be undone, unless they have changed since. */
   public Optional<RepairEvent.Swapping> swap(PartitionHealth partition) {
-    return Optional.ofNullable(swaps.get(partition.id().toString()))
-        .filter(one -> List.of(one.before(), one.swapped()).contains(partition.replicas()));
+    return swaps.isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(swaps.get(partition.id().toString()))
+            .filter(one -> List.of(one.before(), one.swapped()).contains(partition.replicas()));
   }
 
   /** Whether the last attempt at this change failed. */

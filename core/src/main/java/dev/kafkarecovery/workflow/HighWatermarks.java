@@ -61,6 +61,13 @@ public final class HighWatermarks {
                 .health(run.limit())
                 .where(one -> ids.contains(one.id()) && one.belowMinIsr())
                 .isEmpty());
+    synchronized (run.context().assignmentLock()) {
+      swap(ids);
+    }
+    verify();
+  }
+
+  private void swap(Set<TopicPartition> ids) throws InterruptedException {
     RepairHistory history = run.context().log().history().repairs();
     ClusterHealth health = run.cluster().health(run.limit());
     List<RepairResult> unsent = new ArrayList<>();
@@ -85,6 +92,9 @@ public final class HighWatermarks {
         Swapping::before,
         Status.UNVERIFIED,
         "; two replicas are still swapped: run it again");
+  }
+
+  private void verify() throws InterruptedException {
     run.await(
         () -> {
           end(

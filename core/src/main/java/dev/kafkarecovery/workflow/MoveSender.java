@@ -85,7 +85,7 @@ final class MoveSender {
       }
     }
     answers.putAll(assign(whole, ReplicaMove::to, now));
-    inFlight.addAll(withoutRefused(ready, answers));
+    inFlight.addAll(withoutRefused(ready, answers, now));
     return inFlight;
   }
 
@@ -114,7 +114,7 @@ final class MoveSender {
           .ifPresentOrElse(why -> left.add(incomplete(move, why)), () -> ready.add(move));
     }
     run.report(left, List.of());
-    withoutRefused(ready, assign(ready, ReplicaMove::to, now))
+    withoutRefused(ready, assign(ready, ReplicaMove::to, now), now)
         .forEach(move -> unsent.remove(move.id()));
     return unsent;
   }
@@ -156,7 +156,7 @@ final class MoveSender {
 
   /** Reports the moves that the controller did not take, and gives the others. */
   private List<ReplicaMove> withoutRefused(
-      List<ReplicaMove> sent, Map<TopicPartition, ControllerAnswer> answers) {
+      List<ReplicaMove> sent, Map<TopicPartition, ControllerAnswer> answers, ClusterHealth now) {
     List<ReplicaMove> inFlight = new ArrayList<>();
     List<RepairResult> refused = new ArrayList<>();
     for (ReplicaMove move : sent) {
@@ -172,6 +172,12 @@ final class MoveSender {
                         broker.getValue() == Replica.Restriction.UNREGISTERED
                             ? " Declare that broker lost too."
                             : " Uncordon one of its log directories.")
+                .or(
+                    () ->
+                        move.added().stream()
+                            .filter(now.partition(move.id()).orElseThrow().down()::contains)
+                            .findFirst()
+                            .map(id -> " Start broker %d, or declare it lost too.".formatted(id)))
                 .orElse("");
         refused.add(move.planned().as(Status.FAILED, answer.text() + advice));
       }

@@ -11,6 +11,7 @@ import dev.kafkarecovery.repair.ReplicaMove;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -54,6 +55,7 @@ final class MoveTracker {
   private long mostBytes;
   private int done;
   private boolean blocked;
+  private boolean betweenSteps = true;
 
   /** Changes whenever a new replica grows or joins the ISR. */
   private long activity;
@@ -82,7 +84,9 @@ final class MoveTracker {
     return open.containsKey(move.id());
   }
 
-  void forget(Set<TopicPartition> ids) {
+  /** No further step will be sent. These partitions are left with their first one. */
+  void lastStepSent(Set<TopicPartition> ids) {
+    betweenSteps = false;
     ids.forEach(open::remove);
   }
 
@@ -160,7 +164,7 @@ final class MoveTracker {
 
   private Optional<RepairResult> outcome(ReplicaMove move, ClusterHealth health) {
     PartitionHealth now = health.partitions().get(move.id());
-    if (now != null && move.partlySent(now)) {
+    if (betweenSteps && now != null && move.partlySent(now)) {
       divergedSince.remove(move.id());
       return Optional.empty();
     }
@@ -188,7 +192,7 @@ final class MoveTracker {
     if (!now.down().containsAll(missing)) {
       return Optional.empty();
     }
-    if (!now.reassignment().inFlight()) {
+    if (!now.reassignment().inFlight() && Collections.disjoint(missing, move.added())) {
       return Optional.of(move.planned().done());
     }
     return missing.stream()

@@ -189,7 +189,9 @@ public final class MoveWorkflow implements Repair {
     MoveSender sender = new MoveSender(run);
     for (Urgency urgency : Urgency.values()) {
       if (urgency == Urgency.OTHER) {
-        moves.forget(sender.complete(moves::follows, stop));
+        synchronized (context.assignmentLock()) {
+          moves.lastStepSent(sender.complete(moves::follows, stop));
+        }
       }
 
       List<ReplicaMove> wave =
@@ -208,7 +210,9 @@ public final class MoveWorkflow implements Repair {
       Map<TopicPartition, String> unsaved =
           toSave.isEmpty() ? Map.of() : collect.saveMissing(toSave, stop);
       if (!stop.getAsBoolean()) {
-        moves.follow(wave, sender.begin(wave, unsaved));
+        synchronized (context.assignmentLock()) {
+          moves.follow(wave, sender.begin(wave, unsaved));
+        }
       }
       moves.awaitWritable();
       if (urgency == Urgency.INTERNAL

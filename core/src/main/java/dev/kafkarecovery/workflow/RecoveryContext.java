@@ -41,6 +41,7 @@ public final class RecoveryContext {
   /** Partitions whose logs may have changed since they were saved in the present folder. */
   private final Set<TopicPartition> elected = new HashSet<>();
 
+  private final Object assignmentLock = new Object();
   private int folder = 1;
   private int running;
 
@@ -67,6 +68,11 @@ public final class RecoveryContext {
 
   ExecutionSettings settings() {
     return settings;
+  }
+
+  /** Held by a repair from reading assignments until it has changed them. */
+  Object assignmentLock() {
+    return assignmentLock;
   }
 
   public IncidentLog log() {

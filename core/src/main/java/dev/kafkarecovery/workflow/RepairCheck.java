@@ -114,6 +114,7 @@ public final class RepairCheck {
     unknown(unknown, "Committed offsets could not be compared with the logs of", commits.unread());
 
     record(commits.evidence(), unknown);
+    record(past.overtakenMoves(health), unknown);
 
     OpenTransactions open =
         cluster.transactions(

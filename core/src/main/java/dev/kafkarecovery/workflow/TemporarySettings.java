@@ -3,6 +3,7 @@ package dev.kafkarecovery.workflow;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairEvent.Setting;
@@ -81,19 +82,20 @@ final class TemporarySettings {
                         one.offline() ? "is offline" : "has a leader that does not answer"));
   }
 
+  /** KRaft lists only the replicas of a move's last step as being added, so the journal decides. */
+  private static boolean copying(PartitionHealth partition, RepairHistory history) {
+    return history.partlySent(partition).isPresent()
+        || history.move(partition.id()).stream()
+            .flatMap(move -> move.to().stream().filter(id -> !move.from().contains(id)))
+            .anyMatch(id -> partition.replicas().contains(id) && !partition.isr().contains(id));
+  }
+
   /** Why each of these settings has to stay for now. */
   static Map<SettingKey, String> obstacles(
       Collection<Setting> settings, ClusterHealth health, RepairHistory history) {
     boolean copying =
         !health.reassignmentsKnown()
-            || !health
-                .where(
-                    one ->
-                        !one.offline()
-                            && history.move(one.id()).isPresent()
-                            && one.reassignment().adding().stream()
-                                .anyMatch(broker -> !one.isr().contains(broker)))
-                .isEmpty();
+            || !health.where(one -> !one.offline() && copying(one, history)).isEmpty();
     Map<SettingKey, String> obstacles = new HashMap<>();
     for (Setting setting : settings) {
       SettingKey key = setting.key();

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kafkarecovery.fake.FakeRepairs;
+import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Findings;
 import java.nio.file.Path;
 import java.util.List;
@@ -45,6 +46,7 @@ final class HighWatermarksTest {
         };
     assertThatThrownBy(() -> apply(rig.minIsr())).isInstanceOf(FakeRepairs.Killed.class);
     rig.kafka.step = () -> {};
+    assertThat(rig.kinds()).contains(Finding.Kind.REPLICAS_SWAPPED);
     assertThat(apply(rig.minIsr())).containsExactly("DONE orders-0 advance the high watermark");
     assertThat(rig.cluster.state(ORDERS).assignment()).containsExactly(3, 4, 1);
   }

@@ -287,4 +287,78 @@ final class MoveWorkflowTest {
     rig.move(false, UNTHROTTLED).apply(() -> polls.get() > 7 || sent().size() > 1);
     assertThat(sent()).endsWith(List.of(1, 2, 5));
   }
+
+  private void stopAfterFirstStep(OptionalLong throttle) throws InterruptedException {
+    rig.kafka.copies = true;
+    rig.move(false, throttle).apply(() -> !sent().isEmpty());
+  }
+
+  private List<String> planWithoutLostBrokers() throws InterruptedException {
+    var request = new MovePlanner.Request(Set.of(), false, false, UNTHROTTLED);
+    return RepairRig.lines(
+        MoveWorkflow.propose(rig.context(), rig.check(), request, Set.of()).changes());
+  }
+
+  @Test
+  void the_throttle_stays_between_the_steps() throws InterruptedException {
+    stopAfterFirstStep(OptionalLong.of(4096));
+    assertThat(rig.kafka.settings).containsValue("4096");
+  }
+
+  @Test
+  void a_broker_that_was_seen_back_is_no_longer_taken_for_lost() throws InterruptedException {
+    stopAfterFirstStep(UNTHROTTLED);
+    rig.cluster.put(
+        partition("orders", 0)
+            .alive(1, "0:100")
+            .alive(5, "0:100")
+            .alive(3, "")
+            .isr(1, 5)
+            .leader(1));
+    rig.check();
+    rig.cluster.fence(3);
+    assertThat(planWithoutLostBrokers()).isEmpty();
+  }
+
+  @Test
+  void a_second_step_to_a_full_broker_says_how_to_go_on() throws InterruptedException {
+    stopAfterFirstStep(UNTHROTTLED);
+    rig.kafka.freeBytes.put(2, 1L);
+    assertThat(planWithoutLostBrokers()).singleElement().asString().contains("--lost-brokers");
+    assertThat(plan(false)).containsExactly("PLANNED orders-0 1,5,3 -> 1,5,6");
+  }
+
+  @Test
+  void lagging_metadata_never_changes_the_replication_factor() throws InterruptedException {
+    apply(rig.move(false, UNTHROTTLED));
+    rig.cluster.put(
+        partition("orders", 0)
+            .alive(1, "0:100")
+            .alive(2, "")
+            .alive(5, "")
+            .dead(3)
+            .isr(1, 5)
+            .leader(1));
+    assertThat(plan(false)).containsExactly("PLANNED orders-0 3,4,1 -> 1,2,5");
+    rig.cluster.put(
+        partition("orders", 0)
+            .dead(3)
+            .dead(4)
+            .alive(1, "0:100")
+            .isr(1)
+            .leader(1)
+            .reassigning(List.of(5), List.of(4)));
+    assertThat(plan(false)).singleElement().asString().startsWith("SKIPPED");
+  }
+
+  @Test
+  void a_move_that_kafka_completes_without_a_new_replica_is_not_done() throws InterruptedException {
+    apply(rig.move(false, UNTHROTTLED));
+    rig.cluster.put(
+        partition("orders", 0).alive(1, "0:100").alive(2, "0:100").dead(5).isr(1, 2).leader(1));
+    assertThat(apply(rig.move(false, UNTHROTTLED)))
+        .singleElement()
+        .asString()
+        .contains("UNVERIFIED", "broker 5");
+  }
 }
