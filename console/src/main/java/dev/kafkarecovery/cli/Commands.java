@@ -16,6 +16,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
+import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -105,7 +106,7 @@ public final class Commands {
     PrintWriter out =
         new PrintWriter(environment.out(), /* autoFlush= */ true, StandardCharsets.US_ASCII);
     try {
-      CommandLine line = new CommandLine(command);
+      CommandLine line = commandLine(command, arguments);
       Optional<ConfigFile> config =
           Collections.disjoint(List.of(arguments), HELP)
               ? Optional.of(new ConfigFile(environment.variables(), arguments))
@@ -131,6 +132,25 @@ public final class Commands {
       return failed(
           "out of memory: increase the heap with KAFKA_RECOVERY_OPTS=-Xmx2g", environment);
     }
+  }
+
+  /** Builds only the subcommand that the arguments name, or else all: each one slows the start. */
+  public static CommandLine commandLine(Object command, String... arguments) {
+    CommandLine line = new CommandLine(command);
+    if (!line.getCommandSpec().isAddMethodSubcommands()) {
+      List<Method> all = CommandLine.getCommandMethods(command.getClass(), null);
+      List<Method> named =
+          all.stream()
+              .filter(
+                  one ->
+                      arguments.length > 0
+                          && one.getAnnotation(CommandLine.Command.class)
+                              .name()
+                              .equals(arguments[0]))
+              .toList();
+      (named.isEmpty() ? all : named).forEach(line::addSubcommand);
+    }
+    return line;
   }
 
   private static Path path(String text) {

@@ -55,7 +55,7 @@ final class Journals {
             report,
             connection.clusterName().isEmpty() ? report.clusterId() : connection.clusterName());
     try {
-      output.line("report: " + log.write(report, text.markdown()));
+      output.line("report: " + log.write(report, text::markdown));
     } catch (FileException e) {
       output.error(ReportText.notWritten(e));
     }

@@ -50,6 +50,7 @@ import picocli.CommandLine.ScopeType;
         "bin/kafka-repair (check | replicas | min-isr | offsets | transactions | report)"
             + RepairCommand.OPTIONS,
     scope = ScopeType.INHERIT,
+    addMethodSubcommands = false,
     sortOptions = false)
 public final class RepairCommand implements Callable<Integer> {
   static final String OPTIONS = "%n         --bootstrap-server <host:port,...> [options]";
@@ -87,6 +88,7 @@ public final class RepairCommand implements Callable<Integer> {
   }
 
   @Command(
+      name = "check",
       description = {
         "Shows what blocks applications. Never changes the cluster.",
         "Exits with 0 only if nothing blocks them and nothing is unknown."
@@ -97,6 +99,7 @@ public final class RepairCommand implements Callable<Integer> {
   }
 
   @Command(
+      name = "replicas",
       description = {
         "Moves replicas from lost brokers to live ones.",
         "Without --lost-brokers it follows earlier moves and removes their throttle."
@@ -203,6 +206,7 @@ public final class RepairCommand implements Callable<Integer> {
   }
 
   @Command(
+      name = "offsets",
       description = "Rewinds consumer groups to the offset where the histories diverge.",
       customSynopsis = "bin/kafka-repair offsets" + OPTIONS)
   int offsets(
@@ -252,6 +256,7 @@ public final class RepairCommand implements Callable<Integer> {
   }
 
   @Command(
+      name = "transactions",
       description = "Aborts hanging transactions.",
       customSynopsis = "bin/kafka-repair transactions" + OPTIONS)
   int transactions(
@@ -296,6 +301,7 @@ public final class RepairCommand implements Callable<Integer> {
   }
 
   @Command(
+      name = "report",
       description = "Prints the incident report, with the repairs and a new check.",
       customSynopsis = "bin/kafka-repair report" + OPTIONS)
   int report(@Mixin RepairRunner run) throws InterruptedException {

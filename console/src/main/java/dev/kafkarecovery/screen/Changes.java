@@ -217,7 +217,7 @@ final class Changes {
               ReportText text = new ReportText(found, name);
               List<String> lines = new ArrayList<>(text.summary());
               try {
-                lines.add(3, ReportText.location(current.log().write(found, text.markdown())));
+                lines.add(3, ReportText.location(current.log().write(found, text::markdown)));
               } catch (FileException e) {
                 lines.add(3, ReportText.notWritten(e));
               }

@@ -32,7 +32,7 @@ public final class ResultText {
     return switch (result.code()) {
       case ELECTED ->
           result.leader().orElse(designated) == designated
-              ? "broker %d leads%s".formatted(designated, cost(result))
+              ? "broker " + designated + " leads" + cost(result)
               : "%s took over with all records of broker %d%s"
                   .formatted(leader, designated, cost(result));
       case HAS_LEADER ->

@@ -100,9 +100,11 @@ final class SentElections {
 
   void verifyAll() throws InterruptedException {
     for (int round = 0; !open.isEmpty(); round++) {
+      int before = open.size();
       verify();
       if (!open.isEmpty()) {
-        TimeUnit.MILLISECONDS.sleep(FIRST_PAUSE_MS << Math.min(round, 3));
+        TimeUnit.MILLISECONDS.sleep(
+            FIRST_PAUSE_MS << Math.min(round, open.size() < before ? 2 : 3));
       }
     }
   }

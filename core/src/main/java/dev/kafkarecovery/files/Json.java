@@ -38,6 +38,7 @@ import dev.kafkarecovery.plan.DataLoss;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -103,6 +104,7 @@ public final class Json {
               new JavaTimeModule(),
               new SimpleModule()
                   .addDeserializer(String.class, new SharedStrings())
+                  .addDeserializer(Instant.class, new InstantReader())
                   .addDeserializer(Observed.class, new ObservedReader()))
           .addMixIn(DataLoss.class, DataLossForm.class)
           .defaultPropertyInclusion(

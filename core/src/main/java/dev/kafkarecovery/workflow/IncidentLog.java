@@ -34,6 +34,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** A cluster's journals as the history of its incident. Thread-safe. */
 public final class IncidentLog {
@@ -187,14 +189,16 @@ public final class IncidentLog {
    *
    * @throws FileException if they cannot be written
    */
-  public synchronized Path write(IncidentReport report, String markdown) {
+  public synchronized Path write(IncidentReport report, Supplier<String> markdown) {
+    List<String> texts =
+        Stream.<Supplier<String>>of(report::json, markdown).parallel().map(Supplier::get).toList();
     Path journal =
         own.filter(Files::isRegularFile)
             .orElseGet(() -> Path.of(report.journals().get(report.journals().size() - 1)));
     String name = "report-" + JournalFolder.stamp(report.begunAt());
-    TextFile.write(journal.resolveSibling(name + ".json"), report.json(), /* overwrite= */ true);
+    TextFile.write(journal.resolveSibling(name + ".json"), texts.get(0), /* overwrite= */ true);
     Path file = journal.resolveSibling(name + ".md");
-    TextFile.write(file, markdown, /* overwrite= */ true);
+    TextFile.write(file, texts.get(1), /* overwrite= */ true);
     return file;
   }
 }

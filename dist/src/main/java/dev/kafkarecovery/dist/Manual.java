@@ -1,5 +1,6 @@
 package dev.kafkarecovery.dist;
 
+import dev.kafkarecovery.cli.Commands;
 import dev.kafkarecovery.cli.ConsoleCommand;
 import dev.kafkarecovery.cli.ElectLeadersCommand;
 import dev.kafkarecovery.cli.RepairCommand;
@@ -40,7 +41,8 @@ public final class Manual {
       constructor.setAccessible(true);
       // It is only looked at, so it needs no environment.
       CommandLine command =
-          new CommandLine(constructor.newInstance(new Object[constructor.getParameterCount()]));
+          Commands.commandLine(
+              constructor.newInstance(new Object[constructor.getParameterCount()]));
       String name = command.getCommandName();
       Files.writeString(pages.resolve(name + ".1"), page(command, arguments[1]));
       completion.append(AutoComplete.bash(name, command));
