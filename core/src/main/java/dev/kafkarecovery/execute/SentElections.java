@@ -12,7 +12,9 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -35,6 +37,7 @@ final class SentElections {
 
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
   private static final long FIRST_PAUSE_MS = 50;
+  private static final int SAMPLE = 50;
 
   private record Sent(
       PlannedElection election, PartitionState partition, ControllerAnswer answer, long nanoTime) {
@@ -99,13 +102,31 @@ final class SentElections {
   }
 
   void verifyAll() throws InterruptedException {
+    awaitSample();
     for (int round = 0; !open.isEmpty(); round++) {
-      int before = open.size();
       verify();
       if (!open.isEmpty()) {
-        TimeUnit.MILLISECONDS.sleep(
-            FIRST_PAUSE_MS << Math.min(round, open.size() < before ? 2 : 3));
+        TimeUnit.MILLISECONDS.sleep(FIRST_PAUSE_MS << Math.min(round, 3));
       }
+    }
+  }
+
+  /**
+   * After many elections, waits briefly until a sample of the leaders answers. Asking about all of
+   * them meanwhile would slow the brokers that are taking over.
+   */
+  private void awaitSample() throws InterruptedException {
+    if (open.size() < 10 * SAMPLE) {
+      return;
+    }
+    List<Sent> all = new ArrayList<>(open.values());
+    Collections.shuffle(all);
+    Map<TopicPartition, Integer> sample = new HashMap<>();
+    all.subList(0, SAMPLE).forEach(one -> sample.put(one.election().id(), one.election().leader()));
+    long begun = System.nanoTime();
+    while (!sample.isEmpty() && System.nanoTime() - begun < LEADER_TIMEOUT.toNanos()) {
+      TimeUnit.MILLISECONDS.sleep(2 * FIRST_PAUSE_MS);
+      sample.keySet().removeAll(cluster.served(sample, LEADER_TIMEOUT));
     }
   }
 

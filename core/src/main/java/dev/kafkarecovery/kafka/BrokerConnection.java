@@ -89,7 +89,7 @@ final class BrokerConnection implements AutoCloseable {
     this.settings = settings;
     this.node = node;
     this.metrics = metrics;
-    LogContext logContext = new LogContext("[connection to " + node + "] ");
+    LogContext logContext = new LogContext("[connection to " + address() + "] ");
     client = client(settings.config(), node, metrics, logContext);
   }
 

@@ -19,6 +19,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.protocol.Errors;
 
 /** Finds who depends on offline partitions: groups with commits, and open transactions. */
 final class DependentsReader {
@@ -33,20 +35,19 @@ final class DependentsReader {
     ClusterHealth health = repairs.assignments(Set.of(ClusterHealth.OFFSETS), timeLimit);
     Deadline deadline = Deadline.after(timeLimit);
     Map<Integer, CompletableFuture<Observed<OpenTransactions>>> asked = new TreeMap<>();
-    new Leaders(brokers, health)
-        .nodes()
-        .forEach(
-            (id, node) -> {
-              List<TopicPartition> held =
-                  partitions.stream()
-                      .filter(state -> state.replica(id).filter(Replica::online).isPresent())
-                      .map(PartitionState::id)
-                      .toList();
-              asked.put(
-                  id,
-                  brokers.ask(
-                      node, broker -> TransactionReader.inReplicas(broker, held, deadline)));
-            });
+    Map<Integer, Node> nodes =
+        neverHadTransactions(brokers, deadline) ? Map.of() : new Leaders(brokers, health).nodes();
+    nodes.forEach(
+        (id, node) -> {
+          List<TopicPartition> held =
+              partitions.stream()
+                  .filter(state -> state.replica(id).filter(Replica::online).isPresent())
+                  .map(PartitionState::id)
+                  .toList();
+          asked.put(
+              id,
+              brokers.ask(node, broker -> TransactionReader.inReplicas(broker, held, deadline)));
+        });
     ConsumerGroups groups = repairs.groups(health, timeLimit);
     Set<TopicPartition> wanted =
         partitions.stream().map(PartitionState::id).collect(Collectors.toSet());
@@ -79,5 +80,19 @@ final class DependentsReader {
                               .merge(one.getKey(), 1, Integer::sum)));
     }
     return new Dependents(committed, open, complete);
+  }
+
+  /** The first transaction creates this topic. Without permission the answer is another error. */
+  private static boolean neverHadTransactions(BrokerClient brokers, Deadline deadline)
+      throws InterruptedException {
+    return brokers
+        .askAny(
+            broker ->
+                new MetadataReader(broker, deadline)
+                    .metadata(Optional.of(Set.of(ClusterHealth.TRANSACTIONS))),
+            deadline)
+        .topics()
+        .stream()
+        .anyMatch(topic -> topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
   }
 }

@@ -62,8 +62,11 @@ final class HiddenTopics {
   }
 
   private Optional<Gap> read(ClusterMetadata seen) {
-    Deadline soon = Deadline.after(LIMIT);
     try {
+      if (hidesNothing(seen)) {
+        return Optional.empty();
+      }
+      Deadline soon = Deadline.after(LIMIT);
       var answers =
           brokers.askAll(
               seen.liveNodes(),
@@ -116,6 +119,20 @@ final class HiddenTopics {
       Thread.currentThread().interrupt();
       return Optional.empty();
     }
+  }
+
+  /** Without an authorizer the metadata is complete, and no broker has to list all its logs. */
+  private boolean hidesNothing(ClusterMetadata seen) throws InterruptedException {
+    Deadline soon = Deadline.after(LIMIT);
+    return !seen.topics().isEmpty()
+        && !seen.liveNodes().isEmpty()
+        && BrokerClient.await(
+                brokers.ask(
+                    seen.source(),
+                    broker -> new MetadataReader(broker, soon).lacksAuthorizer(NO_TOPIC)),
+                soon)
+            .asOptional()
+            .orElse(false);
   }
 
   private static Optional<Gap> gap(String detail) {

@@ -24,6 +24,8 @@ import java.util.TreeSet;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.acl.AccessControlEntryFilter;
+import org.apache.kafka.common.acl.AclBindingFilter;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeClusterResponseData.DescribeClusterBroker;
@@ -38,11 +40,16 @@ import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponsePartition;
 import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
+import org.apache.kafka.common.requests.DescribeAclsResponse;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeClusterResponse;
 import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 import org.apache.kafka.common.requests.DescribeTopicPartitionsResponse;
 import org.apache.kafka.common.requests.MetadataResponse;
+import org.apache.kafka.common.resource.PatternType;
+import org.apache.kafka.common.resource.ResourcePatternFilter;
+import org.apache.kafka.common.resource.ResourceType;
 import org.apache.kafka.common.utils.Utils;
 
 /** Reads from one broker what the cluster's metadata says of brokers, partitions and topics. */
@@ -342,6 +349,18 @@ final class MetadataReader {
               Observed.unknown(Reason.NOT_LIVE, "");
         };
     return new Replica(id, state, log);
+  }
+
+  /** Whether this broker says that it has no authorizer, when asked for a topic's ACLs. */
+  boolean lacksAuthorizer(String topic) throws BrokerException, InterruptedException {
+    var filter =
+        new AclBindingFilter(
+            new ResourcePatternFilter(ResourceType.TOPIC, topic, PatternType.LITERAL),
+            AccessControlEntryFilter.ANY);
+    return broker
+        .send(new DescribeAclsRequest.Builder(filter), DescribeAclsResponse.class, deadline)
+        .error()
+        .is(Errors.SECURITY_DISABLED);
   }
 
   /** The topics of the replicas in this broker's log directories. */

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import java.util.function.BiFunction;
+import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.DescribeClusterRequestData;
 import org.apache.kafka.common.message.DescribeLogDirsRequestData;
@@ -10,7 +11,6 @@ import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
-import org.apache.kafka.common.protocol.MessageUtil;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
@@ -49,8 +49,18 @@ final class Requests {
         ApiKeys.LIST_OFFSETS,
         ApiKeys.LIST_OFFSETS.oldestVersion(),
         data,
-        (any, version) ->
-            ListOffsetsRequest.parse(MessageUtil.toByteBufferAccessor(any, version), version));
+        (any, version) -> {
+          ListOffsetsRequest request =
+              ListOffsetsRequest.Builder.forConsumer(
+                      /* requireTimestamp= */ false, IsolationLevel.forId(any.isolationLevel()))
+                  .build(version);
+          request
+              .data()
+              .setReplicaId(any.replicaId())
+              .setTopics(any.topics())
+              .setTimeoutMs(any.timeoutMs());
+          return request;
+        });
   }
 
   /**

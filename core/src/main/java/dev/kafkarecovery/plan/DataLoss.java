@@ -13,7 +13,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * What electing one replica does to a partition's records, counted in offsets.
@@ -98,7 +97,9 @@ public record DataLoss(
     if (gone.isEmpty() && unseen.size() < 2) {
       return unseen;
     }
-    return Stream.concat(unseen.stream(), gone.stream()).distinct().sorted().toList();
+    Set<Integer> unread = new TreeSet<>(unseen);
+    unread.addAll(gone);
+    return List.copyOf(unread);
   }
 
   private boolean sameUnread(DataLoss other) {

@@ -5,11 +5,10 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
-import java.util.LinkedHashSet;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -41,7 +40,7 @@ public record Divergence(
   public static Divergence of(PartitionState partition, int leader, DataLoss loss) {
     Optional<ReplicaLog> kept = partition.log(leader);
     long end = kept.map(ReplicaLog::endOffset).orElse(0L);
-    Set<Branch> branches = new LinkedHashSet<>();
+    List<Branch> branches = new ArrayList<>();
     for (Replica replica : partition.replicas()) {
       if (replica.broker() != leader
           && kept.isPresent()
@@ -64,7 +63,11 @@ public record Divergence(
               branches.stream().filter(Branch::current).mapToLong(Branch::from).min().orElse(end)));
     }
     return new Divergence(
-        partition.id(), partition.topicId(), partition.leaderEpoch(), end, List.copyOf(branches));
+        partition.id(),
+        partition.topicId(),
+        partition.leaderEpoch(),
+        end,
+        branches.size() < 2 ? List.copyOf(branches) : branches.stream().distinct().toList());
   }
 
   /** Where a commit made before the election has to go; empty if no other history holds it. */

@@ -33,6 +33,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.DescribeAclsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
@@ -54,6 +55,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.apache.kafka.common.requests.ElectLeadersRequest;
 import org.apache.kafka.common.requests.FetchRequest;
@@ -64,6 +66,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a cluster tells while some of its brokers are sick, over real sockets. */
 @Execution(ExecutionMode.CONCURRENT)
@@ -462,6 +466,23 @@ final class KafkaClusterTest {
               settings, Optional.empty(), new BrokerDisks(List.of()), Clock.systemUTC())) {
         assertThat(cluster.leaders(Set.of(FOO), LIMIT.multipliedBy(4))).containsKey(FOO);
       }
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"SECURITY_DISABLED", "NONE", "CLUSTER_AUTHORIZATION_FAILED"})
+  void only_a_missing_authorizer_rules_out_hidden_topics_without_the_log_dirs(Errors answer)
+      throws Exception {
+    broker(
+        1,
+        withController()
+            .on(
+                ApiKeys.DESCRIBE_ACLS,
+                DescribeAclsRequest.class,
+                request -> new DescribeAclsResponseData().setErrorCode(answer.code())));
+    try (KafkaCluster cluster = cluster(1)) {
+      assertThat(cluster.snapshot(Targets.ALL_OFFLINE, LIMIT).has(Gap.Kind.HIDDEN_TOPICS))
+          .isEqualTo(answer != Errors.SECURITY_DISABLED);
     }
   }
 }
