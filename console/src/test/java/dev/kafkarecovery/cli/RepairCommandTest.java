@@ -145,4 +145,19 @@ final class RepairCommandTest {
     assertThat(run.status()).isEqualTo(2);
     assertThat(run.err()).contains(message);
   }
+
+  @Test
+  void the_printed_command_and_the_cursor_advance_a_high_watermark() {
+    FakeRepairs kafka = rig.cluster.repairs();
+    kafka.defaultMinIsr = OptionalInt.of(1);
+    kafka.commits.clear();
+    rig.recover();
+    kafka.stalled.add(ORDERS);
+    assertThat(repair("check").out()).contains("Next: bin/kafka-repair min-isr --topic=orders");
+    HeadlessConsole screen = rig.console();
+    assertThat(screen.press("c")).contains("Advance 1 high watermark");
+    screen.press("y");
+    assertThat(kafka.stalled).isEmpty();
+    assertThat(kafka.settings).isEmpty();
+  }
 }

@@ -99,8 +99,9 @@ final class RepairIT {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"2.8.2-zookeeper", "3.9.2-zookeeper"})
-  void check_and_replicas_work_with_zookeeper(String release) throws Exception {
+  @ValueSource(strings = {"2.8.2-zookeeper", "3.9.2-zookeeper", "3.7.2", "3.9.2", "4.4.0"})
+  void a_killed_move_in_two_steps_completes_with_each_kind_of_controller(String release)
+      throws Exception {
     LabSpec spec =
         LabSpec.defaults()
             .withKafkaVersion(release)
@@ -128,7 +129,7 @@ final class RepairIT {
 
       assertThat(tools.check(1))
           .containsExactly("INTERNAL_BELOW_MIN_ISR", "BELOW_MIN_ISR", "REPLICAS_OFFLINE");
-      tools.run(0, "replicas", tools.lostBrokers(), "--throttle=50MiB");
+      new KilledRuns(tools).run("replicas", tools.lostBrokers(), "--throttle=50MiB");
 
       assertThat(tools.check(0)).isEmpty();
       admin.assertMoved(before, live);
