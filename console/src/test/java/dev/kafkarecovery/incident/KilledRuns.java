@@ -3,6 +3,7 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -32,6 +33,7 @@ final class KilledRuns {
 
   /** Ends with the first run that writes only known kinds, which must succeed. */
   void run(String... command) throws Exception {
+    Files.createDirectories(journals());
     Set<String> kinds = new LinkedHashSet<>();
     while (true) {
       newLines();
@@ -58,14 +60,13 @@ final class KilledRuns {
         .collect(Collectors.joining("/"));
   }
 
+  private Path journals() {
+    return tools.folder().resolve("kafka-recovery-console");
+  }
+
   private List<String> newLines() {
     List<String> added = new ArrayList<>();
-    for (File journal :
-        tools
-            .folder()
-            .resolve("kafka-recovery-console")
-            .toFile()
-            .listFiles((dir, name) -> name.endsWith(".jsonl"))) {
+    for (File journal : journals().toFile().listFiles((dir, name) -> name.endsWith(".jsonl"))) {
       Long size = journal.length();
       if (size > 0 && !size.equals(sizes.put(journal.toPath(), size))) {
         String text = Tool.text(journal.toPath());

@@ -9,9 +9,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
@@ -22,11 +25,17 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
-/** Kafka's admin client, created at its first use. */
+/**
+ * Kafka's admin client, created at its first use and again when the live brokers change. It never
+ * learns of new brokers once all that it knows are down.
+ */
 final class AdminCalls implements AutoCloseable {
+  private static final int CALL_LIMIT_MS = 30_000;
+
   private final ClientSettings settings;
   private final BrokerClient brokers;
   private @Nullable Admin admin;
+  private Set<String> servers = Set.of();
 
   AdminCalls(ClientSettings settings, BrokerClient brokers) {
     this.settings = settings;
@@ -34,17 +43,27 @@ final class AdminCalls implements AutoCloseable {
   }
 
   synchronized Admin admin() {
+    List<Node> known = brokers.candidates();
+    List<Node> live = known.stream().filter(node -> node.id() >= 0).toList();
+    Set<String> addresses =
+        (live.isEmpty() ? known : live)
+            .stream()
+                .map(node -> Utils.formatAddress(node.host(), node.port()))
+                .collect(Collectors.toSet());
+    if (admin != null && !addresses.equals(servers)) {
+      // Another thread may still have a call under way.
+      Admin old = admin;
+      CompletableFuture.delayedExecutor(CALL_LIMIT_MS, TimeUnit.MILLISECONDS)
+          .execute(() -> old.close(Duration.ZERO));
+      admin = null;
+    }
     if (admin == null) {
+      servers = addresses;
       Map<String, Object> config = new HashMap<>(settings.config().originals());
-      List<Node> known = brokers.candidates();
-      List<Node> live = known.stream().filter(node -> node.id() >= 0).toList();
-      config.put(
-          AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG,
-          (live.isEmpty() ? known : live)
-              .stream().map(node -> Utils.formatAddress(node.host(), node.port())).toList());
+      config.put(AdminClientConfig.BOOTSTRAP_SERVERS_CONFIG, List.copyOf(addresses));
       // A frozen broker must leave time to ask another one.
       config.put(AdminClientConfig.REQUEST_TIMEOUT_MS_CONFIG, 4_000);
-      config.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, 30_000);
+      config.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, CALL_LIMIT_MS);
       config.put(AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
       try {
         admin = Admin.create(config);

@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.message.DescribeAclsResponseData;
@@ -483,6 +484,22 @@ final class KafkaClusterTest {
     try (KafkaCluster cluster = cluster(1)) {
       assertThat(cluster.snapshot(Targets.ALL_OFFLINE, LIMIT).has(Gap.Kind.HIDDEN_TOPICS))
           .isEqualTo(answer != Errors.SECURITY_DISABLED);
+    }
+  }
+
+  @Test
+  void admin_calls_follow_the_cluster_when_all_its_live_brokers_change() throws Exception {
+    broker(2, healthy());
+    Node gone = new Node(1, "127.0.0.1", FakePort.refusing());
+    Properties properties = new Properties();
+    properties.setProperty("bootstrap.servers", BrokerClient.address(gone));
+    ClientSettings settings = new ClientSettings(properties);
+    try (BrokerClient brokers = new BrokerClient(settings);
+        AdminCalls calls = new AdminCalls(settings, brokers)) {
+      brokers.live(List.of(gone));
+      assertThat(calls.admin()).isSameAs(calls.admin());
+      brokers.live(List.of(new Node(2, "127.0.0.1", ports.get(2))));
+      assertThat(calls.admin().listTopics().names().get()).containsExactly("foo");
     }
   }
 }
