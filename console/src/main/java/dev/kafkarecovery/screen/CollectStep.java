@@ -180,7 +180,7 @@ final class CollectStep {
       return List.of(
           row(
               subject,
-              one.releasable() ? "all records are saved" : "still needed",
+              one.releasable() ? "nothing more to save" : "still needed",
               "enter: details",
               Role.DIM,
               one.verdicts(),

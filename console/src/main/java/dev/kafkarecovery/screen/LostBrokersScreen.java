@@ -78,12 +78,12 @@ final class LostBrokersScreen extends Screen {
         new PromptScreen(
             app,
             "The disk of a stopped broker",
-            "One of its log directories, mounted here: the directory with"
-                + " meta.properties. It is never modified. Records that exist only on this"
+            "Its log directories, mounted here and separated by commas: those with"
+                + " meta.properties. They are never modified. Records that exist only on this"
                 + " disk can then be counted and salvaged.",
             "/",
             folder -> {
-              session.addDisk(folder);
+              session.addDisks(folder);
               return Optional.empty();
             }));
   }

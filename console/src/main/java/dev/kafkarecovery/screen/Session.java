@@ -5,14 +5,15 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.Words;
+import java.io.File;
 import java.io.UncheckedIOException;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -184,20 +185,39 @@ final class Session {
         : Optional.of("Disks cannot be added to a saved snapshot.");
   }
 
-  /** Reads a log directory of a stopped broker from now on. */
-  void addDisk(String directory) {
+  /** Reads log directories of stopped brokers from now on. They are separated by commas. */
+  void addDisks(String typed) {
     String clusterId = incident.snapshot().orElseThrow().clusterId();
     background.execute(
         () -> {
-          String said;
-          try {
-            int broker = setup.disks().add(Words.withHome(directory), clusterId);
-            said = "The records on the disk of broker %d are now counted.".formatted(broker);
-          } catch (ClusterException | InvalidPathException | UncheckedIOException e) {
-            said = DecisionText.capital(String.valueOf(e.getMessage())) + ".";
+          boolean one = new File(Words.withHome(typed)).exists();
+          List<String> added = new ArrayList<>();
+          List<String> problems = new ArrayList<>();
+          for (String directory : one ? List.of(typed) : List.of(typed.split(" *, *", -1))) {
+            try {
+              added.add(
+                  "%s (broker %d)"
+                      .formatted(
+                          directory, setup.disks().add(Words.withHome(directory), clusterId)));
+            } catch (ClusterException | InvalidPathException | UncheckedIOException e) {
+              problems.add(e.getMessage() + ".");
+            }
           }
-          String sentence = said;
-          app.post(() -> app.say(sentence));
+          String counted =
+              "Now counted: %s."
+                  .formatted(added.isEmpty() ? "no new directory" : String.join(", ", added));
+          app.post(
+              () -> {
+                if (problems.isEmpty()) {
+                  app.say(counted);
+                } else {
+                  app.open(
+                      TextScreen.of(
+                          app,
+                          "Log directories not added",
+                          Stream.concat(problems.stream(), Stream.of("", counted)).toList()));
+                }
+              });
         });
   }
 

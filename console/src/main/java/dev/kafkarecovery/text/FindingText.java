@@ -45,7 +45,7 @@ public record FindingText(Finding finding, Findings all) {
       case REPLICAS_OFFLINE -> Words.count(n, "partition") + " with offline replicas";
       case REPLICAS_SWAPPED -> Words.count(n, "partition") + " with swapped replicas";
       case NOT_RESTORED -> Words.count(n, "salvaged record") + " not restored";
-      case TEMPORARY_SETTINGS -> Words.count(n, "temporary setting");
+      case TEMPORARY_SETTINGS -> Words.count(n, "temporary setting") + " in force";
       case UNKNOWN -> Words.count(n, "check") + " incomplete";
       case GROUPS_SET_BACK -> Words.count(n, "group") + " possibly set back";
       case GROUPS_MOVED_ON -> Words.count(n, "commit") + " of running consumers";
@@ -145,7 +145,7 @@ public record FindingText(Finding finding, Findings all) {
       case TEMPORARY_SETTINGS ->
           all.partitions(Kind.REPLICAS_OFFLINE).isEmpty()
               ? "restore settings"
-              : "restore, after the move";
+              : "undone by the move";
       case UNKNOWN -> "see details";
       case GROUPS_SET_BACK, GROUPS_MOVED_ON -> "tell their owners";
     };

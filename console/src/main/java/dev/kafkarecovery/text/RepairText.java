@@ -95,7 +95,7 @@ public final class RepairText {
   private static String title(RepairResult.Action action) {
     return switch (action) {
       case MOVE -> "Replica moves";
-      case SET -> "Temporary settings";
+      case SET -> "Settings changed temporarily";
       case RESTORE_SETTING -> "Settings restored";
       case ADVANCE -> "High watermarks advanced";
       case REWIND -> "Offset rewinds, by partition";

@@ -160,4 +160,11 @@ final class RepairCommandTest {
     assertThat(kafka.stalled).isEmpty();
     assertThat(kafka.settings).isEmpty();
   }
+
+  @Test
+  void the_console_explains_each_log_directory_that_it_cannot_add() {
+    assertThat(rig.console().press("b", "d", "no-such-disk-1,/no-such-disk-2", "enter"))
+        .contains(
+            "/no-such-disk-1 cannot be read", "/no-such-disk-2 cannot be read", "no new directory");
+  }
 }
