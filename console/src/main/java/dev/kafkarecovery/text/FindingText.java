@@ -121,7 +121,7 @@ public record FindingText(Finding finding, Findings all) {
       case OFFLINE -> "elect leaders";
       case INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR, REPLICAS_OFFLINE ->
           moving()
-              ? "follow the move"
+              ? "continue the move"
               : catchingUp()
                   ? "wait for followers"
                   : tooFewReplicas() ? "lower min ISR" : "move replicas";
@@ -228,6 +228,12 @@ public record FindingText(Finding finding, Findings all) {
   }
 
   private String explanation() {
+    if (Set.of(Kind.INTERNAL_BELOW_MIN_ISR, Kind.BELOW_MIN_ISR, Kind.REPLICAS_OFFLINE)
+            .contains(finding.kind())
+        && moving()) {
+      return "A move has begun. Unless it is still running here or elsewhere, continue it: Kafka does not send its remaining steps or remove its throttle.";
+    }
+
     return switch (finding.kind()) {
       case OFFLINE ->
           "Groups and transactions that use these partitions can be checked once they have leaders.";

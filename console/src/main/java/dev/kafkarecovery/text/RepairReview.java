@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.MovePlanner;
@@ -14,6 +15,7 @@ import dev.kafkarecovery.workflow.SettingsWorkflow;
 import dev.kafkarecovery.workflow.TransactionsWorkflow;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
@@ -134,7 +136,7 @@ public record RepairReview(
                     throttle.isPresent()
                         ? "throttled to %s/s per broker until it completes"
                             .formatted(Words.size(throttle.getAsLong()))
-                        : "without a new throttle"));
+                        : earlierThrottle(findings).orElse("without a new throttle")));
     if (moves.stream().anyMatch(one -> one.firstStep().isPresent())) {
       remarks.add(
           "Blocked partitions first get only the replicas that min ISR needs, so writes resume sooner. Keep this running for the rest, or run it again later.");
@@ -157,6 +159,14 @@ public record RepairReview(
     }
     return new RepairReview(
         move, "Move replicas of " + Words.count(moves.size(), "partition"), warnings, remarks);
+  }
+
+  private static Optional<String> earlierThrottle(Findings findings) {
+    return findings.settings().stream()
+        .filter(one -> one.key().scope() == SettingKey.Scope.BROKER)
+        .findFirst()
+        .map(
+            one -> "with the earlier throttle of %s bytes/s still in force".formatted(one.value()));
   }
 
   public static RepairReview of(MinIsrWorkflow lower) {

@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
@@ -166,5 +167,23 @@ final class RepairCommandTest {
     assertThat(rig.console().press("b", "d", "no-such-disk-1,/no-such-disk-2", "enter"))
         .contains(
             "/no-such-disk-1 cannot be read", "/no-such-disk-2 cannot be read", "no new directory");
+  }
+
+  @Test
+  void an_unfinished_move_asks_to_be_continued_and_shows_its_throttle() {
+    rig.recover();
+    FakeRepairs kafka = rig.cluster.repairs();
+    kafka.copies = false;
+    int before = rig.cluster.orders().size();
+    kafka.step =
+        () -> {
+          if (rig.cluster.orders().size() > before) {
+            throw new FakeRepairs.Killed();
+          }
+        };
+    var unused = catchThrowable(() -> repair(WorkflowRig.with(MOVE, "--throttle=4KiB", "--yes")));
+    kafka.step = () -> {};
+    assertThat(repair("check").out()).contains("continue the move", "A move has begun");
+    assertThat(repair("replicas", "--dry-run").out()).contains("throttle of 4096 bytes/s");
   }
 }

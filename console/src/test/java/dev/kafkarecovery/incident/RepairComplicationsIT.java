@@ -125,14 +125,16 @@ final class RepairComplicationsIT {
 
   @Test
   @Order(3)
-  void records_written_below_the_minimum_are_reported_while_unreadable() throws Exception {
+  void records_written_below_the_minimum_become_readable_with_min_isr() throws Exception {
     try (var producer = clients.producer(Map.of("acks", "1", "enable.idempotence", false))) {
       producer.send(new ProducerRecord<>(QUIET.topic(), "hidden")).get();
     }
-    tools.run(0, "min-isr");
-
     assertThat(clients.read(Map.of(QUIET, 0L)).get(QUIET)).isEmpty();
-    assertThat(tools.check(1)).contains("HIGH_WATERMARK_BEHIND");
+
+    JsonNode result = tools.run(0, "min-isr");
+
+    assertThat(clients.read(Map.of(QUIET, 0L)).get(QUIET)).containsValue("hidden");
+    assertThat(result.findValuesAsText("kind")).doesNotContain("HIGH_WATERMARK_BEHIND");
   }
 
   @Test
