@@ -22,7 +22,6 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -128,7 +127,7 @@ record HealthReader(
   }
 
   /** Asks every live broker: one that only follows can block writes too. */
-  ClusterHealth withLeaders(ClusterHealth health, CompletableFuture<Optional<Gap>> hiddenTopics)
+  ClusterHealth withLeaders(ClusterHealth health, Optional<Gap> hiddenTopics)
       throws InterruptedException {
     Map<Integer, List<PartitionHealth>> led =
         health.partitions().values().stream()
@@ -158,7 +157,7 @@ record HealthReader(
                       });
             });
     ClusterSnapshot seen = health.cluster();
-    List<Gap> gaps = Stream.concat(seen.gaps().stream(), hiddenTopics.join().stream()).toList();
+    List<Gap> gaps = Stream.concat(seen.gaps().stream(), hiddenTopics.stream()).toList();
     return new ClusterHealth(
         new ClusterSnapshot(
             seen.clusterId(),

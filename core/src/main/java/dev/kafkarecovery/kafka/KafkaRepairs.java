@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.DiskUsage;
+import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.Observed;
@@ -23,7 +24,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.AlterPartitionReassignmentsOptions;
@@ -77,11 +77,12 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
             List.of(),
             known.candidates().get(0),
             leader -> List.of());
-    return reader.withLeaders(
-        health,
+    // Before the leaders are read: its short time limit must not run while they are busy with that.
+    Optional<Gap> hidden =
         seen.gaps().isEmpty()
-            ? hiddenTopics.gap(metadata, /* renew= */ false)
-            : CompletableFuture.completedFuture(Optional.empty()));
+            ? hiddenTopics.gap(metadata, /* renew= */ false).join()
+            : Optional.empty();
+    return reader.withLeaders(health, hidden);
   }
 
   @Override
