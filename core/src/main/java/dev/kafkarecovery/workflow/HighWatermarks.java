@@ -5,7 +5,6 @@ import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.execute.Reassignments;
 import dev.kafkarecovery.repair.RepairEvent.Swapping;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
@@ -126,10 +125,7 @@ public final class HighWatermarks {
       throws InterruptedException {
     List<Swapping> ready = showing(from);
     Map<TopicPartition, String> errors = new HashMap<>();
-    Reassignments.send(
-            run.context().cluster(),
-            run.requests(),
-            run.context().settings(),
+    run.reassign(
             ready.stream().collect(Collectors.toMap(Swapping::id, to)),
             ready.stream().collect(Collectors.toMap(Swapping::id, from)))
         .forEach(
@@ -157,11 +153,7 @@ public final class HighWatermarks {
     if (open.isEmpty()) {
       return List.of();
     }
-    ClusterHealth now =
-        run.cluster()
-            .assignments(
-                open.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()),
-                run.limit());
+    ClusterHealth now = run.assignments(open.keySet());
     return open.values().stream()
         .filter(
             swap ->

@@ -6,7 +6,6 @@ import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.execute.Reassignments;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
@@ -128,18 +127,13 @@ final class MoveSender {
   }
 
   private ClusterHealth read(Collection<ReplicaMove> moves) throws InterruptedException {
-    return run.cluster()
-        .assignments(
-            moves.stream().map(move -> move.id().topic()).collect(Collectors.toSet()), run.limit());
+    return run.assignments(moves.stream().map(ReplicaMove::id).toList());
   }
 
   private Map<TopicPartition, ControllerAnswer> assign(
       List<ReplicaMove> moves, Function<ReplicaMove, List<Integer>> replicas, ClusterHealth now)
       throws InterruptedException {
-    return Reassignments.send(
-        run.context().cluster(),
-        run.requests(),
-        run.context().settings(),
+    return run.reassign(
         moves.stream().collect(Collectors.toMap(ReplicaMove::id, replicas)),
         moves.stream()
             .collect(

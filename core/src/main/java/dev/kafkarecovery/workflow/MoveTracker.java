@@ -22,7 +22,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
-import java.util.stream.Collectors;
 
 /** Follows reassignments until they complete or stop making progress. */
 final class MoveTracker {
@@ -141,11 +140,7 @@ final class MoveTracker {
   }
 
   private void poll() throws InterruptedException {
-    ClusterHealth now =
-        run.cluster()
-            .assignments(
-                open.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet()),
-                run.limit());
+    ClusterHealth now = run.assignments(open.keySet());
     if (!now.reassignmentsKnown()) {
       return;
     }

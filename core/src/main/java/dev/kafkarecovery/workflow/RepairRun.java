@@ -1,8 +1,11 @@
 package dev.kafkarecovery.workflow;
 
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterRepairs;
-import dev.kafkarecovery.execute.Journal;
+import dev.kafkarecovery.cluster.ControllerAnswer;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.Reassignments;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
@@ -10,11 +13,13 @@ import dev.kafkarecovery.salvage.SalvageException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** A repair under way: its journal and its results. */
@@ -77,8 +82,18 @@ final class RepairRun {
     return RepairCheck.limit(context);
   }
 
-  Journal requests() {
-    return change.journal();
+  /** Reads the assignments of these partitions' topics. */
+  ClusterHealth assignments(Collection<TopicPartition> ids) throws InterruptedException {
+    return cluster()
+        .assignments(ids.stream().map(TopicPartition::topic).collect(Collectors.toSet()), limit());
+  }
+
+  /** Sends new assignments, and journals them with the ones before. */
+  Map<TopicPartition, ControllerAnswer> reassign(
+      Map<TopicPartition, List<Integer>> replicas, Map<TopicPartition, List<Integer>> before)
+      throws InterruptedException {
+    return Reassignments.send(
+        context.cluster(), change.journal(), context.settings(), replicas, before);
   }
 
   /** Takes a result without journalling it. */
