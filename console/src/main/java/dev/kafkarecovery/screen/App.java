@@ -123,15 +123,20 @@ final class App {
   /** Draws and takes events until {@link #end}; gives the exit status. */
   int run(Display display) throws InterruptedException {
     long lastFrame = System.nanoTime() - TimeUnit.MILLISECONDS.toNanos(FRAME_MS);
+    long lastKeyFrame = lastFrame;
     while (status.isEmpty()) {
       long pace = typed ? KEY_FRAME_MS : FRAME_MS;
-      long wait = pace - TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - lastFrame);
+      // A key must not wait because the clock has just been redrawn.
+      long since = System.nanoTime() - (typed ? lastKeyFrame : lastFrame);
+      long wait = pace - TimeUnit.NANOSECONDS.toMillis(since);
       if (suspend) {
         suspend(display);
       }
       if (dirty && wait <= 0) {
+        boolean forKey = typed;
         draw(display);
         lastFrame = System.nanoTime();
+        lastKeyFrame = forKey ? lastFrame : lastKeyFrame;
       }
       // The clock in the title goes on, and with it how old the snapshot is.
       long patience = dirty ? Math.max(1, wait) : 1000 - Math.floorMod(clock.millis(), 1000L);
