@@ -13,6 +13,17 @@ public final class Markdown {
 
   /** The text on one line, as it has to be written to be shown literally. */
   public static String escape(String text) {
-    return MARKUP.matcher(Sanitizer.clean(text)).replaceAll("\\\\$0");
+    return inert(text) ? text : MARKUP.matcher(Sanitizer.clean(text)).replaceAll("\\\\$0");
+  }
+
+  /** Most cells of a large table are numbers, times and words, which need no pattern matching. */
+  private static boolean inert(String text) {
+    for (int i = 0; i < text.length(); i++) {
+      char next = text.charAt(i);
+      if (next > 'z' || !(Character.isLetterOrDigit(next) || " ,:;()-".indexOf(next) >= 0)) {
+        return false;
+      }
+    }
+    return true;
   }
 }

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.time.temporal.ChronoUnit;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
@@ -72,11 +73,7 @@ public final class Words {
 
   /** A moment in UTC, with its date unless it is that of {@code now}. */
   public static String time(Instant moment, Instant now) {
-    boolean today =
-        moment
-            .atOffset(ZoneOffset.UTC)
-            .toLocalDate()
-            .equals(now.atOffset(ZoneOffset.UTC).toLocalDate());
+    boolean today = moment.truncatedTo(ChronoUnit.DAYS).equals(now.truncatedTo(ChronoUnit.DAYS));
     return (today ? TIME : DATE_TIME).format(moment);
   }
 

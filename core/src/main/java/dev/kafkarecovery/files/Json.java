@@ -59,7 +59,13 @@ public final class Json {
     @Override
     public void serialize(OptionalLong lost, JsonGenerator json, SerializerProvider provider)
         throws IOException {
-      if (lost.isPresent()) {
+      if (lost.isPresent()
+          && provider.getAttribute(COUNTED) != null
+          && json.currentValue() instanceof DataLoss loss
+          && !loss.unreadBrokers().isEmpty()) {
+        json.writeString(UNKNOWN);
+        json.writeNumberField(COUNTED, lost.getAsLong());
+      } else if (lost.isPresent()) {
         json.writeNumber(lost.getAsLong());
       } else {
         json.writeString(UNKNOWN);
@@ -96,6 +102,7 @@ public final class Json {
   }
 
   private static final String UNKNOWN = "unknown";
+  private static final String COUNTED = "counted";
 
   private static final JsonMapper MAPPER =
       JsonMapper.builder()
@@ -146,6 +153,8 @@ public final class Json {
               .withObjectIndenter(new OuterLines(1))
               .withArrayIndenter(new OuterLines(2)));
 
+  private static final ObjectWriter FOR_SUMS = MAPPER.writer().withAttribute(COUNTED, true);
+
   /** Breaks lines down to this depth. */
   private record OuterLines(int depth) implements DefaultPrettyPrinter.Indenter {
     @Override
@@ -182,17 +191,22 @@ public final class Json {
 
   /** One line. */
   public static String line(Object value) {
-    return write(value, /* indented= */ false);
+    return write(value, MAPPER.writer());
+  }
+
+  /** The same, but a loss with an unread part is unknown, so that no sum over it comes to 0. */
+  public static String lineForSums(Object value) {
+    return write(value, FOR_SUMS);
   }
 
   /** A text for people and programs. */
   public static String text(Object value) {
-    return write(value, /* indented= */ true) + "\n";
+    return write(value, FOR_PEOPLE) + "\n";
   }
 
-  private static String write(Object value, boolean indented) {
+  private static String write(Object value, ObjectWriter writer) {
     try {
-      return indented ? FOR_PEOPLE.writeValueAsString(value) : MAPPER.writeValueAsString(value);
+      return writer.writeValueAsString(value);
     } catch (JsonProcessingException e) {
       throw new IllegalArgumentException("cannot be written as JSON: " + value.getClass(), e);
     }

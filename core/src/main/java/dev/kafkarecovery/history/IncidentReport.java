@@ -5,7 +5,6 @@ import com.fasterxml.jackson.databind.util.RawValue;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.files.Json;
-import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.repair.RepairHistory;
 import java.time.Instant;
 import java.util.Collection;
@@ -104,30 +103,14 @@ public record IncidentReport(
           Json.tree(new Topic(topic.topic, List.of(), topic.saved, topic.restored, List.of()));
       // One tree of 100,000 outages would not fit into the heap.
       topic.outages.forEach(
-          outage -> node.withArrayProperty("outages").addRawValue(new RawValue(json(outage))));
+          outage ->
+              node.withArrayProperty("outages")
+                  .addRawValue(new RawValue(Json.lineForSums(outage))));
       topic.balances.forEach(
           balance ->
               node.withArrayProperty("balances").addRawValue(new RawValue(Json.line(balance))));
       document.withArrayProperty("topics").add(node);
     }
     return Json.text(document);
-  }
-
-  /** A loss with an unread part is unknown, so that no sum over it comes to 0. */
-  private static String json(Outage outage) {
-    ObjectNode node = Json.tree(outage);
-    outage
-        .impact()
-        .map(Impact::loss)
-        .filter(loss -> !loss.unreadBrokers().isEmpty())
-        .ifPresent(
-            loss ->
-                loss.lost()
-                    .ifPresent(
-                        counted ->
-                            node.withObject("/impact/loss")
-                                .put("lost", "unknown")
-                                .put("counted", counted)));
-    return Json.line(node);
   }
 }
