@@ -44,6 +44,10 @@ record Binding(
     return new Binding(List.copyOf(all), label, help, disabled, action);
   }
 
+  Binding labelled(String other) {
+    return new Binding(keys, other, help, disabled, action);
+  }
+
   Binding unless(Supplier<Optional<String>> reason) {
     return new Binding(keys, label, help, reason, action);
   }

@@ -48,7 +48,9 @@ final class Incident {
 
   private List<Gap> decidedGaps = List.of();
 
-  private Map<Integer, BrokerOutlook> outlooks = Map.of();
+  /** Null after an election, until they are needed again. */
+  private @Nullable Map<Integer, BrokerOutlook> outlooks;
+
   private final Map<TopicPartition, Integer> chosenLeaders = new HashMap<>();
   private final Map<TopicPartition, String> notes = new HashMap<>();
   private final Map<TopicPartition, ElectionResult> results = new HashMap<>();
@@ -202,7 +204,10 @@ final class Incident {
 
   /** What starting this broker would do; empty if no partition depends on it. */
   Optional<BrokerOutlook> outlook(int broker) {
-    return decisions.isEmpty() ? Optional.empty() : Optional.ofNullable(outlooks.get(broker));
+    if (outlooks == null) {
+      outlooks = BrokerOutlook.of(decisions.values());
+    }
+    return Optional.ofNullable(outlooks.get(broker));
   }
 
   /** The decisions about all offline partitions, by name. */
@@ -328,6 +333,7 @@ final class Incident {
       notElected(result.id(), before);
     } else if (before != null) {
       decisions.remove(result.id());
+      outlooks = null;
       ledAgain.put(
           result.id(),
           LedAgain.of(

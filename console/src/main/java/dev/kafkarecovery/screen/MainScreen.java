@@ -93,6 +93,9 @@ final class MainScreen extends Screen {
             "filter",
             "filter the partitions",
             () -> filter = Optional.of(new LineInput(table.filter()))));
+    if (incident.snapshot().isPresent() && incident.decisions().isEmpty()) {
+      bindings.replaceAll(one -> one.disabled().get().isPresent() ? one.labelled("") : one);
+    }
     whole.step().ifPresent(step -> whole.bindStep(app, step, bindings));
     bindings.add(session.repairs().lowerMinIsr(whole.step()));
     bindings.add(Binding.of('?', "help", "this help", () -> app.open(HelpScreen.of(app, this))));
@@ -358,7 +361,7 @@ final class MainScreen extends Screen {
                     .flatMap(incident::shown)
                     .or(() -> Optional.of(table.example(at.cause()))));
     if (decision.isEmpty()) {
-      Frame.draw(canvas, Role.BORDER, "", "");
+
       return;
     }
     Decision shown = decision.get();

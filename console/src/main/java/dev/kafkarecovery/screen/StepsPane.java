@@ -17,7 +17,7 @@ final class StepsPane {
   private final Supplier<List<StepRow>> source;
   private List<StepRow> rows = List.of();
 
-  /** Empty until the operator moves; the cursor is on the next safe step then. */
+  /** Empty until the operator moves; the cursor is on the running or next safe step then. */
   private Optional<String> chosen = Optional.empty();
 
   StepsPane(Supplier<List<StepRow>> source) {
@@ -39,7 +39,11 @@ final class StepsPane {
 
   int position() {
     return IntStream.range(0, rows.size())
-        .filter(i -> chosen.map(rows.get(i).key()::equals).orElse(rows.get(i).ready()))
+        .filter(
+            i ->
+                chosen
+                    .map(rows.get(i).key()::equals)
+                    .orElse(rows.get(i).ready() || rows.get(i).progress().isPresent()))
         .findFirst()
         .orElse(0);
   }
