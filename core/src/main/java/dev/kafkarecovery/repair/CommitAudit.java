@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 
 /** Finds the commits that belong to a history that the leader lacks (docs/repair.md, "Offsets"). */
 public final class CommitAudit {
@@ -61,24 +62,17 @@ public final class CommitAudit {
       if (settled) {
         examined.add(group.name());
       }
-      group
-          .commits()
-          .forEach(
-              (id, commit) ->
-                  health
-                      .partition(id)
-                      .filter(PartitionHealth::served)
-                      .ifPresent(
-                          partition -> {
-                            LeaderLog log = logs.get(id);
-                            if (log == null) {
-                              unread.add(id);
-                            } else {
-                              if (!audit(group, commit, partition, log, current) && settled) {
-                                noteRunning(group, commit, partition);
-                              }
-                            }
-                          }));
+      forEachServed(
+          group,
+          health,
+          (partition, commit) -> {
+            LeaderLog log = logs.get(partition.id());
+            if (log == null) {
+              unread.add(partition.id());
+            } else if (!audit(group, commit, partition, log, current) && settled) {
+              noteRunning(group, commit, partition);
+            }
+          });
     }
     boolean all =
         groups.complete()
@@ -106,6 +100,18 @@ public final class CommitAudit {
     }
   }
 
+  private static void forEachServed(
+      Group group, ClusterHealth health, BiConsumer<PartitionHealth, GroupCommit> action) {
+    group
+        .commits()
+        .forEach(
+            (id, commit) ->
+                health
+                    .partition(id)
+                    .filter(PartitionHealth::served)
+                    .ifPresent(partition -> action.accept(partition, commit)));
+  }
+
   private static boolean stalled(PartitionHealth partition) {
     return !partition.served() || partition.service() == PartitionHealth.Service.STALLED;
   }
@@ -115,23 +121,17 @@ public final class CommitAudit {
       ClusterHealth health, ConsumerGroups groups, RepairHistory history) {
     Map<TopicPartition, Set<Integer>> epochs = new HashMap<>();
     for (Group group : groups.groups()) {
-      group
-          .commits()
-          .forEach(
-              (id, commit) ->
-                  health
-                      .partition(id)
-                      .filter(PartitionHealth::served)
-                      .ifPresent(
-                          partition -> {
-                            Set<Integer> wanted =
-                                epochs.computeIfAbsent(id, any -> new TreeSet<>());
-                            wanted.add(commit.epoch().orElse(partition.leaderEpoch() - 1));
-                            history
-                                .elections(partition)
-                                .forEach(election -> wanted.add(election.divergence().epoch()));
-                            wanted.removeIf(epoch -> epoch < 0);
-                          }));
+      forEachServed(
+          group,
+          health,
+          (partition, commit) -> {
+            Set<Integer> wanted = epochs.computeIfAbsent(partition.id(), any -> new TreeSet<>());
+            wanted.add(commit.epoch().orElse(partition.leaderEpoch() - 1));
+            history
+                .elections(partition)
+                .forEach(election -> wanted.add(election.divergence().epoch()));
+            wanted.removeIf(epoch -> epoch < 0);
+          });
     }
     return epochs;
   }
