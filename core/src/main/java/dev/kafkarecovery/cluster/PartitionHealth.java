@@ -54,6 +54,22 @@ public record PartitionHealth(
     return isr.size() >= (capped ? Math.min(minimum, replicas.size()) : minimum);
   }
 
+  public boolean underReplicated() {
+    return isr.size() < replicas.size();
+  }
+
+  /** The live replicas outside the ISR, except those that a reassignment adds or removes. */
+  public List<Integer> outOfSync() {
+    if (offline() || !underReplicated()) {
+      return List.of();
+    }
+    List<Integer> behind = target();
+    behind.removeAll(isr);
+    behind.removeAll(down);
+    behind.removeAll(reassignment.adding());
+    return behind;
+  }
+
   /** The replicas once the reassignment in flight, if any, has completed. */
   public List<Integer> target() {
     List<Integer> target = new ArrayList<>(replicas);

@@ -315,7 +315,8 @@ final class BrokerClient implements AutoCloseable {
     Map<String, Node> byAddress = new LinkedHashMap<>();
     // Behind one bootstrap address there can be several brokers.
     preferred
-        .filter(node -> live.stream().anyMatch(one -> address(one).equals(address(node))))
+        .flatMap(
+            node -> live.stream().filter(one -> address(one).equals(address(node))).findFirst())
         .ifPresent(node -> byAddress.put(address(node), node));
     live.forEach(node -> byAddress.putIfAbsent(address(node), node));
     settings.bootstrapNodes().forEach(node -> byAddress.putIfAbsent(address(node), node));

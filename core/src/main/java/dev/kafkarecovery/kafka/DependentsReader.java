@@ -20,6 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
 
 /** Finds who depends on offline partitions: groups with commits, and open transactions. */
@@ -35,8 +36,8 @@ final class DependentsReader {
     ClusterHealth health = repairs.assignments(Set.of(ClusterHealth.OFFSETS), timeLimit);
     Deadline deadline = Deadline.after(timeLimit);
     Map<Integer, CompletableFuture<Observed<OpenTransactions>>> asked = new TreeMap<>();
-    Map<Integer, Node> nodes =
-        neverHadTransactions(brokers, deadline) ? Map.of() : new Leaders(brokers, health).nodes();
+    boolean none = neverHadTransactions(brokers, deadline);
+    Map<Integer, Node> nodes = none ? Map.of() : new Leaders(brokers, health).nodes();
     nodes.forEach(
         (id, node) -> {
           List<TopicPartition> held =
@@ -65,7 +66,12 @@ final class DependentsReader {
               });
     }
     boolean complete =
-        groups.complete() && groups.unchecked().isEmpty() && !health.cluster().has(Gap.Kind.TOPIC);
+        groups.complete()
+            && groups.unchecked().isEmpty()
+            && !health.cluster().has(Gap.Kind.TOPIC)
+            && (none
+                || partitions.stream()
+                    .allMatch(state -> nodes.keySet().containsAll(state.brokers(Replica::online))));
     Map<TopicPartition, Map<Integer, Integer>> open = new HashMap<>();
     for (var one : asked.entrySet()) {
       Optional<OpenTransactions> answer = BrokerClient.await(one.getValue(), deadline).asOptional();
@@ -85,14 +91,15 @@ final class DependentsReader {
   /** The first transaction creates this topic. Without permission the answer is another error. */
   private static boolean neverHadTransactions(BrokerClient brokers, Deadline deadline)
       throws InterruptedException {
-    return brokers
-        .askAny(
+    MetadataResponseData metadata =
+        brokers.askAny(
             broker ->
                 new MetadataReader(broker, deadline)
                     .metadata(Optional.of(Set.of(ClusterHealth.TRANSACTIONS))),
-            deadline)
-        .topics()
-        .stream()
-        .anyMatch(topic -> topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
+            deadline);
+    // With ZooKeeper, a broker that has just started knows neither brokers nor topics.
+    return !metadata.brokers().isEmpty()
+        && metadata.topics().stream()
+            .anyMatch(topic -> topic.errorCode() == Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
   }
 }

@@ -117,7 +117,7 @@ final class HiddenTopics {
       return gap(UNCHECKED + e.getMessage());
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      return Optional.empty();
+      return gap(UNCHECKED + "interrupted");
     }
   }
 

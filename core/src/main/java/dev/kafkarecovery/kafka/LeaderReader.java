@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.Chunks;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -49,6 +50,9 @@ final class LeaderReader {
   /** The Fetch version of Kafka 3.7, which began to cap the minimum ISR at the replica count. */
   private static final int CAPPING_FETCH = 16;
 
+  /** The pauses add up to 1.5 s. After an error, a follower backs off for 1 s by default. */
+  private static final long LONGEST_PAUSE_MS = 800;
+
   private final BrokerConnection broker;
   private final Deadline deadline;
 
@@ -66,38 +70,75 @@ final class LeaderReader {
     boolean capped = fetch != null && fetch.maxVersion() >= CAPPING_FETCH;
     Map<String, Integer> minIsr =
         minIsr(led.stream().map(one -> one.id().topic()).collect(Collectors.toSet()));
-    List<PartitionHealth> described = new ArrayList<>();
+    Map<TopicPartition, Service> services = new HashMap<>();
+    Map<TopicPartition, Long> trailing = new HashMap<>();
     for (List<PartitionHealth> chunk : Chunks.of(led, PER_REQUEST)) {
       List<TopicPartition> ids = chunk.stream().map(PartitionHealth::id).toList();
       // The log end first, so that a later write does not look like an open transaction.
       var ends = offsets(ids, Requests.DEBUGGING_REPLICA, ListOffsetsRequest.LATEST_TIMESTAMP);
       var stable =
           offsets(ids, ListOffsetsRequest.CONSUMER_REPLICA_ID, ListOffsetsRequest.LATEST_TIMESTAMP);
-      // With one replica in sync, the high watermark follows the log end at once, or not at all.
-      List<TopicPartition> alone =
+      ids.forEach(id -> services.put(id, service(ends.get(id), stable.get(id))));
+      List<PartitionHealth> suspects =
           chunk.stream()
-              .filter(one -> one.isr().size() == 1)
-              .map(PartitionHealth::id)
-              .filter(id -> service(ends.get(id), stable.get(id)) == Service.UNSTABLE)
+              .filter(one -> one.isr().size() == 1 || one.underReplicated())
+              .filter(one -> services.get(one.id()) == Service.UNSTABLE)
               .toList();
-      var watermarks =
-          offsets(
-              alone,
-              ListOffsetsRequest.CONSUMER_REPLICA_ID,
-              ListOffsetsRequest.LATEST_TIMESTAMP,
-              IsolationLevel.READ_UNCOMMITTED);
-      for (PartitionHealth one : chunk) {
-        Integer minimum = minIsr.get(one.id().topic());
-        described.add(
-            one.answered(
-                minimum == null ? OptionalInt.empty() : OptionalInt.of(minimum),
-                capped,
-                service(ends.get(one.id()), watermarks.get(one.id())) == Service.UNSTABLE
-                    ? Service.STALLED
-                    : service(ends.get(one.id()), stable.get(one.id()))));
+      var watermarks = highWatermarks(suspects.stream().map(PartitionHealth::id).toList());
+      for (PartitionHealth one : suspects) {
+        var watermark = watermarks.get(one.id());
+        if (watermark == null || service(ends.get(one.id()), watermark) != Service.UNSTABLE) {
+          continue;
+        }
+        // With one replica in sync, the high watermark follows the log end at once, or not at all.
+        if (one.isr().size() == 1) {
+          services.put(one.id(), Service.STALLED);
+        } else {
+          trailing.put(one.id(), watermark.offset());
+        }
       }
     }
+    unmoved(trailing).forEach(id -> services.put(id, Service.STALLED));
+    List<PartitionHealth> described = new ArrayList<>();
+    for (PartitionHealth one : led) {
+      Integer minimum = minIsr.get(one.id().topic());
+      described.add(
+          one.answered(
+              minimum == null ? OptionalInt.empty() : OptionalInt.of(minimum),
+              capped,
+              services.getOrDefault(one.id(), Service.UNKNOWN)));
+    }
     return described;
+  }
+
+  /** Those of these high watermarks that stay where they are while followers have time to fetch. */
+  private Set<TopicPartition> unmoved(Map<TopicPartition, Long> watermarks)
+      throws BrokerException, InterruptedException {
+    Set<TopicPartition> unmoved = new HashSet<>(watermarks.keySet());
+    for (long pause = 50;
+        pause <= LONGEST_PAUSE_MS && !unmoved.isEmpty() && deadline.remainingMs() > 2 * pause;
+        pause *= 2) {
+      Thread.sleep(pause);
+      for (List<TopicPartition> chunk : Chunks.of(List.copyOf(unmoved), PER_REQUEST)) {
+        highWatermarks(chunk)
+            .forEach(
+                (id, now) -> {
+                  if (now.offset() > watermarks.getOrDefault(id, Long.MAX_VALUE)) {
+                    unmoved.remove(id);
+                  }
+                });
+      }
+    }
+    return unmoved;
+  }
+
+  private Map<TopicPartition, ListOffsetsPartitionResponse> highWatermarks(List<TopicPartition> ids)
+      throws BrokerException, InterruptedException {
+    return offsets(
+        ids,
+        ListOffsetsRequest.CONSUMER_REPLICA_ID,
+        ListOffsetsRequest.LATEST_TIMESTAMP,
+        IsolationLevel.READ_UNCOMMITTED);
   }
 
   private static Service service(
