@@ -171,7 +171,7 @@ public final class RepairCommand implements Callable<Integer> {
   @Command(
       name = "min-isr",
       description = "Lowers min.insync.replicas of blocked topics while replicas are copied.",
-      customSynopsis = "bin/kafka-repair min-isr [--restore]" + OPTIONS)
+      customSynopsis = "bin/kafka-repair min-isr [--restore | --advance-only]" + OPTIONS)
   int minIsr(
       @Option(
               names = "--topic",
@@ -184,12 +184,20 @@ public final class RepairCommand implements Callable<Integer> {
               names = "--restore",
               description = "Restore the previous values where replicas have caught up.")
           boolean restore,
+      @Option(
+              names = "--advance-only",
+              description = "Lower nothing; only advance high watermarks that are behind.")
+          boolean advanceOnly,
       @Mixin RepairRunner run)
       throws InterruptedException {
+    if (restore && advanceOnly) {
+      throw new UsageException(
+          "--restore and --advance-only cannot be combined: run them one after the other");
+    }
     Predicate<String> chosen = topic -> topics == null || topics.contains(topic);
     return run.repair(
         environment,
-        Optional.of("changing min.insync.replicas"),
+        Optional.of(advanceOnly ? "advancing high watermarks" : "changing min.insync.replicas"),
         Optional.empty(),
         RepairCommand::incomplete,
         (context, found, disks, output) -> {
@@ -201,7 +209,10 @@ public final class RepairCommand implements Callable<Integer> {
               ? RepairReview.of(
                   new SettingsWorkflow(
                       context, found, key -> key.isMinIsr() && chosen.test(key.name())))
-              : RepairReview.of(new MinIsrWorkflow(context, found, chosen));
+              : RepairReview.of(
+                  advanceOnly
+                      ? MinIsrWorkflow.advanceOnly(context, found, chosen)
+                      : new MinIsrWorkflow(context, found, chosen));
         });
   }
 

@@ -127,10 +127,11 @@ record RepairReviews(
   }
 
   private void advance(FindingText text) {
-    Set<String> topics = Set.copyOf(text.topics());
+
     open(
         text.finding().kind(),
-        (context, found) -> RepairReview.of(new MinIsrWorkflow(context, found, topics::contains)));
+        (context, found) ->
+            RepairReview.of(MinIsrWorkflow.advanceOnly(context, found, topic -> true)));
   }
 
   private void uncertain(Uncertain choice, String only) {

@@ -18,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** A finding in words, the same in the tools and in the console. */
@@ -26,6 +27,7 @@ public record FindingText(Finding finding, Findings all) {
       "Nothing blocks applications, but the recovery is not finished.";
 
   private static final String REPLICAS = "replicas";
+  private static final String ADVANCE = "min-isr --advance-only";
 
   /** {@code 53 partitions below min ISR}. */
   public static String problem(Finding finding) {
@@ -43,6 +45,7 @@ public record FindingText(Finding finding, Findings all) {
       case OPEN_TRANSACTIONS -> Words.count(n, "transaction") + " still open";
       case STUCK_TRANSACTIONAL_IDS -> Words.count(n, "stuck transactional ID");
       case REPLICAS_OFFLINE -> Words.count(n, "partition") + " with offline replicas";
+      case REPLICAS_OUT_OF_SYNC -> Words.count(n, "partition") + " with lagging replicas";
       case REPLICAS_SWAPPED -> Words.count(n, "partition") + " with swapped replicas";
       case NOT_RESTORED -> Words.count(n, "salvaged record") + " not restored";
       case TEMPORARY_SETTINGS -> Words.count(n, "temporary setting") + " in force";
@@ -103,6 +106,7 @@ public record FindingText(Finding finding, Findings all) {
       case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS -> "read_committed is blocked";
       case STUCK_TRANSACTIONAL_IDS -> "producers cannot start";
       case REPLICAS_OFFLINE -> "no copy on " + Words.brokers(all.downBrokers());
+      case REPLICAS_OUT_OF_SYNC -> "fewer in-sync copies";
       case REPLICAS_SWAPPED -> "replica order differs";
       case NOT_RESTORED -> "missing from their topics";
       case TEMPORARY_SETTINGS ->
@@ -140,6 +144,7 @@ public record FindingText(Finding finding, Findings all) {
               ? "see details"
               : waits() ? "end, after the move" : "wait, or fence";
       case STUCK_TRANSACTIONAL_IDS -> "use new IDs";
+      case REPLICAS_OUT_OF_SYNC -> "wait for followers";
       case REPLICAS_SWAPPED -> "swap back";
       case NOT_RESTORED -> "restore";
       case TEMPORARY_SETTINGS ->
@@ -166,16 +171,16 @@ public record FindingText(Finding finding, Findings all) {
       case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS ->
           transactions().stream()
               .allMatch(one -> TransactionsWorkflow.unwritable(one, all.health()).isPresent());
-      case COORDINATOR_UNAVAILABLE -> true;
+      case COORDINATOR_UNAVAILABLE, REPLICAS_OUT_OF_SYNC -> true;
       case HIGH_WATERMARK_BEHIND ->
-          moving() || partitions().stream().allMatch(one -> one.down().isEmpty());
+          moving() || (!advances() && partitions().stream().allMatch(one -> one.down().isEmpty()));
       default -> false;
     };
   }
 
   /** What it means, then who is affected. */
   public List<String> details() {
-    List<String> lines = new ArrayList<>(List.of(explanation()));
+    List<String> lines = new ArrayList<>(List.of(explanation() + followerAdvice()));
     switch (finding.kind()) {
       case GROUPS_WILL_SKIP, GROUPS_UNCERTAIN ->
           rewinds()
@@ -227,6 +232,18 @@ public record FindingText(Finding finding, Findings all) {
     return lines;
   }
 
+  private String followerAdvice() {
+    Set<Integer> brokers = new TreeSet<>();
+    if (Set.of(Kind.INTERNAL_BELOW_MIN_ISR, Kind.BELOW_MIN_ISR, Kind.REPLICAS_OUT_OF_SYNC)
+        .contains(finding.kind())) {
+      partitions().forEach(one -> brokers.addAll(one.outOfSync()));
+    }
+    return brokers.isEmpty()
+        ? ""
+        : " If followers on %s do not catch up, check for a throttle, and for \"marked as failed\" in the broker log (docs/repair.md, \"Lagging replicas\")."
+            .formatted(Words.brokers(brokers));
+  }
+
   private String explanation() {
     if (Set.of(Kind.INTERNAL_BELOW_MIN_ISR, Kind.BELOW_MIN_ISR, Kind.REPLICAS_OFFLINE)
             .contains(finding.kind())
@@ -264,6 +281,7 @@ public record FindingText(Finding finding, Findings all) {
       case REPLICAS_OFFLINE ->
           "Start %s, or move the replicas if the data is lost for good."
               .formatted(Words.brokers(all.downBrokers()));
+      case REPLICAS_OUT_OF_SYNC -> "These replicas are live, but not in the ISR.";
       case REPLICAS_SWAPPED ->
           "A run that advanced their high watermarks ended before it had restored their replica order.";
       case NOT_RESTORED ->
@@ -301,9 +319,9 @@ public record FindingText(Finding finding, Findings all) {
                   + finding.subjects().stream()
                       .map(id -> " --abandon=" + Words.shell(id))
                       .collect(Collectors.joining());
-          case HIGH_WATERMARK_BEHIND -> waits() ? "check" : advances() ? advance() : move();
-          case REPLICAS_SWAPPED -> advance();
-          case COORDINATOR_UNAVAILABLE, UNKNOWN -> "check";
+          case HIGH_WATERMARK_BEHIND -> waits() ? "check" : advances() ? ADVANCE : move();
+          case REPLICAS_SWAPPED -> ADVANCE;
+          case COORDINATOR_UNAVAILABLE, REPLICAS_OUT_OF_SYNC, UNKNOWN -> "check";
           case OFFLINE, NOT_RESTORED, GROUPS_SET_BACK, GROUPS_MOVED_ON -> "";
         };
     String command =
@@ -316,10 +334,6 @@ public record FindingText(Finding finding, Findings all) {
           default -> repair.isEmpty() ? "" : "bin/kafka-repair " + repair;
         };
     return command.isEmpty() ? Optional.empty() : Optional.of(command + " " + connection);
-  }
-
-  private String advance() {
-    return "min-isr --topic=" + String.join(",", topics());
   }
 
   private String move() {
@@ -360,10 +374,6 @@ public record FindingText(Finding finding, Findings all) {
   /** Whether a high watermark of this finding can be advanced without a move. */
   public boolean advances() {
     return partitions().stream().anyMatch(one -> HighWatermarks.worthTrying(one, all.history()));
-  }
-
-  public List<String> topics() {
-    return partitions().stream().map(one -> one.id().topic()).distinct().toList();
   }
 
   public boolean tooFewReplicas() {

@@ -120,6 +120,16 @@ public record RepairReview(
           "The earlier move of %s waits for a lost broker. It is cancelled first, and what it has copied is copied again."
               .formatted(Words.count(cancelled, "partition")));
     }
+    List<String> thinned =
+        moves.stream()
+            .filter(ReplicaMove::deletesInSyncReplica)
+            .map(one -> one.id().toString())
+            .toList();
+    if (!thinned.isEmpty()) {
+      warnings.add(
+          "Cancelling DELETES AN IN-SYNC REPLICA of %s. Until it is copied again, records have fewer copies and acks=all may fail. To avoid this, add a broker first."
+              .formatted(Words.few(thinned)));
+    }
     List<String> remarks = new ArrayList<>();
     OptionalLong bytes = ReplicaMove.bytes(moves);
     OptionalLong throttle = move.request().throttle();

@@ -115,14 +115,21 @@ public final class RepairText {
   }
 
   public static String progress(MoveProgress progress) {
-    return "%s of %s moved; left to copy: %s; time left: %s"
+    return "%s of %s moved; left to copy: %s; time left: %s%s"
         .formatted(
             Words.number(progress.done()),
             Words.count(progress.total(), "partition"),
             progress.bytesLeft().isPresent()
                 ? Words.size(progress.bytesLeft().getAsLong())
                 : "unknown",
-            progress.timeLeft().map(Words::about).orElse("unknown"));
+            progress.timeLeft().map(Words::about).orElse("unknown"),
+            progress.blocked() == 0
+                ? ""
+                : "; until %s enough replicas for min ISR: %s"
+                    .formatted(
+                        Words.count(progress.blocked(), "partition")
+                            + (progress.blocked() == 1 ? " has" : " have"),
+                        progress.timeBlocked().map(Words::about).orElse("unknown")));
   }
 
   /** The report's part on applications: the last check, and what was repaired. */

@@ -138,6 +138,7 @@ final class RepairCommandTest {
   @CsvSource({
     "replicas --throttle 50,such as 50MiB",
     "replicas,--lost-brokers is required",
+    "min-isr --restore --advance-only,cannot be combined",
     "min-isr --topic ordres,'ordres'' does not exist'"
   })
   void refuses_bad_input(String command, String message) {
@@ -154,7 +155,7 @@ final class RepairCommandTest {
     kafka.commits.clear();
     rig.recover();
     kafka.stalled.add(ORDERS);
-    assertThat(repair("check").out()).contains("Next: bin/kafka-repair min-isr --topic=orders");
+    assertThat(repair("check").out()).contains("Next: bin/kafka-repair min-isr --advance-only");
     HeadlessConsole screen = rig.console();
     assertThat(screen.press("c")).contains("Advance 1 high watermark");
     screen.press("y");

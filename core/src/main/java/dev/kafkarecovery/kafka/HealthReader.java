@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -28,6 +29,8 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 
 /** Reads the state of partitions from the metadata, the controller and the leaders. */
 record HealthReader(
@@ -90,7 +93,7 @@ record HealthReader(
       var inFlight =
           cluster.reassignments(
               found.stream()
-                  .filter(one -> one.offline() || one.isr().size() < one.replicas().size())
+                  .filter(one -> one.offline() || one.underReplicated())
                   .map(PartitionHealth::id)
                   .collect(Collectors.toSet()),
               timeLimit);
@@ -107,6 +110,7 @@ record HealthReader(
               why ->
                   unknown.add("Reassignments could not be listed (%s).".formatted(why.detail())));
       listed = inFlight.isKnown();
+      addCompletion(partitions);
     }
     return new ClusterHealth(
         new ClusterSnapshot(
@@ -124,6 +128,37 @@ record HealthReader(
             .map(Broker::id)
             .collect(Collectors.toSet()),
         unknown);
+  }
+
+  /** How a reassignment to a broker that is down can be replaced depends on the controller. */
+  private void addCompletion(Map<TopicPartition, PartitionHealth> partitions)
+      throws InterruptedException {
+    List<PartitionHealth> waiting =
+        partitions.values().stream()
+            .filter(one -> !Collections.disjoint(one.reassignment().adding(), one.down()))
+            .toList();
+    if (waiting.isEmpty()) {
+      return;
+    }
+    Deadline deadline = Deadline.after(timeLimit);
+    Reassignment.Completion completion =
+        AssignmentRules.completion(
+            brokers.askAny(
+                candidates.get(),
+                broker ->
+                    broker
+                        .send(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class, deadline)
+                        .data(),
+                deadline));
+    for (PartitionHealth one : waiting) {
+      partitions.put(
+          one.id(),
+          one.with(
+              new Reassignment(
+                  one.reassignment().adding(),
+                  one.reassignment().removing(),
+                  Optional.of(completion))));
+    }
   }
 
   /** Asks every live broker: one that only follows can block writes too. */

@@ -17,6 +17,7 @@ import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -132,11 +133,18 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
       ClusterHealth health, Set<TopicPartition> partitions, Duration timeLimit)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
+    Map<Integer, List<TopicPartition>> held = new HashMap<>();
+    for (PartitionHealth one : health.where(one -> partitions.contains(one.id()))) {
+      one.replicas()
+          .forEach(id -> held.computeIfAbsent(id, any -> new ArrayList<>()).add(one.id()));
+    }
     Map<Integer, DiskUsage> disks = new TreeMap<>();
     brokers
         .askAll(
             new Leaders(brokers, health).nodes(),
-            id -> broker -> BrokerStorage.readByName(broker, partitions, deadline),
+            id ->
+                broker ->
+                    BrokerStorage.readByName(broker, held.getOrDefault(id, List.of()), deadline),
             deadline)
         .forEach(
             (id, answer) ->

@@ -34,6 +34,7 @@ public record Finding(Kind kind, long count, List<String> subjects) {
     STUCK_TRANSACTIONAL_IDS(Severity.BLOCKING),
     REPLICAS_SWAPPED(Severity.PENDING),
     REPLICAS_OFFLINE(Severity.PENDING),
+    REPLICAS_OUT_OF_SYNC(Severity.PENDING),
     NOT_RESTORED(Severity.PENDING),
     TEMPORARY_SETTINGS(Severity.PENDING),
     UNKNOWN(Severity.UNKNOWN),

@@ -63,7 +63,8 @@ public record Findings(
           BELOW_MIN_ISR,
           HIGH_WATERMARK_BEHIND,
           REPLICAS_SWAPPED,
-          REPLICAS_OFFLINE ->
+          REPLICAS_OFFLINE,
+          REPLICAS_OUT_OF_SYNC ->
           partitions(kind).stream().map(PartitionHealth::id);
       case COORDINATOR_UNAVAILABLE -> coordinators.stream();
       case GROUPS_WILL_SKIP, GROUPS_UNCERTAIN ->
@@ -95,6 +96,7 @@ public record Findings(
               case HIGH_WATERMARK_BEHIND ->
                   one.service() == PartitionHealth.Service.STALLED && !one.belowMinIsr();
               case REPLICAS_OFFLINE -> !one.offline() && !one.down().isEmpty();
+              case REPLICAS_OUT_OF_SYNC -> !one.belowMinIsr() && !one.outOfSync().isEmpty();
               case REPLICAS_SWAPPED ->
                   history
                       .swap(one)

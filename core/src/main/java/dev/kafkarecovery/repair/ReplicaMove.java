@@ -1,6 +1,7 @@
 package dev.kafkarecovery.repair;
 
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -46,14 +47,24 @@ public record ReplicaMove(
     return added;
   }
 
-  /** Kafka keeps waiting for a dropped new replica unless the new assignment adds another. */
+  /** KRaft keeps waiting for a dropped new replica unless the new assignment adds another. */
   public boolean cancelsFirst() {
     return !resumed && cancelsFirst(partition, to);
   }
 
   static boolean cancelsFirst(PartitionHealth partition, List<Integer> to) {
-    return partition.replicas().containsAll(to)
+    return !partition
+            .reassignment()
+            .completion()
+            .equals(Optional.of(Reassignment.Completion.ZOOKEEPER))
+        && partition.replicas().containsAll(to)
         && !to.containsAll(partition.reassignment().adding());
+  }
+
+  /** Whether that cancellation deletes a replica that has caught up. */
+  public boolean deletesInSyncReplica() {
+    return cancelsFirst()
+        && !Collections.disjoint(partition.reassignment().adding(), partition.isr());
   }
 
   /**
@@ -94,6 +105,11 @@ public record ReplicaMove(
         && Collections.disjoint(now.reassignment().removing(), to)
         && now.replicas().stream().allMatch(id -> from.contains(id) || to.contains(id))
         && to.stream().filter(from::contains).allMatch(target::contains);
+  }
+
+  /** Whether the partition refused writes at the review, and its ISR is still too small. */
+  public boolean blocked(PartitionHealth now) {
+    return partition.belowMinIsr() && !now.satisfies(partition.minIsr().orElseThrow());
   }
 
   public boolean lowersReplicationFactor() {

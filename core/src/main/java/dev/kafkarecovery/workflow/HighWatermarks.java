@@ -43,7 +43,7 @@ public final class HighWatermarks {
   /** Whether it is behind and can be advanced, once the minimum ISR is met. */
   static boolean stuck(PartitionHealth partition) {
     return partition.service() == Service.STALLED
-        && !partition.down().isEmpty()
+        && partition.underReplicated()
         && !partition.reassignment().inFlight();
   }
 

@@ -30,11 +30,22 @@ public final class MinIsrWorkflow implements Repair {
   private final List<RepairResult> changes = new ArrayList<>();
 
   public MinIsrWorkflow(RecoveryContext context, Findings findings, Predicate<String> topics) {
+    this(context, findings, topics, /* lower= */ true);
+  }
+
+  /** Leaves every minimum as it is. */
+  public static MinIsrWorkflow advanceOnly(
+      RecoveryContext context, Findings findings, Predicate<String> topics) {
+    return new MinIsrWorkflow(context, findings, topics, /* lower= */ false);
+  }
+
+  private MinIsrWorkflow(
+      RecoveryContext context, Findings findings, Predicate<String> topics, boolean lower) {
     this.context = context;
     ClusterHealth health = findings.health();
     Map<String, Integer> needed = new TreeMap<>();
     health
-        .where(one -> one.belowMinIsr() && topics.test(one.id().topic()))
+        .where(one -> lower && one.belowMinIsr() && topics.test(one.id().topic()))
         .forEach(one -> needed.merge(one.id().topic(), Math.max(1, one.isr().size()), Math::min));
     needed.forEach(
         (topic, value) -> {

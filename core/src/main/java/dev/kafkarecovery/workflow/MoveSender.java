@@ -227,6 +227,12 @@ final class MoveSender {
       return Optional.of(
           "only new replicas are in sync, so its earlier move cannot be cancelled; add a broker");
     }
+    // A broker that has just died is still in the ISR.
+    if (move.cancelsFirst()
+        && move.from().stream().filter(after.isr()::contains).allMatch(now.silent()::contains)) {
+      return Optional.of(
+          "no original in-sync replica responds, so cancelling its earlier move could delete the last copy");
+    }
     if (after.offline()) {
       return Optional.of("it lost its leader");
     }

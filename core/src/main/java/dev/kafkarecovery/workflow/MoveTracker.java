@@ -9,19 +9,17 @@ import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
 import dev.kafkarecovery.repair.ReplicaMove;
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 
 /** Follows reassignments until they complete or stop making progress. */
 final class MoveTracker {
@@ -29,14 +27,11 @@ final class MoveTracker {
   private static final int FINAL_PATIENCE = 6;
 
   private static final long SIZES_EVERY_NANOS = Duration.ofSeconds(2).toNanos();
-  private static final int RATE_SAMPLES = 30;
 
   /** Polls compete with the copying, so each is followed by this many times its duration. */
-  private static final int REST = 6;
+  private static final int REST = 10;
 
-  private static final long LONGEST_REST_MS = 3_000;
-
-  private record Sample(long nanoTime, long bytesLeft) {}
+  private static final long LONGEST_REST_MS = 5_000;
 
   /** A number that changes as a broker copies blocked partitions, and when it last did. */
   private record Copying(long mark, long since) {}
@@ -48,10 +43,10 @@ final class MoveTracker {
   private final Map<TopicPartition, ReplicaMove> unsent = new HashMap<>();
   private final Map<TopicPartition, ReplicaMove> open = new LinkedHashMap<>();
   private final Map<TopicPartition, Long> divergedSince = new HashMap<>();
-  private final Deque<Sample> samples = new ArrayDeque<>();
-  private Map<Integer, DiskUsage> disks = Map.of();
+  private final MoveGauge gauge;
+  private Optional<ClusterHealth> last = Optional.empty();
   private long sizesRead = System.nanoTime();
-  private long mostBytes;
+
   private int done;
   private boolean blocked;
   private boolean betweenSteps = true;
@@ -66,7 +61,7 @@ final class MoveTracker {
     this.stop = stop;
     patience = run.context().settings().verifyTimeout();
     moves.forEach(move -> unsent.put(move.id(), move));
-    mostBytes = ReplicaMove.bytes(moves).orElse(0);
+    gauge = new MoveGauge(moves);
   }
 
   Optional<MoveProgress> progress() {
@@ -110,14 +105,32 @@ final class MoveTracker {
                 : "no progress for %d s; check the brokers and the throttle"
                     .formatted(limit.toSeconds()))
             + ". Kafka continues it: run this again to follow it";
-    run.report(
-        open.values().stream().map(move -> move.planned().as(Status.UNVERIFIED, why)).toList(),
-        List.of());
+    run.report(open.values().stream().map(move -> leftOpen(move, why)).toList(), List.of());
+  }
+
+  /** A replica that was kept and does not catch up is a finding of the check. */
+  private RepairResult leftOpen(ReplicaMove move, String why) {
+    PartitionHealth now = last.flatMap(health -> health.partition(move.id())).orElse(null);
+    if (now == null || now.outOfSync().isEmpty() || stop.getAsBoolean()) {
+      return move.planned().as(Status.UNVERIFIED, why);
+    }
+    boolean moved =
+        !now.reassignment().inFlight()
+            && Set.copyOf(now.replicas()).equals(Set.copyOf(move.to()))
+            && now.isr().containsAll(move.added());
+    return moved
+        ? move.planned().done()
+        : move.planned()
+            .as(
+                Status.UNVERIFIED,
+                "its replica on broker %d is live but does not catch up: run the check for advice"
+                    .formatted(now.outOfSync().get(0)));
   }
 
   private void waitWhile(BooleanSupplier wanted, Duration idleLimit) throws InterruptedException {
     long active = System.nanoTime();
-    long rest = 0;
+    // Brokers need more than a millisecond to create a replica.
+    long rest = Math.min(LONGEST_REST_MS, open.size());
     for (long pause = 100;
         !open.isEmpty()
             && wanted.getAsBoolean()
@@ -148,13 +161,20 @@ final class MoveTracker {
     open.values().removeIf(move -> outcome(move, now).map(ended::add).isPresent());
     done += (int) ended.stream().filter(RepairResult::success).count();
     run.report(ended, List.of());
-    boolean measured = !open.isEmpty() && System.nanoTime() - sizesRead >= SIZES_EVERY_NANOS;
-    if (measured) {
-      disks = run.cluster().disks(now, open.keySet(), run.limit());
+    if (!open.isEmpty() && System.nanoTime() - sizesRead >= SIZES_EVERY_NANOS) {
+      Map<Integer, DiskUsage> disks = run.cluster().disks(now, open.keySet(), run.limit());
       sizesRead = System.nanoTime();
+      gauge.sizes(disks, sizesRead);
     }
+    last = Optional.of(now);
     watchBlocked(now);
-    measure(now, measured);
+    watchActivity(now);
+    progress =
+        Optional.of(
+            gauge.measure(
+                now,
+                Stream.concat(open.values().stream(), unsent.values().stream()).toList(),
+                done));
   }
 
   private Optional<RepairResult> outcome(ReplicaMove move, ClusterHealth health) {
@@ -206,12 +226,11 @@ final class MoveTracker {
     blocked = false;
     for (ReplicaMove move : open.values()) {
       PartitionHealth now = health.partition(move.id()).orElse(move.partition());
-      if (move.partition().belowMinIsr()
-          && !now.satisfies(move.partition().minIsr().orElseThrow())) {
+      if (move.blocked(now)) {
         blocked = true;
         for (int broker : move.added()) {
           if (now.replicas().contains(broker) && !now.isr().contains(broker)) {
-            marks.merge(broker, 2 + size(broker, move.id()).orElse(-1L), Long::sum);
+            marks.merge(broker, 2 + gauge.size(broker, move.id()).orElse(-1L), Long::sum);
           }
         }
       }
@@ -223,62 +242,16 @@ final class MoveTracker {
         (broker, mark) -> copies.putIfAbsent(broker, new Copying(mark, System.nanoTime())));
   }
 
-  private void measure(ClusterHealth health, boolean measured) {
-    OptionalLong waiting = ReplicaMove.bytes(unsent.values());
-    boolean known = waiting.isPresent();
-    long left = waiting.orElse(0);
-
+  private void watchActivity(ClusterHealth health) {
     activity = done;
     for (ReplicaMove move : open.values()) {
       PartitionHealth now = health.partition(move.id()).orElse(move.partition());
-
       activity = 31 * activity + now.isr().size();
       for (int broker : move.to()) {
         if (!now.isr().contains(broker)) {
-          long copied = size(broker, move.id()).orElse(0L);
-          activity += copied;
-          if (!move.from().contains(broker)) {
-            known &= move.size().isPresent();
-            left +=
-                Math.max(0, size(now.leader(), move.id()).orElse(move.size().orElse(0)) - copied);
-          }
+          activity += gauge.size(broker, move.id()).orElse(0L);
         }
       }
     }
-    mostBytes = Math.max(mostBytes, left);
-    if (known && measured) {
-      samples.add(new Sample(System.nanoTime(), left));
-      if (samples.size() > RATE_SAMPLES) {
-        samples.remove();
-      }
-    }
-    int total = done + open.size() + unsent.size();
-    double fraction =
-        known && mostBytes > 0 ? 1 - (double) left / mostBytes : (double) done / Math.max(1, total);
-    progress =
-        Optional.of(
-            new MoveProgress(
-                done,
-                total,
-                known ? OptionalLong.of(left) : OptionalLong.empty(),
-                done < total ? Math.min(0.99, fraction) : 1,
-                known ? timeLeft(left) : Optional.empty()));
-  }
-
-  /** By how fast the gap closes, since the leaders' logs grow meanwhile. */
-  private Optional<Duration> timeLeft(long left) {
-    if (left == 0
-        || samples.size() < 2
-        || samples.getFirst().bytesLeft() <= samples.getLast().bytesLeft()) {
-      return Optional.empty();
-    }
-    double nanosPerByte =
-        (double) (samples.getLast().nanoTime() - samples.getFirst().nanoTime())
-            / (samples.getFirst().bytesLeft() - samples.getLast().bytesLeft());
-    return Optional.of(Duration.ofNanos((long) (left * nanosPerByte)));
-  }
-
-  private Optional<Long> size(int broker, TopicPartition id) {
-    return Optional.ofNullable(disks.get(broker)).map(usage -> usage.sizes().get(id));
   }
 }

@@ -148,7 +148,10 @@ public final class MoveWorkflow implements Repair {
 
   @Override
   public Optional<String> consent() {
-    return lowered() == 0 ? Optional.empty() : Optional.of("lower " + lowered());
+    long deleting = plan.moves().stream().filter(ReplicaMove::deletesInSyncReplica).count();
+    return lowered() > 0
+        ? Optional.of("lower " + lowered())
+        : Optional.of("cancel " + deleting).filter(any -> deleting > 0);
   }
 
   @Override

@@ -54,6 +54,9 @@ public final class FakeRepairs implements ClusterRepairs {
   /** High watermarks that are behind until an assignment changes with the minimum ISR met. */
   public final Set<TopicPartition> stalled = new TreeSet<>();
 
+  /** Brokers that the metadata lists as live, and that do not answer. */
+  public final Set<Integer> silent = new TreeSet<>();
+
   /** Every request that would change the cluster. */
   public final List<String> sent = new ArrayList<>();
 
@@ -160,7 +163,7 @@ public final class FakeRepairs implements ClusterRepairs {
             all.clusterId(), all.takenAt(), brokers, partitions.size(), List.of(), List.of()),
         partitions,
         /* reassignmentsKnown= */ true,
-        Set.of(),
+        Set.copyOf(silent),
         List.of());
   }
 

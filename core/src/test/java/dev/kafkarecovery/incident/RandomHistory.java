@@ -60,7 +60,8 @@ final class RandomHistory implements AutoCloseable {
 
   /**
    * After so long without any change, a follower of a tiered log is not waited for. Kafka cannot
-   * catch it up if an earlier leader deleted the remote segments that it needs.
+   * catch it up if an earlier leader deleted the remote segments that it needs. Nor is a follower
+   * that Kafka has marked as failed.
    */
   private static final Duration STUCK = Duration.ofSeconds(8);
 
@@ -79,7 +80,7 @@ final class RandomHistory implements AutoCloseable {
   private final KafkaCluster cluster;
   private final List<Map.Entry<String, String>> steps = new ArrayList<>();
   private final boolean tiered;
-  private final Set<TopicPartition> stuck = new TreeSet<>();
+  final Set<TopicPartition> stuck = new TreeSet<>();
   private final Map<String, Map<String, String>> topicSettings = new HashMap<>();
   private Map<String, String> producerSettings = Map.of();
   private long begun = System.nanoTime();
@@ -419,7 +420,11 @@ final class RandomHistory implements AutoCloseable {
         } else if (System.nanoTime() - changed > STUCK.toNanos()) {
           open.stream()
               .map(PartitionState::id)
-              .filter(id -> hasSetting(id, "remote.storage.enable") && stuck.add(id))
+              .filter(
+                  id ->
+                      hasSetting(id, "remote.storage.enable")
+                          || BrokerLogs.followerFailed(lab, id.toString()))
+              .filter(stuck::add)
               .forEach(id -> say("", id + ": a follower is stuck"));
         }
         if (same && live.equals(wanted) && open.isEmpty()) {

@@ -127,7 +127,13 @@ final class RandomRepair {
                   new TransactionsWorkflow(context, now, now.transactions(), goneProducers(now)),
               found);
     }
-    assertThat(found.finished()).as("left after the repair: %s", found.rows()).isTrue();
+    found = awaitFollowers(found);
+    assertThat(found.rows())
+        .as("left after the repair")
+        .allMatch(
+            row ->
+                row.kind().severity() == Finding.Severity.NOTICE
+                    || row.kind() == Finding.Kind.REPLICAS_OUT_OF_SYNC);
     assertThat(admin.assignments())
         .allSatisfy((id, replicas) -> assertThat(replicas).as("%s", id).noneMatch(lost::contains));
     assertThat(admin.settings()).isEqualTo(settings);
@@ -137,6 +143,18 @@ final class RandomRepair {
           .hasSameSizeAs(move.to());
     }
     return "repaired %s, %d kills, %d all-clears".formatted(seen, killPoints.kills(), allClears);
+  }
+
+  /** Only the followers that Kafka was seen to give up on may stay behind. */
+  private Findings awaitFollowers(Findings last) throws Exception {
+    long end = System.nanoTime() + LIMIT.toNanos();
+    Findings found = last;
+    while (!found.partitions(Finding.Kind.REPLICAS_OUT_OF_SYNC).stream()
+        .allMatch(one -> history.stuck.contains(one.id()))) {
+      assertThat(end - System.nanoTime()).as("time for followers: %s", found.rows()).isPositive();
+      found = check();
+    }
+    return found;
   }
 
   /** The application's transactional ID, and its producer ID if the coordinator has lost that. */

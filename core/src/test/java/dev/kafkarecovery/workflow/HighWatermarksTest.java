@@ -6,6 +6,7 @@ import static dev.kafkarecovery.workflow.RepairRig.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Findings;
@@ -59,5 +60,15 @@ final class HighWatermarksTest {
     assertThat(found.applicationsWork()).isFalse();
     assertThat(HighWatermarks.worthTrying(found.health().partitions().get(ORDERS), found.history()))
         .isFalse();
+  }
+
+  @Test
+  void advancing_alone_lowers_no_minimum() throws InterruptedException {
+    rig.cluster.put(
+        partition("orders", 1).alive(1, "0:9").alive(2, "0:9").alive(5, "0:1").isr(1, 2).leader(1));
+    rig.kafka.stalled.add(new TopicPartition("orders", 1));
+    assertThat(apply(MinIsrWorkflow.advanceOnly(rig.context(), rig.check(), topic -> true)))
+        .containsExactly("DONE orders-1 advance the high watermark");
+    assertThat(rig.kafka.settings).isEmpty();
   }
 }

@@ -5,6 +5,8 @@ import static dev.kafkarecovery.workflow.RepairRig.ORDERS;
 import static dev.kafkarecovery.workflow.RepairRig.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.fake.Partitions;
@@ -360,5 +362,82 @@ final class MoveWorkflowTest {
         .singleElement()
         .asString()
         .contains("UNVERIFIED", "broker 5");
+  }
+
+  /** Broker 2 has caught up, broker 4 was lost while it was being added, and no other is live. */
+  private MoveWorkflow replaceWaitingMove(Reassignment.Completion controller)
+      throws InterruptedException {
+    rig.cluster.fence(5);
+    rig.cluster.fence(6);
+    rig.cluster.put(
+        partition("orders", 0)
+            .alive(1, "0:100")
+            .alive(2, "0:100")
+            .dead(4)
+            .dead(3)
+            .isr(1, 2)
+            .leader(1));
+    rig.cluster.reassign(
+        ORDERS, new Reassignment(List.of(2, 4), List.of(3), Optional.of(controller)));
+    return rig.move(true, UNTHROTTLED);
+  }
+
+  @Test
+  void with_zookeeper_a_move_is_replaced_without_cancelling_it() throws InterruptedException {
+    apply(replaceWaitingMove(Reassignment.Completion.ZOOKEEPER));
+    assertThat(rig.kafka.sent).isEmpty();
+    assertThat(sent()).containsExactly(List.of(1, 2));
+  }
+
+  @Test
+  void deleting_an_in_sync_replica_needs_consent() throws InterruptedException {
+    assertThat(replaceWaitingMove(Reassignment.Completion.ADDED).consent()).contains("cancel 1");
+  }
+
+  @Test
+  void a_cancellation_needs_an_original_replica_that_responds() throws InterruptedException {
+    MoveWorkflow move = replaceWaitingMove(Reassignment.Completion.ADDED);
+    rig.kafka.silent.add(1);
+    assertThat(apply(move)).singleElement().asString().contains("SKIPPED", "the last copy");
+    assertThat(rig.kafka.sent).isEmpty();
+  }
+
+  @Test
+  void a_kept_replica_that_never_catches_up_is_named_and_outlives_the_move()
+      throws InterruptedException {
+    rig.cluster.put(
+        partition("orders", 0).alive(1, "0:100").alive(2, "0:7").dead(3).isr(1).leader(1));
+    assertThat(apply(rig.move(false, UNTHROTTLED)))
+        .singleElement()
+        .asString()
+        .contains("UNVERIFIED", "broker 2 is live");
+    rig.cluster.put(
+        partition("orders", 0)
+            .alive(1, "0:100")
+            .alive(2, "0:7")
+            .alive(5, "0:100")
+            .isr(1, 5)
+            .leader(1));
+    assertThat(apply(rig.move(false, UNTHROTTLED))).containsExactly("DONE orders-0 1,2,3 -> 1,2,5");
+    assertThat(rig.kinds()).containsExactly(Finding.Kind.REPLICAS_OUT_OF_SYNC);
+    assertThat(rig.check().applicationsWork()).isTrue();
+    assertThat(rig.check().finished()).isFalse();
+  }
+
+  @Test
+  void the_gauge_tells_the_time_until_writes_work_from_that_of_the_whole_move()
+      throws InterruptedException {
+    List<ReplicaMove> moves = rig.move(false, UNTHROTTLED).plan().moves();
+    ClusterHealth health = rig.check().health();
+    MoveGauge gauge = new MoveGauge(moves);
+    gauge.sizes(Map.of(), 0);
+    assertThat(gauge.measure(health, moves, 0).timeBlocked()).isEmpty();
+    // 20 of the first replica's 100 KiB in 20 s.
+    gauge.sizes(
+        Map.of(5, new DiskUsage(List.of(), Map.of(ORDERS, 20 * 1024L))),
+        Duration.ofSeconds(20).toNanos());
+    MoveProgress progress = gauge.measure(health, moves, 0);
+    assertThat(progress.timeBlocked()).contains(Duration.ofSeconds(80));
+    assertThat(progress.timeLeft()).contains(Duration.ofSeconds(180));
   }
 }
