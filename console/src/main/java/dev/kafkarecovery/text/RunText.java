@@ -28,7 +28,7 @@ public final class RunText {
   }
 
   public static String waiting(Duration limit, int partitions) {
-    return "Waiting at most %s for the in-sync replicas of %s."
+    return "Waiting at most %s for the in-sync replicas of %s. Brokers named with --lost-brokers are not waited for."
         .formatted(Words.duration(limit), Words.count(partitions, "partition"));
   }
 
