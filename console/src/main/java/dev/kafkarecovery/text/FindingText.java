@@ -271,7 +271,10 @@ public record FindingText(Finding finding, Findings all) {
       case GROUPS_UNCHECKED ->
           "Their positions are not committed offsets. For share groups, compare kafka-share-groups.sh --describe with the lost offsets in the report.";
       case HIGH_WATERMARK_BEHIND ->
-          "Consumers cannot read the last records until the next write, or until another replica joins the ISR. In __consumer_offsets this also hides the latest commits from this check: keep the groups stored there stopped, because they may need a rewind.";
+          "Consumers cannot read the last records until the next write, or until another replica joins the ISR. In __consumer_offsets this also hides the latest commits from this check: keep the groups stored there stopped, because they may need a rewind."
+              + (partitions().stream().anyMatch(one -> one.isr().size() > 1)
+                  ? " A slow in-sync follower has the same effect while it lags, so check again first."
+                  : "");
       case HANGING_TRANSACTIONS ->
           "Their end markers are missing, and their producers have finished with them.";
       case OPEN_TRANSACTIONS ->

@@ -117,7 +117,7 @@ public record RepairReview(
     long cancelled = moves.stream().filter(ReplicaMove::cancelsFirst).count();
     if (cancelled > 0) {
       warnings.add(
-          "The earlier move of %s waits for a lost broker. It is cancelled first, and what it has copied is copied again."
+          "The earlier move of %s waits for a lost broker. It is cancelled first, and what it has copied is copied again. With an exported plan, run --cancel before --execute."
               .formatted(Words.count(cancelled, "partition")));
     }
     List<String> thinned =
@@ -138,7 +138,8 @@ public record RepairReview(
           "Keep the throttle above the producers' rate. A lower one can stall the copy, and delay acks=all writes to these partitions.");
     }
     remarks.add(
-        moves.stream().allMatch(one -> one.added().isEmpty())
+        moves.stream()
+                .allMatch(one -> one.added().isEmpty() && one.toCopy(one.partition()).isEmpty())
             ? "No new replica is created, so nothing is copied."
             : "To copy: %s, %s. Internal topics go first, then blocked partitions."
                 .formatted(

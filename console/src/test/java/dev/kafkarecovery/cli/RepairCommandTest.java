@@ -187,4 +187,12 @@ final class RepairCommandTest {
     assertThat(repair("check").out()).contains("continue the move", "A move has begun");
     assertThat(repair("replicas", "--dry-run").out()).contains("throttle of 4096 bytes/s");
   }
+
+  @Test
+  void the_json_report_gives_no_number_for_a_loss_with_an_unread_part() {
+    rig.recover("--lost-brokers", "3,4");
+    assertThat(repair("report", "--output", "json").out())
+        .contains("\"lost\":\"unknown\",\"counted\":0")
+        .doesNotContain("\"lost\":0");
+  }
 }

@@ -141,23 +141,25 @@ record HealthReader(
       return;
     }
     Deadline deadline = Deadline.after(timeLimit);
-    Reassignment.Completion completion =
-        AssignmentRules.completion(
-            brokers.askAny(
-                candidates.get(),
-                broker ->
-                    broker
-                        .send(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class, deadline)
-                        .data(),
-                deadline));
+    var versions =
+        brokers.askAny(
+            candidates.get(),
+            broker ->
+                broker
+                    .send(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class, deadline)
+                    .data(),
+            deadline);
+    // During a migration, a broker in ZooKeeper mode may have a KRaft controller.
+    Optional<Reassignment.Completion> completion =
+        versions.zkMigrationReady()
+            ? Optional.empty()
+            : Optional.of(AssignmentRules.completion(versions));
     for (PartitionHealth one : waiting) {
       partitions.put(
           one.id(),
           one.with(
               new Reassignment(
-                  one.reassignment().adding(),
-                  one.reassignment().removing(),
-                  Optional.of(completion))));
+                  one.reassignment().adding(), one.reassignment().removing(), completion)));
     }
   }
 

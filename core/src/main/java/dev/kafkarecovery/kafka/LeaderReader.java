@@ -9,7 +9,6 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.Chunks;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -70,7 +69,7 @@ final class LeaderReader {
     boolean capped = fetch != null && fetch.maxVersion() >= CAPPING_FETCH;
     Map<String, Integer> minIsr =
         minIsr(led.stream().map(one -> one.id().topic()).collect(Collectors.toSet()));
-    Map<TopicPartition, Service> services = new HashMap<>();
+    List<PartitionHealth> described = new ArrayList<>();
     Map<TopicPartition, Long> trailing = new HashMap<>();
     for (List<PartitionHealth> chunk : Chunks.of(led, PER_REQUEST)) {
       List<TopicPartition> ids = chunk.stream().map(PartitionHealth::id).toList();
@@ -78,58 +77,80 @@ final class LeaderReader {
       var ends = offsets(ids, Requests.DEBUGGING_REPLICA, ListOffsetsRequest.LATEST_TIMESTAMP);
       var stable =
           offsets(ids, ListOffsetsRequest.CONSUMER_REPLICA_ID, ListOffsetsRequest.LATEST_TIMESTAMP);
-      ids.forEach(id -> services.put(id, service(ends.get(id), stable.get(id))));
-      List<PartitionHealth> suspects =
-          chunk.stream()
-              .filter(one -> one.isr().size() == 1 || one.underReplicated())
-              .filter(one -> services.get(one.id()) == Service.UNSTABLE)
-              .toList();
-      var watermarks = highWatermarks(suspects.stream().map(PartitionHealth::id).toList());
-      for (PartitionHealth one : suspects) {
+      var watermarks =
+          highWatermarks(
+              chunk.stream()
+                  .filter(one -> one.isr().size() == 1 || one.underReplicated())
+                  .map(PartitionHealth::id)
+                  .filter(id -> service(ends.get(id), stable.get(id)) == Service.UNSTABLE)
+                  .toList());
+      for (PartitionHealth one : chunk) {
+        Integer minimum = minIsr.get(one.id().topic());
         var watermark = watermarks.get(one.id());
-        if (watermark == null || service(ends.get(one.id()), watermark) != Service.UNSTABLE) {
-          continue;
-        }
-        // With one replica in sync, the high watermark follows the log end at once, or not at all.
-        if (one.isr().size() == 1) {
-          services.put(one.id(), Service.STALLED);
-        } else {
-          trailing.put(one.id(), watermark.offset());
+        Service service =
+            watermark == null
+                ? service(ends.get(one.id()), stable.get(one.id()))
+                : byHighWatermark(ends.get(one.id()), watermark);
+        PartitionHealth answered =
+            one.answered(
+                minimum == null ? OptionalInt.empty() : OptionalInt.of(minimum), capped, service);
+        described.add(answered);
+        if (service == Service.STALLED && mayWaitForFollower(answered)) {
+          trailing.put(one.id(), watermark == null ? -1 : watermark.offset());
         }
       }
     }
-    unmoved(trailing).forEach(id -> services.put(id, Service.STALLED));
-    List<PartitionHealth> described = new ArrayList<>();
-    for (PartitionHealth one : led) {
-      Integer minimum = minIsr.get(one.id().topic());
-      described.add(
-          one.answered(
-              minimum == null ? OptionalInt.empty() : OptionalInt.of(minimum),
-              capped,
-              services.getOrDefault(one.id(), Service.UNKNOWN)));
-    }
+    Map<TopicPartition, Service> watched = watch(trailing);
+    described.replaceAll(
+        one -> one.answered(one.minIsr(), capped, watched.getOrDefault(one.id(), one.service())));
     return described;
   }
 
-  /** Those of these high watermarks that stay where they are while followers have time to fetch. */
-  private Set<TopicPartition> unmoved(Map<TopicPartition, Long> watermarks)
+  /** For a partition whose last stable offset is before its log end. */
+  private static Service byHighWatermark(
+      @Nullable ListOffsetsPartitionResponse end, ListOffsetsPartitionResponse watermark) {
+    return switch (service(end, watermark)) {
+      case READABLE -> Service.UNSTABLE;
+      case UNSTABLE, STALLED -> Service.STALLED;
+      case OFFLINE, UNKNOWN -> Service.UNKNOWN;
+    };
+  }
+
+  /** From Kafka 3.7, no fetch moves a high watermark while the ISR is below its minimum. */
+  private static boolean mayWaitForFollower(PartitionHealth partition) {
+    return partition.replicas().size() - partition.down().size() > 1
+        && !(partition.capped() && partition.belowMinIsr());
+  }
+
+  /** Tells which of these high watermarks stand still while followers have time to fetch. */
+  private Map<TopicPartition, Service> watch(Map<TopicPartition, Long> watermarks)
       throws BrokerException, InterruptedException {
-    Set<TopicPartition> unmoved = new HashSet<>(watermarks.keySet());
-    for (long pause = 50;
-        pause <= LONGEST_PAUSE_MS && !unmoved.isEmpty() && deadline.remainingMs() > 2 * pause;
-        pause *= 2) {
+    Map<TopicPartition, Service> seen = new HashMap<>();
+    List<TopicPartition> unmoved = new ArrayList<>(watermarks.keySet());
+    for (long pause = 50; pause <= LONGEST_PAUSE_MS && !unmoved.isEmpty(); pause *= 2) {
+      unmoved.forEach(id -> seen.put(id, Service.UNKNOWN));
+      if (deadline.remainingMs() < 2 * pause) {
+        break;
+      }
       Thread.sleep(pause);
-      for (List<TopicPartition> chunk : Chunks.of(List.copyOf(unmoved), PER_REQUEST)) {
+      for (List<TopicPartition> chunk : Chunks.of(unmoved, PER_REQUEST)) {
         highWatermarks(chunk)
             .forEach(
-                (id, now) -> {
-                  if (now.offset() > watermarks.getOrDefault(id, Long.MAX_VALUE)) {
-                    unmoved.remove(id);
-                  }
-                });
+                (id, now) ->
+                    seen.put(
+                        id,
+                        switch (Errors.forCode(now.errorCode())) {
+                          case NONE ->
+                              now.offset() > watermarks.getOrDefault(id, -1L)
+                                  ? Service.UNSTABLE
+                                  : Service.STALLED;
+                          case OFFSET_NOT_AVAILABLE -> Service.STALLED;
+                          default -> Service.UNKNOWN;
+                        }));
       }
+      unmoved.removeIf(id -> seen.get(id) != Service.STALLED);
     }
-    return unmoved;
+    return seen;
   }
 
   private Map<TopicPartition, ListOffsetsPartitionResponse> highWatermarks(List<TopicPartition> ids)

@@ -47,6 +47,16 @@ public record ReplicaMove(
     return added;
   }
 
+  /** The new replicas outside the ISR, including those of a reassignment that this one replaces. */
+  public List<Integer> toCopy(PartitionHealth now) {
+    List<Integer> open = new ArrayList<>(to);
+    open.removeIf(
+        id ->
+            now.isr().contains(id)
+                || (from.contains(id) && !partition.reassignment().adding().contains(id)));
+    return open;
+  }
+
   /** KRaft keeps waiting for a dropped new replica unless the new assignment adds another. */
   public boolean cancelsFirst() {
     return !resumed && cancelsFirst(partition, to);
@@ -120,7 +130,7 @@ public record ReplicaMove(
   public static OptionalLong bytes(Collection<ReplicaMove> moves) {
     long sum = 0;
     for (ReplicaMove move : moves) {
-      long copies = move.added().stream().filter(id -> !move.partition.isr().contains(id)).count();
+      long copies = (move.cancelsFirst() ? move.added() : move.toCopy(move.partition)).size();
       if (copies > 0 && move.size.isEmpty()) {
         return OptionalLong.empty();
       }

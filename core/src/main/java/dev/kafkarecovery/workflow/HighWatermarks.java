@@ -40,9 +40,13 @@ public final class HighWatermarks {
         RepairResult.Action.ADVANCE, id.toString(), "advance the high watermark");
   }
 
-  /** Whether it is behind and can be advanced, once the minimum ISR is met. */
+  /**
+   * Whether it is behind and can be advanced, once the minimum ISR is met. Before Kafka 3.7 the
+   * minimum does not hold it back.
+   */
   static boolean stuck(PartitionHealth partition) {
     return partition.service() == Service.STALLED
+        && partition.capped()
         && partition.underReplicated()
         && !partition.reassignment().inFlight();
   }

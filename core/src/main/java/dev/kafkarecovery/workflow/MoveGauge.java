@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -22,16 +23,20 @@ final class MoveGauge {
   private record Sample(long nanoTime, long bytesLeft) {}
 
   private final Deque<Sample> samples = new ArrayDeque<>();
-  private Map<Integer, DiskUsage> disks = Map.of();
+  private final Map<Integer, DiskUsage> disks = new HashMap<>();
+  private final int total;
+  private int givenUp;
   private OptionalLong unsampledAt = OptionalLong.empty();
   private long mostBytes;
 
   MoveGauge(List<ReplicaMove> moves) {
+    total = moves.size();
     mostBytes = ReplicaMove.bytes(moves).orElse(0);
   }
 
+  /** A broker that did not answer keeps its last sizes. */
   void sizes(Map<Integer, DiskUsage> read, long nanoTime) {
-    disks = read;
+    disks.putAll(read);
     unsampledAt = OptionalLong.of(nanoTime);
   }
 
@@ -57,7 +62,9 @@ final class MoveGauge {
       int needed =
           move.blocked(now) ? move.partition().minIsr().orElseThrow() - now.isr().size() : 0;
       blocked += needed > 0 ? 1 : 0;
-      unblocks &= needed <= gaps.size();
+      unblocks &=
+          needed <= gaps.size()
+              || (move.partition().capped() && now.isr().size() + gaps.size() >= move.to().size());
       // Copies that are under way share the bandwidth, whether writes wait for them or not.
       int first =
           Math.max(
@@ -72,6 +79,11 @@ final class MoveGauge {
       }
     }
     mostBytes = Math.max(mostBytes, bytes);
+    if (total - done - left.size() != givenUp) {
+      // The bytes of a failed move were not copied.
+      givenUp = total - done - left.size();
+      samples.clear();
+    }
     if (known && unsampledAt.isPresent()) {
       samples.add(new Sample(unsampledAt.getAsLong(), bytes));
       if (samples.size() > RATE_SAMPLES) {
@@ -79,9 +91,9 @@ final class MoveGauge {
       }
     }
     unsampledAt = OptionalLong.empty();
-    int total = done + left.size();
+
     double fraction =
-        known && mostBytes > 0
+        known && givenUp == 0 && mostBytes > 0
             ? 1 - (double) bytes / mostBytes
             : (double) done / Math.max(1, total);
     return new MoveProgress(
@@ -98,10 +110,8 @@ final class MoveGauge {
   private List<Long> gaps(ReplicaMove move, PartitionHealth now) {
     long whole = size(now.leader(), move.id()).orElse(move.size().orElse(0));
     List<Long> gaps = new ArrayList<>();
-    for (int broker : move.added()) {
-      if (!now.isr().contains(broker)) {
-        gaps.add(Math.max(0, whole - size(broker, move.id()).orElse(0L)));
-      }
+    for (int broker : move.toCopy(now)) {
+      gaps.add(Math.max(0, whole - size(broker, move.id()).orElse(0L)));
     }
     Collections.sort(gaps);
     return gaps;

@@ -227,6 +227,12 @@ final class MoveSender {
       return Optional.of(
           "only new replicas are in sync, so its earlier move cannot be cancelled; add a broker");
     }
+    if (move.cancelsFirst()
+        && !move.deletesInSyncReplica()
+        && !Collections.disjoint(after.reassignment().adding(), after.isr())) {
+      return Optional.of(
+          "a replica that cancelling its earlier move would delete has caught up since the review");
+    }
     // A broker that has just died is still in the ISR.
     if (move.cancelsFirst()
         && move.from().stream().filter(after.isr()::contains).allMatch(now.silent()::contains)) {

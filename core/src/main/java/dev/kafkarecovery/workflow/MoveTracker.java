@@ -123,7 +123,7 @@ final class MoveTracker {
         : move.planned()
             .as(
                 Status.UNVERIFIED,
-                "its replica on broker %d is live but does not catch up: run the check for advice"
+                "its replica on broker %d is live but not in sync: run the check for advice"
                     .formatted(now.outOfSync().get(0)));
   }
 
@@ -153,6 +153,7 @@ final class MoveTracker {
   }
 
   private void poll() throws InterruptedException {
+    last = Optional.empty();
     ClusterHealth now = run.assignments(open.keySet());
     if (!now.reassignmentsKnown()) {
       return;

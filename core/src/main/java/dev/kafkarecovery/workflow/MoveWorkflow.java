@@ -149,9 +149,10 @@ public final class MoveWorkflow implements Repair {
   @Override
   public Optional<String> consent() {
     long deleting = plan.moves().stream().filter(ReplicaMove::deletesInSyncReplica).count();
-    return lowered() > 0
-        ? Optional.of("lower " + lowered())
-        : Optional.of("cancel " + deleting).filter(any -> deleting > 0);
+    String words =
+        ((lowered() > 0 ? "lower " + lowered() : "") + (deleting > 0 ? " cancel " + deleting : ""))
+            .strip();
+    return words.isEmpty() ? Optional.empty() : Optional.of(words);
   }
 
   @Override

@@ -440,4 +440,31 @@ final class MoveWorkflowTest {
     assertThat(progress.timeBlocked()).contains(Duration.ofSeconds(80));
     assertThat(progress.timeLeft()).contains(Duration.ofSeconds(180));
   }
+
+  @Test
+  void a_replica_that_catches_up_after_the_review_is_not_deleted() throws InterruptedException {
+    rig.cluster.fence(5);
+    rig.cluster.fence(6);
+    Partitions moving =
+        partition("orders", 0)
+            .alive(1, "0:100")
+            .alive(2, "0:100")
+            .dead(4)
+            .dead(3)
+            .leader(1)
+            .reassigning(List.of(2, 4), List.of(3));
+    rig.cluster.put(moving.isr(1));
+    MoveWorkflow move = rig.move(true, UNTHROTTLED);
+    rig.cluster.put(moving.isr(1, 2));
+    assertThat(apply(move)).singleElement().asString().contains("SKIPPED", "has caught up");
+    assertThat(rig.kafka.sent).isEmpty();
+  }
+
+  @Test
+  void the_gauge_does_not_count_a_failed_move_as_copied() throws InterruptedException {
+    MoveGauge gauge = new MoveGauge(rig.move(false, UNTHROTTLED).plan().moves());
+    assertThat(gauge.measure(rig.check().health(), List.of(), 0))
+        .extracting(MoveProgress::total, MoveProgress::fraction)
+        .containsExactly(1, 0.0);
+  }
 }
