@@ -86,7 +86,7 @@ public final class IncidentHistory {
     last = onlyChecks ? last : line.at();
     for (IncidentEvent event : line.events()) {
       take(event, line.by());
-      if (event instanceof IncidentEvent.Repairs repair) {
+      if (event instanceof IncidentEvent.Repairs repair && !secondHand(repair.event())) {
         repairs.take(repair.event(), line.at(), line.by());
       } else if (event instanceof IncidentEvent.Saved saved) {
         saves++;
@@ -96,6 +96,18 @@ public final class IncidentHistory {
     }
     line.sent().forEach(id -> current(id).ifPresent(OutageTracker::sent));
     line.accepted().forEach(id -> current(id).ifPresent(OutageTracker::accepted));
+  }
+
+  /** A console that only watched an election may know less than the run that sent it. */
+  private boolean secondHand(RepairEvent event) {
+    return event instanceof RepairEvent.Diverged seen
+        && current(seen.divergence().id()).filter(OutageTracker::endedAsDecided).isPresent()
+        && repairs.elections(seen.divergence().id()).stream()
+            .map(RepairHistory.Election::divergence)
+            .anyMatch(
+                known ->
+                    known.topicId().equals(seen.divergence().topicId())
+                        && known.epoch() >= seen.divergence().epoch());
   }
 
   private void take(IncidentEvent event, String by) {

@@ -30,6 +30,7 @@ final class OutageTracker {
   private boolean accepted;
 
   private boolean retry;
+  private boolean endedAsDecided;
 
   private Optional<Settled> result = Optional.empty();
   private Optional<Instant> backOnlineAt = Optional.empty();
@@ -51,6 +52,11 @@ final class OutageTracker {
    */
   boolean spans(int epoch) {
     return epoch == leaderEpoch || epoch == leaderEpoch + 1;
+  }
+
+  /** Whether a journalled election ended it with the leader that was decided on. */
+  boolean endedAsDecided() {
+    return endedAsDecided;
   }
 
   /** Takes another sighting; false if it belongs to a later outage. */
@@ -130,6 +136,7 @@ final class OutageTracker {
                     // Leadership may have moved since a run was killed.
                     || (accepted && settled.impact().isEmpty() && !settled.code().sent())
                     || settled.leader().equals(OptionalInt.of(one.leader())));
+    endedAsDecided = own.isPresent();
     if (own.isPresent()) {
       state = own.get().empty() ? State.RECREATED_EMPTY : State.ELECTED;
     } else {
