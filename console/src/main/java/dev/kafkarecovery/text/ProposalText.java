@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.history.Outage;
@@ -134,9 +135,18 @@ public final class ProposalText {
     }
     if (!proposal.clients().orElseThrow().complete()) {
       sentences.add(
-          "Some consumer groups or transactions could not be checked. If partitions of __consumer_offsets are offline, elect those first.");
+          "Some consumer groups or transactions could not be checked, so more may be affected. "
+              + (offsetsFirstHelps()
+                  ? "To see more, elect __consumer_offsets first."
+                  : "They are checked again after the election."));
     }
     return sentences;
+  }
+
+  private boolean offsetsFirstHelps() {
+    return elections.stream().anyMatch(one -> !one.id().internal())
+        && proposal.snapshot().partitions().stream()
+            .anyMatch(one -> one.offline() && one.id().topic().equals(ClusterHealth.OFFSETS));
   }
 
   /** The elections that are not sent because the cluster no longer allows them. */

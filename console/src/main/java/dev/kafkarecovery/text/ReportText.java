@@ -10,6 +10,7 @@ import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.repair.Rewind;
 import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.text.TextTable.Align;
 import java.nio.file.Path;
@@ -21,6 +22,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -67,9 +69,10 @@ public record ReportText(IncidentReport report, String cluster) {
         new ArrayList<>(List.of("# " + title(), "", "By the journals, " + status()));
     lines.addAll(List.of("", "## Applications"));
     RepairText.facts(report, 2).forEach(fact -> lines.add("- " + fact));
+    Map<String, Set<String>> rewound = Rewind.groupsByTopic(report.repairs());
     for (Topic topic : topics()) {
       lines.addAll(List.of("", "## " + topic.topic()));
-      facts(topic, 5).forEach(fact -> lines.add("- " + fact));
+      facts(topic, rewound, 5).forEach(fact -> lines.add("- " + fact));
     }
     lines.addAll(List.of("", "## Notes"));
     notes().forEach(note -> lines.add("- " + note));
@@ -87,9 +90,11 @@ public record ReportText(IncidentReport report, String cluster) {
                 "Times are UTC. Write times are the records' own timestamps."));
     lines.addAll(List.of("", "## Applications", ""));
     RepairText.facts(report, 20).forEach(fact -> lines.add("- " + Markdown.escape(fact)));
+    Map<String, Set<String>> rewound = Rewind.groupsByTopic(report.repairs());
     for (Topic topic : topics()) {
       lines.addAll(List.of("", "## " + Markdown.escape(topic.topic()), ""));
-      facts(topic, Integer.MAX_VALUE).forEach(fact -> lines.add("- " + Markdown.escape(fact)));
+      facts(topic, rewound, Integer.MAX_VALUE)
+          .forEach(fact -> lines.add("- " + Markdown.escape(fact)));
       if (!topic.outages().isEmpty()) {
         lines.add("");
         lines.addAll(outages(topic).markdown());
@@ -130,7 +135,7 @@ public record ReportText(IncidentReport report, String cluster) {
     return topic.outages().stream().flatMap(outage -> outage.impact().stream());
   }
 
-  private List<String> facts(Topic topic, int named) {
+  private List<String> facts(Topic topic, Map<String, Set<String>> rewound, int named) {
     List<String> facts = new ArrayList<>();
     topic.outages().stream()
         .map(Outage::offlineSince)
@@ -166,6 +171,12 @@ public record ReportText(IncidentReport report, String cluster) {
         facts);
     loss(topic, facts);
     clients(topic, named, facts);
+    Optional.ofNullable(rewound.get(topic.topic()))
+        .ifPresent(
+            groups ->
+                facts.add(
+                    "Groups rewound afterwards: %s."
+                        .formatted(Words.few(List.copyOf(groups), named))));
     facts.addAll(BalanceText.facts(topic.balances(), named));
     foundLater(topic, facts);
     byPartitions(

@@ -44,6 +44,11 @@ public record PartitionHealth(
     return service != Service.OFFLINE && service != Service.UNKNOWN;
   }
 
+  /** Whether its last records are, or may be, out of a reader's reach. */
+  public boolean mayHideRecords() {
+    return !served() || service == Service.STALLED;
+  }
+
   /** Whether {@code acks=all} writes are known to be refused by its leader. */
   public boolean belowMinIsr() {
     return !offline() && minIsr.isPresent() && !satisfies(minIsr.getAsInt());

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransactions;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -49,6 +50,7 @@ final class DependentsReader {
               id,
               brokers.ask(node, broker -> TransactionReader.inReplicas(broker, held, deadline)));
         });
+    boolean commitsVisible = commitsVisible(new Leaders(brokers, health), deadline);
     ConsumerGroups groups = repairs.groups(health, timeLimit);
     Set<TopicPartition> wanted =
         partitions.stream().map(PartitionState::id).collect(Collectors.toSet());
@@ -67,6 +69,7 @@ final class DependentsReader {
     }
     boolean complete =
         groups.complete()
+            && commitsVisible
             && groups.unchecked().isEmpty()
             && !health.cluster().has(Gap.Kind.TOPIC)
             && (none
@@ -86,6 +89,26 @@ final class DependentsReader {
                               .merge(one.getKey(), 1, Integer::sum)));
     }
     return new Dependents(committed, open, complete);
+  }
+
+  /** A coordinator shows only the commits below its high watermark. */
+  private static boolean commitsVisible(Leaders leaders, Deadline deadline)
+      throws InterruptedException {
+    ClusterHealth health = leaders.health();
+    return leaders
+        .ask(
+            health.where(PartitionHealth::underReplicated).stream()
+                .map(PartitionHealth::id)
+                .toList(),
+            (broker, led) ->
+                new LeaderReader(broker, deadline)
+                        .describe(
+                            led.stream().map(id -> health.partition(id).orElseThrow()).toList())
+                        .stream()
+                        .noneMatch(PartitionHealth::mayHideRecords),
+            deadline)
+        .stream()
+        .allMatch(reply -> reply.value().asOptional().orElse(false));
   }
 
   /** The first transaction creates this topic. Without permission the answer is another error. */

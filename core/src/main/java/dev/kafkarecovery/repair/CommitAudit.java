@@ -54,7 +54,7 @@ public final class CommitAudit {
       // A coordinator shows only the commits below its high watermark.
       Optional<PartitionHealth> coordinator =
           health.coordinator(ClusterHealth.OFFSETS, group.name());
-      boolean current = coordinator.filter(CommitAudit::stalled).isEmpty();
+      boolean current = coordinator.filter(PartitionHealth::mayHideRecords).isEmpty();
       // Members may be waiting to commit a position from before the election.
       boolean settled =
           current
@@ -79,7 +79,8 @@ public final class CommitAudit {
             && examined.size() == groups.groups().size()
             && health.reassignmentsKnown()
             && health.cluster().gaps().isEmpty()
-            && health.topic(ClusterHealth.OFFSETS).stream().noneMatch(CommitAudit::stalled);
+            && health.topic(ClusterHealth.OFFSETS).stream()
+                .noneMatch(PartitionHealth::mayHideRecords);
     List<TopicPartition> fresh =
         health
             .where(
@@ -110,10 +111,6 @@ public final class CommitAudit {
                     .partition(id)
                     .filter(PartitionHealth::served)
                     .ifPresent(partition -> action.accept(partition, commit)));
-  }
-
-  private static boolean stalled(PartitionHealth partition) {
-    return !partition.served() || partition.service() == PartitionHealth.Service.STALLED;
   }
 
   /** The partitions with commits, and the epochs whose ends are needed to judge them. */

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
@@ -40,7 +41,9 @@ final class RepairReadsTest {
   private static final long LOG_END = 100;
   private final AtomicLong highWatermark = new AtomicLong(50);
   private volatile int advancePerRead;
+  private volatile boolean followerListed = true;
   private volatile Errors transactionsTopic = Errors.UNKNOWN_TOPIC_OR_PARTITION;
+  private volatile String existing = "orders";
   private FakePort leader;
   private FakePort follower;
   private KafkaCluster cluster;
@@ -50,6 +53,12 @@ final class RepairReadsTest {
     leader =
         new FakePort(
             new FakeBroker()
+                .on(
+                    ApiKeys.DESCRIBE_GROUPS,
+                    AbstractRequest.class,
+                    request ->
+                        request.getErrorResponse(Errors.GROUP_ID_NOT_FOUND.exception()).data())
+                .on(ApiKeys.LIST_GROUPS, AbstractRequest.class, any -> new ListGroupsResponseData())
                 .on(ApiKeys.METADATA, MetadataRequest.class, this::metadata)
                 .on(ApiKeys.LIST_OFFSETS, ListOffsetsRequest.class, this::offsets)
                 .on(
@@ -75,7 +84,7 @@ final class RepairReadsTest {
 
   private MetadataResponseData metadata(MetadataRequest request) {
     var answer = new MetadataResponseData().setClusterId("c").setControllerId(1);
-    Map.of(1, leader, 2, follower)
+    (followerListed ? Map.of(1, leader, 2, follower) : Map.of(1, leader))
         .forEach(
             (id, port) ->
                 answer
@@ -91,16 +100,18 @@ final class RepairReadsTest {
             .setReplicaNodes(List.of(1, 2, 3))
             .setIsrNodes(List.of(1, 2))
             .setOfflineReplicas(List.of(3));
-    for (String name : request.isAllTopics() ? List.of("orders") : request.topics()) {
+    for (String name : request.isAllTopics() ? List.of(existing) : request.topics()) {
       var topic = new MetadataResponseTopic().setName(name);
       answer
           .topics()
           .add(
-              switch (name) {
-                case "orders" -> topic.setPartitions(List.of(partition));
-                case ClusterHealth.TRANSACTIONS -> topic.setErrorCode(transactionsTopic.code());
-                default -> topic.setErrorCode(Errors.UNKNOWN_TOPIC_OR_PARTITION.code());
-              });
+              name.equals(existing)
+                  ? topic.setPartitions(List.of(partition))
+                  : topic.setErrorCode(
+                      (name.equals(ClusterHealth.TRANSACTIONS)
+                              ? transactionsTopic
+                              : Errors.UNKNOWN_TOPIC_OR_PARTITION)
+                          .code()));
     }
     return answer;
   }
@@ -114,7 +125,7 @@ final class RepairReadsTest {
         .setTopics(
             List.of(
                 new ListOffsetsTopicResponse()
-                    .setName("orders")
+                    .setName(existing)
                     .setPartitions(List.of(new ListOffsetsPartitionResponse().setOffset(offset)))));
   }
 
@@ -135,6 +146,18 @@ final class RepairReadsTest {
     transactionsTopic = topic;
     PartitionState offline =
         Partitions.partition("ledger", 0).alive(2, "0:9").dead(3).isr(3).build();
+    assertThat(cluster.dependents(List.of(offline), LIMIT).complete()).isEqualTo(known);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"50,false", "100,true"})
+  void commits_are_known_only_up_to_the_high_watermark_of_their_coordinator(
+      long watermark, boolean known) throws InterruptedException {
+    existing = ClusterHealth.OFFSETS;
+    followerListed = false;
+    highWatermark.set(watermark);
+    PartitionState offline =
+        Partitions.partition("ledger", 0).alive(1, "0:9").dead(3).isr(3).build();
     assertThat(cluster.dependents(List.of(offline), LIMIT).complete()).isEqualTo(known);
   }
 }
