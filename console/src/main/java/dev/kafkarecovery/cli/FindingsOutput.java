@@ -11,6 +11,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -79,7 +80,9 @@ record FindingsOutput(Findings findings, String connection) {
       output.line("");
     }
     for (FindingText text : texts) {
-      if (details || text.finding().kind() == Finding.Kind.UNKNOWN) {
+      if (details
+          || Set.of(Finding.Kind.NO_CONTROLLER, Finding.Kind.UNKNOWN)
+              .contains(text.finding().kind())) {
         printDetails(output, text);
       }
     }
@@ -90,12 +93,13 @@ record FindingsOutput(Findings findings, String connection) {
 
   private static void printDetails(Output output, FindingText text) {
     List<String> lines = text.details();
+    int most = text.finding().kind() == Finding.Kind.NO_CONTROLLER ? lines.size() : DETAILS;
     output.line(FindingText.problem(text.finding()) + ". " + lines.get(0));
-    lines.stream().skip(1).limit(DETAILS).forEach(line -> output.line("  " + line));
-    if (lines.size() > DETAILS + 1) {
+    lines.stream().skip(1).limit(most).forEach(line -> output.line("  " + line));
+    if (lines.size() > most + 1) {
       output.line(
           "  and %s more (--output json lists all)"
-              .formatted(Words.number(lines.size() - DETAILS - 1L)));
+              .formatted(Words.number(lines.size() - most - 1L)));
     }
     output.line("");
   }
@@ -114,6 +118,10 @@ record FindingsOutput(Findings findings, String connection) {
 
   /** Offline partitions may have no replica to elect, and must not hide the step after them. */
   private List<String> next(List<FindingText> texts) {
+    if (findings.noController()) {
+      return List.of(
+          "Next: restore the controller (for KRaft, see docs/lost-quorum.md), then check again.");
+    }
     List<String> lines = new ArrayList<>();
     for (FindingText text :
         texts.stream().sorted(Comparator.comparing(FindingText::waits)).toList()) {

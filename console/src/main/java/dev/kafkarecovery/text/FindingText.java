@@ -33,6 +33,7 @@ public record FindingText(Finding finding, Findings all) {
   public static String problem(Finding finding) {
     long n = finding.count();
     return switch (finding.kind()) {
+      case NO_CONTROLLER -> "no controller responds";
       case OFFLINE -> Words.count(n, "partition") + " without a leader";
       case INTERNAL_BELOW_MIN_ISR -> Words.count(n, "internal partition") + " below min ISR";
       case COORDINATOR_UNAVAILABLE -> Words.count(n, "coordinator") + " unavailable";
@@ -80,6 +81,7 @@ public record FindingText(Finding finding, Findings all) {
 
   public String effect() {
     return switch (finding.kind()) {
+      case NO_CONTROLLER -> "no failover, no repairs";
       case OFFLINE -> "reads and writes fail";
       case INTERNAL_BELOW_MIN_ISR, COORDINATOR_UNAVAILABLE -> {
         boolean groups =
@@ -122,6 +124,7 @@ public record FindingText(Finding finding, Findings all) {
 
   public String next() {
     return switch (finding.kind()) {
+      case NO_CONTROLLER -> "restore it first";
       case OFFLINE -> "elect leaders";
       case INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR, REPLICAS_OFFLINE ->
           moving()
@@ -180,7 +183,8 @@ public record FindingText(Finding finding, Findings all) {
 
   /** What it means, then who is affected. */
   public List<String> details() {
-    List<String> lines = new ArrayList<>(List.of(explanation() + followerAdvice()));
+    List<String> lines =
+        new ArrayList<>(List.of(explanation() + hiddenCommits() + followerAdvice()));
     switch (finding.kind()) {
       case GROUPS_WILL_SKIP, GROUPS_UNCERTAIN ->
           rewinds()
@@ -204,8 +208,11 @@ public record FindingText(Finding finding, Findings all) {
                           "%s: %s%s"
                               .formatted(
                                   one.planned().subject(), one.planned().change(), timeout(one))));
+      case NO_CONTROLLER -> lines.addAll(GapText.sentences(all.health().cluster()));
       case UNKNOWN -> {
-        lines.addAll(GapText.sentences(all.health().cluster()));
+        if (!all.noController()) {
+          lines.addAll(GapText.sentences(all.health().cluster()));
+        }
         lines.addAll(all.unknown());
       }
       case GROUPS_SET_BACK -> all.setBack().forEach((group, what) -> lines.add(group + " " + what));
@@ -232,6 +239,14 @@ public record FindingText(Finding finding, Findings all) {
     return lines;
   }
 
+  private String hiddenCommits() {
+    return Set.of(Kind.INTERNAL_BELOW_MIN_ISR, Kind.GROUPS_WILL_SKIP).contains(finding.kind())
+            && all.health().topic(ClusterHealth.OFFSETS).stream()
+                .anyMatch(PartitionHealth::mayHideRecords)
+        ? " More groups may need a rewind: some commits cannot be read until __consumer_offsets is repaired."
+        : "";
+  }
+
   private String followerAdvice() {
     Set<Integer> brokers = new TreeSet<>();
     if (Set.of(Kind.INTERNAL_BELOW_MIN_ISR, Kind.BELOW_MIN_ISR, Kind.REPLICAS_OUT_OF_SYNC)
@@ -248,10 +263,11 @@ public record FindingText(Finding finding, Findings all) {
     if (Set.of(Kind.INTERNAL_BELOW_MIN_ISR, Kind.BELOW_MIN_ISR, Kind.REPLICAS_OFFLINE)
             .contains(finding.kind())
         && moving()) {
-      return "A move has begun. Unless it is still running here or elsewhere, continue it: Kafka does not send its remaining steps or remove its throttle.";
+      return "A move has begun. If no console or kafka-repair is running it any more, continue it: Kafka does not send its remaining steps or remove its throttle.";
     }
 
     return switch (finding.kind()) {
+      case NO_CONTROLLER -> "The other findings may rest on stale metadata.";
       case OFFLINE ->
           "Groups and transactions that use these partitions can be checked once they have leaders.";
       case INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR ->
@@ -325,7 +341,7 @@ public record FindingText(Finding finding, Findings all) {
           case HIGH_WATERMARK_BEHIND -> waits() ? "check" : advances() ? ADVANCE : move();
           case REPLICAS_SWAPPED -> ADVANCE;
           case COORDINATOR_UNAVAILABLE, REPLICAS_OUT_OF_SYNC, UNKNOWN -> "check";
-          case OFFLINE, NOT_RESTORED, GROUPS_SET_BACK, GROUPS_MOVED_ON -> "";
+          case NO_CONTROLLER, OFFLINE, NOT_RESTORED, GROUPS_SET_BACK, GROUPS_MOVED_ON -> "";
         };
     String command =
         switch (finding.kind()) {

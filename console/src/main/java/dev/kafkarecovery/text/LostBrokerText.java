@@ -17,7 +17,11 @@ public final class LostBrokerText {
     List<String> warnings = new ArrayList<>();
     for (int id : new TreeSet<>(lost)) {
       Optional<Broker> broker = snapshot.broker(id);
-      if (broker.isEmpty() || broker.get().live()) {
+      if (broker.filter(one -> one.live() && !one.serving()).isPresent()) {
+        warnings.add(
+            "WARNING: broker %d is declared lost and does not answer from here, but the metadata still lists it as live."
+                .formatted(id));
+      } else if (broker.isEmpty() || broker.get().live()) {
         warnings.add(
             "WARNING: broker %d is declared lost, but it is %s. Check the ID."
                 .formatted(id, broker.isEmpty() ? "UNKNOWN to this cluster" : "LIVE"));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.screen.HeadlessConsole;
@@ -194,5 +195,43 @@ final class RepairCommandTest {
     assertThat(repair("report", "--output", "json").out())
         .contains("\"lost\":\"unknown\",\"counted\":0")
         .doesNotContain("\"lost\":0");
+  }
+
+  @Test
+  void an_open_console_does_not_replace_the_evidence_of_a_run_that_read_the_disks() {
+    rig.cluster.put(partition("__consumer_offsets", 0).dead(3).alive(2, "0:9").isr(3));
+    HeadlessConsole screen = rig.console();
+    rig.cluster.put(partition("__consumer_offsets", 0).onDisk(3, "0:9").alive(2, "0:9").isr(3));
+    assertThat(rig.recover().status()).isZero();
+    screen.look();
+    assertThat(repair("check").out())
+        .contains("past the truncation offset")
+        .doesNotContain("set back");
+  }
+
+  @Test
+  void without_a_controller_that_is_the_first_finding_and_the_only_next_step() {
+    rig.recover();
+    rig.cluster.repairs().gaps.add(new Gap(Gap.Kind.CONTROLLER, "", "no response"));
+    assertThat(repair("check").out())
+        .containsSubsequence("no controller responds", "below min ISR", "Next: restore")
+        .doesNotContain("bin/kafka-repair replicas");
+  }
+
+  @Test
+  void groups_behind_a_stuck_high_watermark_are_not_taken_as_checked() {
+    rig.recover();
+    rig.cluster.repairs().stalled.add(new TopicPartition("__consumer_offsets", 0));
+    assertThat(repair("check").out()).contains("More groups may need a rewind");
+  }
+
+  @Test
+  void the_report_names_the_rewound_groups_under_their_topic() {
+    rig.recover();
+    repair(WorkflowRig.with(MOVE, "--yes"));
+    repair("offsets", "--yes");
+    assertThat(repair("report").out())
+        .containsSubsequence("## orders", "Groups rewound afterwards: billing.")
+        .containsOnlyOnce("Groups rewound");
   }
 }

@@ -21,6 +21,7 @@ public record Finding(Kind kind, long count, List<String> subjects) {
 
   /** In the order in which the repairs are safe. */
   public enum Kind {
+    NO_CONTROLLER(Severity.UNKNOWN),
     OFFLINE(Severity.BLOCKING),
     INTERNAL_BELOW_MIN_ISR(Severity.BLOCKING),
     COORDINATOR_UNAVAILABLE(Severity.BLOCKING),

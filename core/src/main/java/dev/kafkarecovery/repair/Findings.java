@@ -1,6 +1,7 @@
 package dev.kafkarecovery.repair;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.Finding.Kind;
@@ -66,6 +67,7 @@ public record Findings(
           REPLICAS_OFFLINE,
           REPLICAS_OUT_OF_SYNC ->
           partitions(kind).stream().map(PartitionHealth::id);
+      case NO_CONTROLLER -> Stream.of(health.cluster().clusterId()).filter(any -> noController());
       case COORDINATOR_UNAVAILABLE -> coordinators.stream();
       case GROUPS_WILL_SKIP, GROUPS_UNCERTAIN ->
           rewinds(kind == Kind.GROUPS_WILL_SKIP).stream().map(Rewind::group);
@@ -78,6 +80,7 @@ public record Findings(
       case UNKNOWN ->
           Stream.concat(
               health.cluster().gaps().stream()
+                  .filter(any -> !noController())
                   .map(gap -> (gap.kind() + " " + gap.subject()).strip()),
               unknown.stream());
       case GROUPS_SET_BACK -> setBack.keySet().stream();
@@ -96,7 +99,8 @@ public record Findings(
               case HIGH_WATERMARK_BEHIND ->
                   one.service() == PartitionHealth.Service.STALLED && !one.belowMinIsr();
               case REPLICAS_OFFLINE -> !one.offline() && !one.down().isEmpty();
-              case REPLICAS_OUT_OF_SYNC -> !one.belowMinIsr() && !one.outOfSync().isEmpty();
+              case REPLICAS_OUT_OF_SYNC ->
+                  health.reassignmentsKnown() && !one.belowMinIsr() && !one.outOfSync().isEmpty();
               case REPLICAS_SWAPPED ->
                   history
                       .swap(one)
@@ -104,6 +108,11 @@ public record Findings(
                       .isPresent();
               default -> false;
             });
+  }
+
+  /** That finding then carries all the gaps, since most of them follow from it. */
+  public boolean noController() {
+    return health.cluster().has(Gap.Kind.CONTROLLER);
   }
 
   public List<Rewind> rewinds(boolean certain) {

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.LogDirectory;
@@ -50,6 +51,7 @@ public final class FakeRepairs implements ClusterRepairs {
   public final Map<SettingKey, String> settings = new HashMap<>();
   public final Map<Integer, Long> freeBytes = new HashMap<>();
   public final Map<Integer, String> racks = new HashMap<>();
+  public final List<Gap> gaps = new ArrayList<>();
 
   /** High watermarks that are behind until an assignment changes with the minimum ISR met. */
   public final Set<TopicPartition> stalled = new TreeSet<>();
@@ -160,7 +162,12 @@ public final class FakeRepairs implements ClusterRepairs {
             .toList();
     return new ClusterHealth(
         new ClusterSnapshot(
-            all.clusterId(), all.takenAt(), brokers, partitions.size(), List.of(), List.of()),
+            all.clusterId(),
+            all.takenAt(),
+            brokers,
+            partitions.size(),
+            List.of(),
+            List.copyOf(gaps)),
         partitions,
         /* reassignmentsKnown= */ true,
         Set.copyOf(silent),
