@@ -50,7 +50,7 @@ final class LostBrokersScreen extends Screen {
         Binding.move(Key.Kind.UP, () -> move(-1)).or(Key.of('k')),
         Binding.of(
             Key.Kind.ENTER,
-            marks() ? "lost, done" : "done",
+            marks() ? "declare lost" : "done",
             "declare it lost and go back",
             this::done),
         Binding.of(Key.Kind.ESCAPE, "back", "go back", () -> app.close(this)).or(Key.of('q')));

@@ -181,7 +181,11 @@ record RepairReviews(
     Set<Integer> down = text.all().downBrokers();
     Runnable review = () -> move(kind, /* lower= */ true, OptionalLong.empty());
     if (repairs.moving()) {
-      app.say("Replicas are being moved: wait, or press m to lower min ISR meanwhile.");
+      app.say(
+          "Replicas are being moved"
+              + (repairs.notWritable() > 0
+                  ? ": wait, or press m to lower min ISR meanwhile."
+                  : ": wait for the result."));
     } else if (text.moving()
         || down.isEmpty()
         || !Collections.disjoint(down, incident.lostBrokers())) {

@@ -150,7 +150,7 @@ final class RestoreStep {
                   Role.DIM,
                   /* ready= */ false,
                   List.of(
-                      "They are abandoned, possibly resent, possibly deleted or not committed. The review shows them."),
+                      "Nothing needs to be done. Restoring these could repeat records, or bring back ones that were dropped, deleted or never committed. They stay in the salvage directory, and the review shows them."),
                   review));
     }
     Set<String> topics = new TreeSet<>();

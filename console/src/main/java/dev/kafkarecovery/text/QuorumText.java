@@ -36,7 +36,8 @@ final class QuorumText {
     }
     lines.addAll(
         quorum.logs().isEmpty()
-            ? List.of("To rank the metadata logs, pass each node's metadata.log.dir to --log-dirs.")
+            ? List.of(
+                "To find the newest metadata log, pass each node's metadata.log.dir to --log-dirs.")
             : MetadataLogText.lines(quorum.logs()));
     return lines;
   }

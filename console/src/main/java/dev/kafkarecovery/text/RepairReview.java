@@ -50,13 +50,13 @@ public record RepairReview(
               .min()
               .orElseThrow();
       warnings.add(
-          "LOWERS THE REPLICATION FACTOR of %s to as few as %s, because too few brokers are live. %s It stays lower until you add brokers and reassign."
+          "LOWERS THE REPLICATION FACTOR of %s to as few as %s, because too few brokers are live. %s The factor stays lower until you add brokers and reassign."
               .formatted(
                   Words.count(move.lowered(), "partition"),
                   Words.count(fewest, "replica"),
                   fewest == 1
                       ? "One more failure then loses data."
-                      : "One more failure may block writes again."));
+                      : "They then survive fewer failures."));
     }
     if (moves.stream()
         .anyMatch(
@@ -203,7 +203,8 @@ public record RepairReview(
         "Lower min.insync.replicas of " + Words.count(lower.lowered(), "topic"),
         List.of(
             "Writes are then acknowledged with fewer copies. With a minimum of 1, losing one more broker loses acknowledged records.",
-            "Kafka forgets the eligible leader replicas (ELR) of these topics. Rewind groups and abort hanging transactions before producers resume."),
+            "Rewind groups and abort hanging transactions before producers resume.",
+            "Where Kafka keeps eligible leader replicas (ELR), it forgets those of these topics."),
         remarks);
   }
 

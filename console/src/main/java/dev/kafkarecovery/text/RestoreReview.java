@@ -54,7 +54,7 @@ public record RestoreReview(RestoreProposal proposal) {
 
   public String effect() {
     return proposal.records() == 0
-        ? "Nothing is written. Confirming records this outcome in the incident report."
+        ? "Nothing is written. If you confirm, the incident report lists these records as left out."
         : "Appends to %s, in the original order and after all newer records. Consumers that had read them before the election read them again."
             .formatted(Words.few(proposal.topics()));
   }

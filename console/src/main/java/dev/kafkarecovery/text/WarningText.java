@@ -67,7 +67,7 @@ public final class WarningText {
           "Some records that broker %d truncates from %s are only in tiered storage and cannot be salvaged from its disk."
               .formatted(broker, partitions);
       case OFFLOADED_AT_RISK ->
-          "More may be lost than shown in %s: broker %d has records only in tiered storage, and Kafka deletes remote segments that reach beyond its log. Copy the remote segments first."
+          "More may be lost than shown in %s: broker %d has records only in tiered storage, and Kafka deletes remote segments that reach beyond its log. Copy them in your object store first (docs/elections.md)."
               .formatted(partitions, broker);
       case NO_LEADER_EPOCHS ->
           "Logs of %s are in message format v0 or v1, without leader epochs. They are compared by length; if they diverged, more is lost than shown."
