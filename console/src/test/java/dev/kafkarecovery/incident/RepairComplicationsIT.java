@@ -1,7 +1,6 @@
 package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.lab.Lab;
@@ -17,7 +16,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
-import org.apache.kafka.common.errors.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -107,12 +105,7 @@ final class RepairComplicationsIT {
   @Order(2)
   void transactional_id_that_cannot_start_is_listed_until_abandoned() throws Exception {
     List<String> beforeRestart = tools.check(1);
-    var producer = clients.producer(Map.of("transactional.id", "stuck", "max.block.ms", 15_000));
-    try {
-      assertThatThrownBy(producer::initTransactions).isInstanceOf(TimeoutException.class);
-    } finally {
-      producer.close(Duration.ZERO);
-    }
+    clients.assertCannotStart("stuck");
     assertThat(tools.check(1)).contains("STUCK_TRANSACTIONAL_IDS");
 
     tools.run(0, "transactions", "--abandon=stuck");

@@ -19,6 +19,7 @@ import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.MovePlanner;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.ReplicaMove;
+import dev.kafkarecovery.workflow.AbandonWorkflow;
 import dev.kafkarecovery.workflow.BrokerWait;
 import dev.kafkarecovery.workflow.ElectionWorkflow;
 import dev.kafkarecovery.workflow.EmptyReplicasWorkflow;
@@ -127,6 +128,8 @@ final class RandomRepair {
                   new TransactionsWorkflow(context, now, now.transactions(), goneProducers(now)),
               found);
     }
+    found.stuck().forEach(clients::assertCannotStart);
+    found = apply((context, now) -> new AbandonWorkflow(context, now.stuck()), found);
     found = awaitFollowers(found);
     assertThat(found.rows())
         .as("left after the repair")

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.Topics;
@@ -24,6 +25,7 @@ import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.clients.producer.RecordMetadata;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.errors.TimeoutException;
 import org.apache.kafka.common.serialization.StringDeserializer;
 import org.apache.kafka.common.serialization.StringSerializer;
 
@@ -189,5 +191,15 @@ final class StockClients {
                 (int) limit.toMillis()));
     config.putAll(settings);
     return new KafkaConsumer<>(config, new StringDeserializer(), new StringDeserializer());
+  }
+
+  /** A producer with this transactional ID times out at its start. */
+  public void assertCannotStart(String transactionalId) {
+    var producer = producer(Map.of("transactional.id", transactionalId, "max.block.ms", 15_000));
+    try {
+      assertThatThrownBy(producer::initTransactions).isInstanceOf(TimeoutException.class);
+    } finally {
+      producer.close(Duration.ZERO);
+    }
   }
 }
