@@ -19,6 +19,7 @@ import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 
@@ -105,7 +106,16 @@ final class ConsoleSpeed extends ConsoleRig {
       waited.add(frameAfter(begun) - begun);
       worked.add(ManagementFactory.getThreadMXBean().getThreadCpuTime(loop.getId()) - before);
     }
-    figures.add("%s: %s, of it processor %s".formatted(what, text(waited), text(worked)));
+    // With these, a 99th percentile can be taken over several runs.
+    List<String> slowest =
+        waited.stream()
+            .sorted(Comparator.reverseOrder())
+            .limit(3)
+            .map(nanos -> "%.1f".formatted(nanos / 1e6))
+            .toList();
+    figures.add(
+        "%s: %s, of it processor %s, slowest %s"
+            .formatted(what, text(waited), text(worked), slowest));
   }
 
   private static String text(List<Long> times) {
