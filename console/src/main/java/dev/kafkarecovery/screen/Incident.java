@@ -48,7 +48,7 @@ final class Incident {
 
   private List<Gap> decidedGaps = List.of();
 
-  /** Null after an election, until they are needed again. */
+  /** Null after the decisions have changed, until they are needed again. */
   private @Nullable Map<Integer, BrokerOutlook> outlooks;
 
   private final Map<TopicPartition, Integer> chosenLeaders = new HashMap<>();
@@ -178,7 +178,7 @@ final class Incident {
     decided = decisions.values().stream().map(Decision::partition).toList();
     decidedGaps = gaps;
     if (!sameEvidence || !same) {
-      outlooks = BrokerOutlook.of(decisions.values());
+      outlooks = null;
     }
     changes += same && decisions.size() == last.size() ? 0 : 1;
   }

@@ -19,6 +19,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
 
 /**
  * What the operator reads before agreeing to a repair.
@@ -101,14 +102,12 @@ public record RepairReview(
                           .toList())));
     }
     List<String> replaced =
-        moves.stream()
-            .filter(
-                one ->
-                    !one.resumed()
-                        && one.partition().reassignment().inFlight()
-                        && !one.partlySent(one.partition()))
-            .map(one -> one.id().toString())
-            .toList();
+        names(
+            moves,
+            one ->
+                !one.resumed()
+                    && one.partition().reassignment().inFlight()
+                    && !one.partlySent(one.partition()));
     if (!replaced.isEmpty()) {
       warnings.add(
           "Replaces reassignments in flight that have a lost broker as a target, and keeps their other targets: %s. Tell whoever began them."
@@ -120,11 +119,7 @@ public record RepairReview(
           "The earlier move of %s waits for a lost broker. It is cancelled first, and what it has copied is copied again. With an exported plan, run --cancel before --execute."
               .formatted(Words.count(cancelled, "partition")));
     }
-    List<String> thinned =
-        moves.stream()
-            .filter(ReplicaMove::deletesInSyncReplica)
-            .map(one -> one.id().toString())
-            .toList();
+    List<String> thinned = names(moves, ReplicaMove::deletesInSyncReplica);
     if (!thinned.isEmpty()) {
       warnings.add(
           "Cancelling DELETES AN IN-SYNC REPLICA of %s. Until it is copied again, records have fewer copies and acks=all may fail. To avoid this, add a broker first."
@@ -170,6 +165,10 @@ public record RepairReview(
     }
     return new RepairReview(
         move, "Move replicas of " + Words.count(moves.size(), "partition"), warnings, remarks);
+  }
+
+  private static List<String> names(List<ReplicaMove> moves, Predicate<ReplicaMove> wanted) {
+    return moves.stream().filter(wanted).map(one -> one.id().toString()).toList();
   }
 
   private static Optional<String> earlierThrottle(Findings findings) {

@@ -20,8 +20,6 @@ import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableReplicaA
 import org.apache.kafka.common.message.CreateTopicsRequestData.CreatableTopic;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
-import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.CreateTopicsRequest;
 import org.apache.kafka.common.requests.CreateTopicsResponse;
 
@@ -56,8 +54,7 @@ record AssignmentRules(
   static AssignmentRules read(
       BrokerConnection broker, Collection<Broker> brokers, Deadline deadline)
       throws BrokerException, InterruptedException {
-    ApiVersionsResponseData versions =
-        broker.send(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class, deadline).data();
+    ApiVersionsResponseData versions = broker.requestVersions(deadline).data();
     Completion completion = completion(versions);
     if (completion == Completion.ZOOKEEPER) {
       // It knows neither unregistered nor cordoned brokers.

@@ -25,6 +25,8 @@ import org.apache.kafka.common.network.ChannelBuilder;
 import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
@@ -315,5 +317,11 @@ final class BrokerConnection implements AutoCloseable {
     usable = false;
     client.close();
     metrics.close();
+  }
+
+  /** Sends ApiVersions anew, so an answer also shows that the broker responds now. */
+  ApiVersionsResponse requestVersions(Deadline deadline)
+      throws BrokerException, InterruptedException {
+    return send(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class, deadline);
   }
 }

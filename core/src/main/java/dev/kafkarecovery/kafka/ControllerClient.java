@@ -32,8 +32,6 @@ import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.AlterPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.AlterPartitionReassignmentsResponse;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
-import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.ElectLeadersRequest;
 import org.apache.kafka.common.requests.ElectLeadersResponse;
 import org.apache.kafka.common.requests.ListPartitionReassignmentsRequest;
@@ -254,9 +252,7 @@ final class ControllerClient {
               route.nodes(),
               broker -> {
                 // A frozen broker would take the request, and do with it what it wants much later.
-                var unused =
-                    broker.send(
-                        new ApiVersionsRequest.Builder(), ApiVersionsResponse.class, deadline);
+                var unused = broker.requestVersions(deadline);
                 if (!taken.compareAndSet(false, true)) {
                   throw new BrokerException(Reason.NOT_REQUESTED, "another broker was first");
                 }

@@ -29,8 +29,6 @@ import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.message.MetadataResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
-import org.apache.kafka.common.requests.ApiVersionsResponse;
 
 /** Reads the state of partitions from the metadata, the controller and the leaders. */
 record HealthReader(
@@ -143,12 +141,7 @@ record HealthReader(
     Deadline deadline = Deadline.after(timeLimit);
     var versions =
         brokers.askAny(
-            candidates.get(),
-            broker ->
-                broker
-                    .send(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class, deadline)
-                    .data(),
-            deadline);
+            candidates.get(), broker -> broker.requestVersions(deadline).data(), deadline);
     // During a migration, a broker in ZooKeeper mode may have a KRaft controller.
     Optional<Reassignment.Completion> completion =
         versions.zkMigrationReady()

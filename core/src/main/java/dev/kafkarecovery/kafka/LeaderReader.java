@@ -29,8 +29,6 @@ import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetFor
 import org.apache.kafka.common.message.OffsetForLeaderEpochRequestData.OffsetForLeaderTopicCollection;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
-import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
@@ -62,10 +60,7 @@ final class LeaderReader {
 
   List<PartitionHealth> describe(List<PartitionHealth> led)
       throws BrokerException, InterruptedException {
-    var fetch =
-        broker
-            .send(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class, deadline)
-            .apiVersion(ApiKeys.FETCH.id);
+    var fetch = broker.requestVersions(deadline).apiVersion(ApiKeys.FETCH.id);
     boolean capped = fetch != null && fetch.maxVersion() >= CAPPING_FETCH;
     Map<String, Integer> minIsr =
         minIsr(led.stream().map(one -> one.id().topic()).collect(Collectors.toSet()));

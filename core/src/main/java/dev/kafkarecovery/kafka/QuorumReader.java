@@ -31,8 +31,6 @@ import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeQuorumResponseData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
-import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.DescribeQuorumRequest;
@@ -64,16 +62,7 @@ record QuorumReader(BrokerClient brokers, BrokerDisks disks) {
     Node source = metadata.source();
     Optional<ApiVersionsResponseData> versions =
         BrokerClient.await(
-                brokers.ask(
-                    source,
-                    broker ->
-                        broker
-                            .send(
-                                new ApiVersionsRequest.Builder(),
-                                ApiVersionsResponse.class,
-                                deadline)
-                            .data()),
-                deadline)
+                brokers.ask(source, broker -> broker.requestVersions(deadline).data()), deadline)
             .asOptional();
     if (versions.isEmpty() || AssignmentRules.completion(versions.get()) == Completion.ZOOKEEPER) {
       return Optional.empty();

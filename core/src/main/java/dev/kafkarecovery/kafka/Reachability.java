@@ -12,8 +12,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.requests.ApiVersionsRequest;
-import org.apache.kafka.common.requests.ApiVersionsResponse;
 
 /**
  * Checks which of the brokers that the metadata lists as live answer at their advertised address.
@@ -64,11 +62,7 @@ final class Reachability {
                 brokers.ask(
                     node,
                     broker -> {
-                      var unused =
-                          broker.send(
-                              new ApiVersionsRequest.Builder(),
-                              ApiVersionsResponse.class,
-                              deadline);
+                      var unused = broker.requestVersions(deadline);
                       return node;
                     }),
                 deadline.atMost(Duration.ofSeconds(seconds)),
