@@ -3,7 +3,6 @@ package dev.kafkarecovery.cli;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -11,6 +10,8 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.FakeRepairs;
+import dev.kafkarecovery.fake.FakeTopics;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.files.SnapshotFile;
@@ -28,19 +29,27 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.apache.kafka.common.compress.Compression;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** A line of a release's table; releases/README.md describes the format. */
 record ReleaseCase(Path release, String line) {
+  /** As in the commands that the released checks print. Nothing connects to it. */
+  private static final String SERVERS = "127.0.0.1:24999,127.0.0.1:17235";
+
   static List<Path> releases() throws IOException {
     try (Stream<Path> folders = Files.list(Path.of("src/test/resources/releases"))) {
       return folders.filter(Files::isDirectory).sorted().toList();
@@ -61,6 +70,7 @@ record ReleaseCase(Path release, String line) {
       case "kafka-unclean-recovery.sh" -> UncleanRecoveryCommand::new;
       case "kafka-elect-leaders.sh" -> ElectLeadersCommand::new;
       case "kafka-salvage" -> SalvageCommand::new;
+      case "kafka-repair" -> RepairCommand::new;
       case "kafka-recovery-console" ->
           environment ->
               new ConsoleCommand(environment, setup -> describe(setup, environment.out()));
@@ -99,12 +109,15 @@ record ReleaseCase(Path release, String line) {
   void runOnRealCluster(Path folder, String servers) throws Exception {
     Rig rig = new Rig(folder);
     rig.clusters = KafkaCluster::open;
-    check(run(rig, folder, servers, 0), "");
+    copyTo(folder);
+    check(run(rig, folder, servers, 0), folder, "");
   }
 
   void runOnFakeCluster(Path folder, int metricsPort) throws Exception {
-    Rig rig = new Rig(folder);
-    prepare(rig);
+    Rig rig =
+        variable("AFTER").isPresent() ? new Rig(folder, ReleasedIncident.CLOCK) : new Rig(folder);
+    copyTo(folder);
+    List<TopicPartition> partitions = prepare(rig, folder);
     List<String> effects = new ArrayList<>();
     rig.clusters =
         (client, addOns, disks, clock) -> {
@@ -115,21 +128,86 @@ record ReleaseCase(Path release, String line) {
           effects.add("disks=" + disks.brokers());
           return rig.fake;
         };
-    Rig.Run run = run(rig, folder, "127.0.0.1:9092", metricsPort);
+    Rig.Run run = run(rig, folder, SERVERS, metricsPort);
     Map<TopicPartition, Integer> elected = new TreeMap<>();
     rig.fake
         .elections()
         .forEach(ids -> ids.forEach(id -> elected.put(id, rig.fake.state(id).leader().orElse(-1))));
+    Map<String, Integer> produced = new TreeMap<>();
+    for (TopicPartition id : partitions) {
+      rig.fake
+          .topicClient()
+          .produced(id)
+          .forEach(any -> produced.merge(id.topic(), 1, Integer::sum));
+    }
+    FakeRepairs kafka = rig.fake.repairs();
     check(
         run,
-        "%s %d election requests elected=%s orders=%s"
-            .formatted(effects, rig.fake.elections().size(), elected, rig.fake.orders()));
+        folder,
+        "%s %d election requests elected=%s orders=%s produced=%s sent=%s settings=%d commits=%s"
+            .formatted(
+                effects,
+                rig.fake.elections().size(),
+                elected,
+                rig.fake.orders(),
+                produced,
+                kafka.sent.stream().sorted().toList(),
+                kafka.settings.size(),
+                kafka.commits.entrySet().stream()
+                    .flatMap(
+                        group ->
+                            group.getValue().values().stream()
+                                .map(commit -> group.getKey() + "@" + commit.offset()))
+                    .toList()));
   }
 
-  private void prepare(Rig rig) {
-    ClusterSnapshot snapshot = SnapshotFile.read(release.resolve("snapshot.json"));
-    rig.fake.load(snapshot);
-    rig.fake.put(partition("lost", 0).dead(4).isr(4), partition("clean", 0).alive(1, "0:5").isr(1));
+  private Optional<String> variable(String name) {
+    return Stream.of(line.split(" ", -1))
+        .filter(word -> word.startsWith(name + "="))
+        .map(word -> word.substring(name.length() + 1))
+        .findFirst();
+  }
+
+  /** Gives the partitions that can be produced to. */
+  private List<TopicPartition> prepare(Rig rig, Path folder) throws Exception {
+    Optional<String> after = variable("AFTER");
+    if (after.isPresent()) {
+      ReleasedIncident incident = new ReleasedIncident(rig.fake, folder);
+      incident.replay(after.get());
+      incident.complicate(line);
+    } else {
+      prepareElections(rig);
+    }
+    FakeTopics topics = rig.fake.topicClient();
+    variable("SETTING")
+        .map(setting -> setting.split("=", 2))
+        .ifPresent(setting -> topics.config.put(setting[0], setting[1]));
+    topics.logStart = line.contains("GIVEN=expired") ? 2_000 : 0;
+    List<TopicPartition> partitions = new ArrayList<>();
+    for (TopicPartition id : rig.fake.repairs().health(Duration.ZERO).partitions().keySet()) {
+      PartitionState state = rig.fake.state(id);
+      // The snapshots lack the partitions below theirs.
+      IntStream.range(0, id.partition())
+          .mapToObj(number -> new TopicPartition(id.topic(), number))
+          .filter(lower -> !partitions.contains(lower))
+          .forEach(lower -> topics.create(lower, state.topicId(), 0));
+      partitions.add(id);
+      topics.create(
+          id,
+          state.topicId(),
+          Math.max(
+              topics.logStart,
+              state.log(state.leader().orElse(-1)).map(ReplicaLog::endOffset).orElse(0L)));
+    }
+    return partitions;
+  }
+
+  private void prepareElections(Rig rig) {
+    rig.fake.load(SnapshotFile.read(release.resolve(variable("STATE").orElse("snapshot.json"))));
+    if (variable("STATE").isEmpty()) {
+      rig.fake.put(
+          partition("lost", 0).dead(4).isr(4), partition("clean", 0).alive(1, "0:5").isr(1));
+    }
     for (int number = 0; number < 4; number++) {
       Partitions one = partition("accounts.balances", number);
       rig.fake.put(
@@ -153,11 +231,21 @@ record ReleaseCase(Path release, String line) {
     }
   }
 
-  /** Serves the batches that the release saved from this replica. */
+  /** Serves the batches that the release saved from this replica, or else empty records. */
   private Observed<LogChunk> savedLog(PartitionState state, int broker, long offset) {
     ReplicaLog log = state.log(broker).orElseThrow();
-    try (Stream<Path> files =
-        Files.list(release.resolve("salvage/broker-" + broker + "/" + state.id()))) {
+    Path saved = release.resolve("salvage/broker-" + broker + "/" + state.id());
+    if (!Files.exists(saved)) {
+      SimpleRecord[] records = new SimpleRecord[(int) (log.endOffset() - offset)];
+      Arrays.fill(records, new SimpleRecord(new byte[0]));
+      return Observed.known(
+          new LogChunk(
+              MemoryRecords.withRecords(offset, Compression.NONE, log.lastEpoch(), records)
+                  .buffer(),
+              log.startOffset(),
+              log.endOffset()));
+    }
+    try (Stream<Path> files = Files.list(saved)) {
       ByteBuffer bytes =
           ByteBuffer.wrap(Files.readAllBytes(files.sorted().findFirst().orElseThrow()));
       for (RecordBatch batch : MemoryRecords.readableRecords(bytes.duplicate()).batches()) {
@@ -171,15 +259,26 @@ record ReleaseCase(Path release, String line) {
     }
   }
 
+  private static List<Path> files(Path folder) throws IOException {
+    try (Stream<Path> all = Files.walk(folder)) {
+      return all.filter(Files::isRegularFile).toList();
+    }
+  }
+
+  private void copyTo(Path folder) throws IOException {
+    for (Path file : files(release)) {
+      Path copy = folder.resolve(release.relativize(file));
+      Files.createDirectories(copy.getParent());
+      Files.copy(file, copy);
+    }
+  }
+
   private Rig.Run run(Rig rig, Path folder, String servers, int metricsPort) throws IOException {
-    List<Path> files;
-    try (Stream<Path> all = Files.walk(release)) {
-      files = all.filter(Files::isRegularFile).map(release::relativize).toList();
+    Map<Path, byte[]> before = new TreeMap<>();
+    for (Path file : files(folder)) {
+      before.put(file, Files.readAllBytes(file));
     }
-    for (Path file : files) {
-      Files.createDirectories(folder.resolve(file).getParent());
-      Files.copy(release.resolve(file), folder.resolve(file));
-    }
+    before.keySet().removeIf(file -> file.endsWith("restore.lock"));
     String typed =
         columns()
             .get(0)
@@ -199,10 +298,10 @@ record ReleaseCase(Path release, String line) {
     rig.terminal = words.element().equals("kafka-recovery-console");
     Rig.Run run = rig.run(command(words.remove()), words.toArray(String[]::new));
     if (!words.contains("--overwrite")) {
-      for (Path file : files) {
-        assertThat(Files.mismatch(release.resolve(file), folder.resolve(file)))
+      for (Path file : before.keySet()) {
+        assertThat(Arrays.mismatch(before.get(file), Files.readAllBytes(file)))
             .as("%s is at most appended to", file)
-            .isIn(-1L, Files.size(release.resolve(file)));
+            .isIn(-1, before.get(file).length);
       }
     }
     return run;
@@ -212,12 +311,20 @@ record ReleaseCase(Path release, String line) {
     return List.of(line.split(" \\| ", -1));
   }
 
-  private void check(Rig.Run run, String effects) throws IOException {
+  private void check(Rig.Run run, Path folder, String effects) throws IOException {
     String all = (run.out() + run.err() + effects).replaceAll("\\s+", " ");
     assertThat(run.status()).as("%s: %s", line, all).isEqualTo(Integer.parseInt(columns().get(1)));
     for (String expected : columns().subList(2, columns().size())) {
       if (expected.startsWith("=")) {
-        ReleasedJson.assertSame(release.resolve(expected.substring(1)), run.out());
+        String[] files = expected.substring(1).split(" in ", 2);
+        ReleasedJson.assertSame(
+            release,
+            read(folder, files[0]),
+            files.length == 1 ? run.out() : read(folder, files[1]));
+      } else if (expected.startsWith("figures ")) {
+        assertThat(figures(run.out()))
+            .isNotEmpty()
+            .isEqualTo(figures(read(folder, expected.substring("figures ".length()))));
       } else if (expected.startsWith("schema ")) {
         ReleasedJson.assertValid(
             release.resolve(expected.substring("schema ".length())), run.out());
@@ -227,6 +334,20 @@ record ReleaseCase(Path release, String line) {
         assertThat(all).as(line).contains(expected);
       }
     }
+  }
+
+  private static String read(Path folder, String name) throws IOException {
+    return Files.readString(folder.resolve(name)).replace(folder + "/", "");
+  }
+
+  /** The numbers in each table row of a Markdown text. */
+  private static List<String> figures(String markdown) {
+    return markdown
+        .lines()
+        .filter(row -> row.startsWith("|"))
+        .map(row -> row.replaceAll("\\D+", " ").strip())
+        .filter(numbers -> !numbers.isEmpty())
+        .toList();
   }
 
   @Override

@@ -18,7 +18,18 @@ final class ReleasedJson {
 
   /** Prose and times: only their type is promised. */
   private static final Set<String> FREE =
-      Set.of("sentence", "reason", "explanation", "warnings", "unknown", "takenAt");
+      Set.of(
+          "sentence",
+          "reason",
+          "explanation",
+          "warnings",
+          "unknown",
+          "takenAt",
+          "problem",
+          "effect",
+          "next",
+          "details",
+          "detail");
 
   private ReleasedJson() {}
 
@@ -30,11 +41,11 @@ final class ReleasedJson {
         .isEmpty();
   }
 
-  static void assertSame(Path released, String output) throws IOException {
-    Path list = released.resolveSibling("not-collected.txt");
+  static void assertSame(Path release, String released, String output) throws IOException {
+    Path list = release.resolve("not-collected.txt");
     compare(
         "",
-        documents(Files.readString(released)),
+        documents(released),
         documents(output),
         Files.exists(list) ? Files.readAllLines(list) : List.of());
   }
@@ -45,7 +56,9 @@ final class ReleasedJson {
 
   private static void compare(String path, JsonNode old, JsonNode now, List<String> notCollected) {
     assertThat(now.getNodeType()).as(path).isEqualTo(old.getNodeType());
-    if (path.endsWith("Unknown") || FREE.contains(path.substring(path.lastIndexOf('.') + 1))) {
+    if (path.endsWith("Unknown")
+        || path.endsWith(".lastCheck.at")
+        || FREE.contains(path.substring(path.lastIndexOf('.') + 1))) {
       return;
     }
     if (old.isArray()) {
@@ -57,7 +70,12 @@ final class ReleasedJson {
       old.forEachEntry(
           (key, value) -> {
             boolean unknown = now.path(key).isNull() && now.path(key + "Unknown").isTextual();
-            if (!unknown || !notCollected.contains(key)) {
+            // A value that the release did not collect may be known now.
+            String field = key.replaceFirst("Unknown$", "");
+            boolean gained =
+                old.path(field + "Unknown").asText().equals("not collected by this release")
+                    && now.has(field);
+            if (!gained && !(unknown && notCollected.contains(key))) {
               compare(path + "." + key, value, now.path(key), notCollected);
             }
           });

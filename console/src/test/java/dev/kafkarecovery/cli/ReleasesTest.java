@@ -71,6 +71,23 @@ final class ReleasesTest {
     one.runOnFakeCluster(folder, metrics.getLocalPort());
   }
 
+  /** How a case names each file. */
+  private static List<String> files(Path release) {
+    return Stream.of(
+            names(release).filter(name -> !name.endsWith(".txt") && !name.equals("help")),
+            names(release.resolve("repair"))
+                .filter(name -> !name.equals("journals"))
+                .map(name -> "repair/" + name),
+            names(release.resolve("repair/journals"))
+                .map(name -> name.replaceFirst(".*-(\\d+)\\.jsonl", "AFTER=$1")))
+        .flatMap(names -> names)
+        .toList();
+  }
+
+  private static Stream<String> names(Path folder) {
+    return Stream.ofNullable(folder.toFile().list()).flatMap(Stream::of);
+  }
+
   @ParameterizedTest
   @MethodSource("dev.kafkarecovery.cli.ReleaseCase#releases")
   void every_file_and_option_has_a_case(Path release) throws IOException {
@@ -78,12 +95,11 @@ final class ReleasesTest {
         Stream.concat(cases().stream(), ReleaseCase.read("produce.txt").stream())
             .filter(one -> one.release().equals(release))
             .toList();
-    for (String file :
-        release.toFile().list((parent, name) -> !name.endsWith(".txt") && !name.equals("help"))) {
+    for (String file : files(release)) {
       assertThat(cases).as(file).anyMatch(one -> one.line().contains(file));
     }
     for (String help : release.resolve("help").toFile().list()) {
-      String tool = help.replace(".txt", "").replace("salvage-", "salvage ");
+      String tool = help.replace(".txt", "").replaceFirst("(salvage|repair)-", "$1 ");
       List<String> used =
           cases.stream()
               .map(one -> one.columns().get(0))

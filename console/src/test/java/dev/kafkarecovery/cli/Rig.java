@@ -29,7 +29,7 @@ final class Rig {
   private static final Clock CLOCK =
       Clock.fixed(Instant.parse("2026-11-29T12:04:31Z"), ZoneOffset.UTC);
 
-  final FakeCluster fake = new FakeCluster(CLOCK);
+  final FakeCluster fake;
   final Map<String, String> variables = new HashMap<>();
   final StopSignal stop;
 
@@ -39,7 +39,7 @@ final class Rig {
   ClusterFactory clusters =
       (properties, addOns, disks, clock) -> {
         client = properties;
-        return fake;
+        return Rig.this.fake;
       };
 
   boolean terminal;
@@ -50,6 +50,7 @@ final class Rig {
   OptionalInt left = OptionalInt.empty();
 
   private final Path folder;
+  private final Clock clock;
   private final ByteArrayOutputStream out = new ByteArrayOutputStream();
   private final ByteArrayOutputStream err = new ByteArrayOutputStream();
   private final PrintStream errors = new PrintStream(err, true, StandardCharsets.UTF_8);
@@ -63,7 +64,13 @@ final class Rig {
   }
 
   Rig(Path folder) {
+    this(folder, CLOCK);
+  }
+
+  Rig(Path folder, Clock clock) {
     this.folder = folder;
+    this.clock = clock;
+    fake = new FakeCluster(clock);
     variables.put("LANG", "C.UTF-8");
     variables.put("XDG_STATE_HOME", path("state"));
     variables.put("XDG_CONFIG_HOME", path("config"));
@@ -91,7 +98,7 @@ final class Rig {
             terminal,
             ascii,
             variables,
-            CLOCK,
+            clock,
             clusters,
             stop);
     List<String> all = new ArrayList<>(Stream.of(arguments).map(this::inFolder).toList());
