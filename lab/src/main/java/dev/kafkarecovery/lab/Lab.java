@@ -87,6 +87,11 @@ public final class Lab implements AutoCloseable {
     }
   }
 
+  /** The same for one of the lab's scenarios, in its default size. */
+  public static Lab start(LabSpec spec, Scenario scenario, Progress progress) {
+    return start(spec, scenario.incident(), progress);
+  }
+
   /**
    * Takes up a lab that somebody else started. Closing it leaves the cluster as it is.
    *

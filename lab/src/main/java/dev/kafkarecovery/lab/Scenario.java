@@ -3,8 +3,8 @@ package dev.kafkarecovery.lab;
 import java.util.Locale;
 
 /**
- * Produces a scenario on a lab that is already running. Starting a lab with {@link
- * dev.kafkarecovery.lab.incident.Scenario} is faster, because that reuses saved disks.
+ * The incidents that come with the lab. {@link Lab#start(LabSpec, Scenario, Progress)} reuses saved
+ * disks, and so is faster than {@link #run}.
  */
 public enum Scenario {
   NONE,
@@ -22,7 +22,7 @@ public enum Scenario {
 
   /** How many partitions go offline by default. */
   public int defaultPartitions() {
-    return incident(label()).partitions();
+    return incident().partitions();
   }
 
   /** The scenario with this label; throws a {@link LabException} that lists the labels. */
@@ -32,7 +32,7 @@ public enum Scenario {
 
   /** Adds the settings that the scenario needs. */
   public LabSpec fit(LabSpec wanted) {
-    return incident(label()).fit(wanted);
+    return incident().fit(wanted);
   }
 
   /** Produces the incident with its default number of partitions. */
@@ -42,10 +42,14 @@ public enum Scenario {
 
   /** Produces the incident on a healthy lab whose spec went through {@link #fit}. */
   public Expected run(Lab lab, Progress progress, int partitions) {
-    dev.kafkarecovery.lab.incident.Scenario sized = incident(label()).with(partitions);
+    dev.kafkarecovery.lab.incident.Scenario sized = incident().with(partitions);
     sized.bringAbout(lab, progress);
     sized.goOn(lab, progress);
     return lab.expected();
+  }
+
+  dev.kafkarecovery.lab.incident.Scenario incident() {
+    return incident(label());
   }
 
   private static dev.kafkarecovery.lab.incident.Scenario incident(String label) {

@@ -6,14 +6,26 @@ import dev.kafkarecovery.lab.Expected.ExpectedPartition;
 import dev.kafkarecovery.lab.cli.RecoveryLab;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the first release of the lab offered, on real clusters. */
+/** What released versions of the lab offered, on real clusters. */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 class ReleasedLabIT {
+
+  /** The third release has the example of the second. */
+  @ParameterizedTest
+  @ValueSource(strings = {"d4ff8ef", "0f21550"})
+  void documented_example_runs(String release, @TempDir Path dir) throws Exception {
+    ReleasedExample.Result result = new ReleasedExample(release, List.of("lab.*")).run(dir);
+    assertThat(result.expected().partitions()).hasSize(Scenario.LOST_ISR.defaultPartitions());
+    assertThat(result.tool().stdout()).contains("orders.events");
+  }
 
   @Test
   void slow_recovery_runs_on_a_started_lab_and_says_what_waiting_keeps() {

@@ -4,17 +4,23 @@ import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.lab.cli.RecoveryLab;
+import java.io.IOException;
 import java.lang.reflect.Executable;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import picocli.CommandLine;
 
 /** The files and the documented Java API of released versions of the lab. */
 class ReleasedLabTest {
@@ -31,6 +37,49 @@ class ReleasedLabTest {
           .as(parts[0])
           .contains(parts[1]);
     }
+  }
+
+  /** Java rejects a name that two wildcards supply, so such a program has to name one Scenario. */
+  @ParameterizedTest
+  @CsvSource({
+    "d4ff8ef, lab.*",
+    "d4ff8ef, lab.* lab.incident.* lab.Scenario",
+    "0f21550, lab.*",
+    "0f21550, lab.* lab.incident.Scenario",
+    "0f21550, lab.* lab.incident.* lab.Scenario",
+    "abb2cce, lab.*",
+    "abb2cce, lab.* lab.incident.* lab.incident.Scenario"
+  })
+  void documented_example_compiles(String release, String imports, @TempDir Path dir)
+      throws Exception {
+    new ReleasedExample(release, List.of(imports.split(" ", -1))).compile(dir);
+  }
+
+  static List<Path> helpTexts() throws IOException {
+    try (Stream<Path> files = Files.walk(ReleasedExample.RELEASES)) {
+      return files
+          .filter(file -> file.getFileName().toString().startsWith("recovery-lab"))
+          .toList();
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("helpTexts")
+  void commands_keep_their_options(Path help) throws Exception {
+    CommandLine command = new CommandLine(RecoveryLab.class);
+    String name = help.getFileName().toString().replaceAll("recovery-lab-?|\\.txt", "");
+    List<String> released =
+        Pattern.compile("(?m)^ {2,6}(?:-h, )?(--[a-z-]+)")
+            .matcher(Files.readString(help))
+            .results()
+            .map(match -> match.group(1))
+            .toList();
+    assertThat(
+            (name.isEmpty() ? command : command.getSubcommands().get(name))
+                .getCommandSpec()
+                .optionsMap()
+                .keySet())
+        .containsAll(released);
   }
 
   private static List<String> members(Class<?> type) {
