@@ -6,22 +6,21 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Replica;
-import dev.kafkarecovery.cluster.ReplicaLog;
-import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.cluster.SnapshotExtras.Content;
+import dev.kafkarecovery.cluster.SnapshotExtras.Log;
+import dev.kafkarecovery.cluster.SnapshotExtras.Topic;
+import dev.kafkarecovery.jsonv1.LogsV1.Extent;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.ReplicaRanking;
-import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.text.DecisionText;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.stream.Stream;
 
 /** A partition with its replicas, recommendation and advice. */
-record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery) {
+record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery, LogsV1 logs) {
   private enum Standing {
     CLEAN,
     CANDIDATE,
@@ -32,6 +31,7 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery) {
   Fields fields() {
     PartitionState state = decision.partition();
     String sentence = sentence();
+    Observed<Topic> topic = logs.topic(state.id().topic());
     return Fields.of(state.id())
         .put("topicId", state.topicId())
         .put("internal", state.id().internal())
@@ -45,7 +45,9 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery) {
         .observed("lastKnownElr", state.elr().map(any -> state.lastKnownElr()))
         .observed("adding", state.reassignment().map(Reassignment::adding))
         .observed("removing", state.reassignment().map(Reassignment::removing))
-        .notCollected("minInsyncReplicas", "uncleanLeaderElectionEnable", "compacted")
+        .observed("minInsyncReplicas", topic.flatMap(Topic::minInsyncReplicas))
+        .observed("uncleanLeaderElectionEnable", topic.flatMap(Topic::uncleanElection))
+        .observed("compacted", topic.flatMap(Topic::compacted))
         .put(
             "replicas",
             ReplicaRanking.rank(state).stream()
@@ -100,35 +102,9 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery) {
         .observed("timeLeftMs", decision.timeLeft().map(Duration::toMillis));
   }
 
-  /** Version 1 counts every offset that an unclean election removes, abandoned ones included. */
   private Fields loss() {
-    DataLoss loss = decision.loss();
-    long atLeast = loss.lost().orElse(0) + (clean() ? 0 : loss.abandoned());
-    List<Integer> above =
-        Stream.concat(loss.unseen().stream(), loss.gone().stream()).sorted().toList();
-    List<Integer> unseen =
-        decision.partition().replicas().stream()
-            .filter(
-                one ->
-                    above.contains(one.broker())
-                        || (!clean()
-                            && !one.log().isKnown()
-                            && !one.log().isUnknown(Reason.NO_REPLICA)))
-            .map(Replica::broker)
-            .sorted()
-            .toList();
-    boolean exact = loss.lost().isPresent() && above.isEmpty() && (atLeast > 0 || unseen.isEmpty());
-    Fields fields =
-        new Fields()
-            .observed(
-                "atLeast",
-                Fields.known(
-                    Optional.of(atLeast).filter(count -> exact || count > 0),
-                    "not all logs could be read and compared"));
-    return (exact && atLeast == 0 ? fields.put("committed", 0) : fields.notCollected("committed"))
-        .put("exact", exact)
-        .put("unseen", unseen)
-        .put("unknownAbove", above);
+    return new LossV1(decision.partition(), decision.leader().orElseThrow(), logs)
+        .fields(decision.loss());
   }
 
   private Standing standing(Replica replica) {
@@ -142,10 +118,8 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery) {
   }
 
   private Fields replica(Replica replica) {
-    Observed<ReplicaLog> log = replica.log();
+    Log log = logs.log(decision.id(), replica);
     Standing standing = standing(replica);
-    Observed<Replica.Storage> storage =
-        Fields.known(replica.storage(), "the broker did not report it");
     boolean chosen = decision.leader().equals(OptionalInt.of(replica.broker()));
     String reason =
         switch (standing) {
@@ -161,25 +135,16 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery) {
             .put("state", replica.onDisk() ? Replica.State.NOT_LIVE : replica.state())
             .put("standing", standing)
             .put("reason", reason)
-            .observed("logEndOffset", log.map(ReplicaLog::endOffset))
-            .observed("lastWrittenLeaderEpoch", log.map(ReplicaLog::lastEpoch))
-            .observed(
-                "lastRecordTimestampMs",
-                log.flatMap(one -> Fields.known(one.lastTimestampMs(), "no record was read")))
-            .observed("highWatermark", measured(replica).map(ReplicaLog::highWatermark))
-            .observed("logStartOffset", measured(replica).map(ReplicaLog::startOffset))
-            .observed("sizeBytes", storage.map(Replica.Storage::sizeBytes))
-            .observed("logDir", storage.map(Replica.Storage::logDir))
-            .put(
-                "source",
-                !log.isKnown() || replica.onDisk()
-                    ? null
-                    : replica.online() ? "PLAIN_PROTOCOL" : "ADD_ON");
+            .observed("logEndOffset", log.end())
+            .observed("lastWrittenLeaderEpoch", log.lastEpoch())
+            .observed("lastRecordTimestampMs", log.lastTimestampMs())
+            .observed("highWatermark", log.highWatermark())
+            .observed("logStartOffset", log.start())
+            .observed("sizeBytes", log.sizeBytes())
+            .observed("logDir", log.logDir())
+            .put("source", log.source());
     if (!chosen && decision.leader().isPresent()) {
-      decision
-          .partition()
-          .log(decision.leader().getAsInt())
-          .ifPresent(leader -> log.asOptional().ifPresent(own -> addCut(fields, leader, own)));
+      logs.extent(decision.id(), replica).ifPresent(own -> addCut(fields, own));
     }
     fields.put(
         "recovering",
@@ -191,29 +156,35 @@ record DecisionV1(Decision decision, Map<Integer, BrokerRecovery> recovery) {
         : fields;
   }
 
-  /** The log, unless its start and high watermark are only assumed. */
-  private static Observed<ReplicaLog> measured(Replica replica) {
-    return replica
-        .log()
-        .flatMap(
-            log ->
-                Fields.known(
-                    Optional.of(log).filter(any -> replica.readable()),
-                    "the add-on does not report it"));
-  }
-
-  private static void addCut(Fields fields, ReplicaLog leader, ReplicaLog follower) {
+  private void addCut(Fields fields, Extent follower) {
+    PartitionState state = decision.partition();
+    Observed<Extent> leader =
+        Fields.known(
+            state
+                .replica(decision.leader().orElseThrow())
+                .flatMap(one -> logs.extent(state.id(), one)),
+            "the log of the new leader is unknown");
     Observed<Long> cut =
-        Fields.known(Truncation.offset(leader, follower), "the logs diverge at an unknown offset");
+        leader.flatMap(
+            one ->
+                Fields.known(
+                    logs.cut(state, one, follower), "the logs diverge at an unknown offset"));
+    Observed<Content> tail =
+        cut.flatMap(offset -> logs.tail(state.id(), follower.broker(), offset));
     fields
         .observed("cutTo", cut)
-        .observed("cutOffsets", cut.map(offset -> follower.endOffset() - offset))
+        .observed("cutOffsets", cut.map(offset -> follower.end() - offset))
         .observed(
             "divergent",
-            cut.map(
-                offset ->
-                    Math.max(offset, leader.startOffset())
-                        < Math.min(follower.endOffset(), leader.endOffset())))
-        .notCollected("cutFirstTimestampMs", "cutRecords", "cutBytes", "cutTransactional");
+            leader.flatMap(
+                one ->
+                    cut.map(
+                        offset ->
+                            offset < Math.min(follower.end(), one.end())
+                                && follower.end() > one.start())))
+        .observed("cutFirstTimestampMs", tail.flatMap(Content::firstTimestampMs))
+        .observed("cutRecords", tail.flatMap(Content::records))
+        .observed("cutBytes", tail.flatMap(Content::bytes))
+        .observed("cutTransactional", tail.map(Content::transactional));
   }
 }

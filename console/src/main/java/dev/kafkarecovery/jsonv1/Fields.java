@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
 /** A JSON object of version 1: an unknown value is null, with the reason in {@code keyUnknown}. */
 final class Fields {
   static final String RECOVERY_TOOL = "kafka-unclean-recovery";
+  static final String NOT_COLLECTED = "not collected by this release";
 
   private final Map<String, @Nullable Object> values = new LinkedHashMap<>();
 
@@ -53,7 +54,7 @@ final class Fields {
 
   Fields notCollected(String... keys) {
     for (String key : keys) {
-      put(key, null).put(key + "Unknown", "not collected by this release");
+      put(key, null).put(key + "Unknown", NOT_COLLECTED);
     }
     return this;
   }

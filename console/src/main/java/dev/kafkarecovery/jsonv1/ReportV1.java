@@ -3,7 +3,10 @@ package dev.kafkarecovery.jsonv1;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.SnapshotExtras;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.Decision;
@@ -16,6 +19,7 @@ import dev.kafkarecovery.text.ResultText;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -27,6 +31,8 @@ import java.util.stream.IntStream;
 
 /** The report of the two election tools. Not thread-safe. */
 public final class ReportV1 {
+  private static final String CAME_BACK = "CAME_BACK";
+
   private record Result(
       Outcome outcome, OptionalInt designated, OptionalInt leader, String code, String sentence) {}
 
@@ -36,10 +42,12 @@ public final class ReportV1 {
   private final boolean dryRun;
   private final Map<TopicPartition, Result> results = new HashMap<>();
   private final Set<Problem> problems = new LinkedHashSet<>();
+  private final Set<TopicPartition> attempted = new HashSet<>();
   private Set<TopicPartition> heldBack = Set.of();
   private Optional<ClusterSnapshot> snapshot = Optional.empty();
   private List<Decision> decisions = List.of();
   private Map<Integer, BrokerRecovery> recovery = Map.of();
+  private LogsV1 logs = new LogsV1(SnapshotExtras.NONE);
 
   public ReportV1(String tool, boolean dryRun) {
     this.tool = tool;
@@ -50,11 +58,17 @@ public final class ReportV1 {
   public void seen(ClusterSnapshot seen, List<Decision> made, Map<Integer, BrokerRecovery> known) {
     snapshot = Optional.of(seen);
     recovery = known;
-    decisions = made.stream().sorted(Comparator.comparing(Decision::id)).toList();
+    logs = new LogsV1(seen.extras().orElse(SnapshotExtras.NONE));
+    decisions =
+        made.stream()
+            .sorted(
+                Comparator.comparing((Decision one) -> !one.id().internal())
+                    .thenComparing(Decision::id))
+            .toList();
     seen.gaps().forEach(gap -> problem(subject(gap), GapText.sentence(gap)));
     for (Decision decision : decisions) {
       if (decision.leader().isEmpty()) {
-        DecisionV1 old = new DecisionV1(decision, known);
+        DecisionV1 old = new DecisionV1(decision, known, logs);
         PartitionState state = decision.partition();
         results.putIfAbsent(
             decision.id(),
@@ -101,6 +115,7 @@ public final class ReportV1 {
   }
 
   public void sending(List<PlannedElection> elections) {
+    elections.forEach(one -> attempted.add(one.id()));
     settle(elections, Outcome.UNKNOWN, "NOT_VERIFIED", "the command ended before this was known");
   }
 
@@ -114,13 +129,16 @@ public final class ReportV1 {
   }
 
   public void result(ElectionResult result) {
+    String code = code(result);
     results.put(
         result.id(),
         new Result(
             result.code().outcome(),
-            IntStream.of(result.election().leader()).filter(id -> id >= 0).findFirst(),
+            IntStream.of(result.election().leader())
+                .filter(id -> id >= 0 && !code.equals(CAME_BACK))
+                .findFirst(),
             result.leader(),
-            code(result),
+            code,
             ResultText.clause(result)));
   }
 
@@ -128,14 +146,15 @@ public final class ReportV1 {
   private String code(ElectionResult result) {
     return switch (result.code()) {
       case ELECTED -> "NONE";
-      case HAS_LEADER -> "ELECTION_NOT_NEEDED";
+      case HAS_LEADER, CAME_BACK -> heldBack.contains(result.id()) ? CAME_BACK : "NONE";
       case UNKNOWN_PARTITION -> "UNKNOWN_TOPIC_OR_PARTITION";
       case LEADER_EPOCH_CHANGED -> "LEADER_EPOCH_MOVED";
       case NOT_ONLINE -> "NOT_ELECTABLE";
       case LOG_UNKNOWN -> "EVIDENCE_GONE";
       case LOG_SHORTER -> "EVIDENCE_WORSE";
       case LOSS_GREW -> "LOSS_NOW";
-      case IN_SYNC_ONLINE -> "CLEAN_LEADER_AVAILABLE";
+      case IN_SYNC_ONLINE ->
+          result.seen().map(ReportV1::whyAnother).orElse("CLEAN_LEADER_AVAILABLE");
       case REASSIGNMENT -> "REASSIGNMENT_IN_PROGRESS";
       case OTHER_LEADER -> "WRONG_LEADER";
       case NOT_SERVING, NO_LEADER_YET -> "NOT_VERIFIED";
@@ -143,6 +162,19 @@ public final class ReportV1 {
       case REFUSED, NO_CONTROLLER -> kafkaError(result.detail()).orElse(result.code().name());
       default -> result.code().name();
     };
+  }
+
+  private static String whyAnother(PartitionState state) {
+    List<Replica> inSync =
+        state.replicas().stream()
+            .filter(one -> one.online() && state.inSync(one.broker()))
+            .toList();
+    if (inSync.isEmpty()) {
+      return "LAST_KNOWN_LEADER";
+    }
+    return inSync.stream().allMatch(one -> one.log().isUnknown(Reason.NO_REPLICA))
+        ? "IN_SYNC_WITHOUT_COPY"
+        : "CLEAN_LEADER_AVAILABLE";
   }
 
   /** The name of the error with which a controller's answer begins. */
@@ -158,7 +190,8 @@ public final class ReportV1 {
         .put("takenAt", snapshot.map(ClusterSnapshot::takenAt))
         .put("totalPartitions", snapshot.map(ClusterSnapshot::totalPartitions))
         .put(
-            "partitions", ComputedList.of(decisions, one -> new DecisionV1(one, recovery).fields()))
+            "partitions",
+            ComputedList.of(decisions, one -> new DecisionV1(one, recovery, logs).fields()))
         .put(
             "brokers",
             BrokersV1.of(
@@ -194,7 +227,7 @@ public final class ReportV1 {
           PartitionState state = states.get(entry.getKey());
           boolean unclean =
               state != null
-                  && result.outcome() != Outcome.NOT_NEEDED
+                  && attempted.contains(entry.getKey())
                   && result.designated().isPresent()
                   && !state.inSync(result.designated().getAsInt());
           return Fields.of(entry.getKey())
@@ -214,7 +247,7 @@ public final class ReportV1 {
         .put("alreadyHadLeader", count(Outcome.NOT_NEEDED))
         .put(
             "cameBack",
-            results.values().stream().filter(one -> one.code().equals("CAME_BACK")).count())
+            results.values().stream().filter(one -> one.code().equals(CAME_BACK)).count())
         .put("skipped", count(Outcome.SKIPPED))
         .put("failed", count(Outcome.FAILED))
         .put("unknown", count(Outcome.UNKNOWN))

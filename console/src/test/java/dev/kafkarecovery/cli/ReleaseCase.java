@@ -318,7 +318,7 @@ record ReleaseCase(Path release, String line) {
       if (expected.startsWith("=")) {
         String[] files = expected.substring(1).split(" in ", 2);
         ReleasedJson.assertSame(
-            release,
+            notCollected(),
             read(folder, files[0]),
             files.length == 1 ? run.out() : read(folder, files[1]));
       } else if (expected.startsWith("figures ")) {
@@ -334,6 +334,13 @@ record ReleaseCase(Path release, String line) {
         assertThat(all).as(line).contains(expected);
       }
     }
+  }
+
+  private List<String> notCollected() throws IOException {
+    Path list = release.resolve("not-collected.txt");
+    return Files.exists(list) && !line.contains("--snapshot ")
+        ? Files.readAllLines(list)
+        : List.of();
   }
 
   private static String read(Path folder, String name) throws IOException {

@@ -41,13 +41,9 @@ final class ReleasedJson {
         .isEmpty();
   }
 
-  static void assertSame(Path release, String released, String output) throws IOException {
-    Path list = release.resolve("not-collected.txt");
-    compare(
-        "",
-        documents(released),
-        documents(output),
-        Files.exists(list) ? Files.readAllLines(list) : List.of());
+  static void assertSame(List<String> notCollected, String released, String output)
+      throws IOException {
+    compare("", documents(released), documents(output), notCollected);
   }
 
   private static JsonNode documents(String text) throws IOException {

@@ -14,6 +14,7 @@ import java.util.function.Predicate;
  * @param partitions the partitions that were asked for, sorted
  * @param gaps what could not be seen
  * @param quorum set if no controller of a KRaft cluster responds
+ * @param extras set if it was read from a file of version 1
  */
 public record ClusterSnapshot(
     String clusterId,
@@ -22,7 +23,8 @@ public record ClusterSnapshot(
     int totalPartitions,
     List<PartitionState> partitions,
     List<Gap> gaps,
-    Optional<Quorum> quorum) {
+    Optional<Quorum> quorum,
+    Optional<SnapshotExtras> extras) {
   public ClusterSnapshot {
     brokers = List.copyOf(brokers);
     partitions = List.copyOf(partitions);
@@ -37,6 +39,17 @@ public record ClusterSnapshot(
       List<PartitionState> partitions,
       List<Gap> gaps) {
     this(clusterId, takenAt, brokers, totalPartitions, partitions, gaps, Optional.empty());
+  }
+
+  public ClusterSnapshot(
+      String clusterId,
+      Instant takenAt,
+      List<Broker> brokers,
+      int totalPartitions,
+      List<PartitionState> partitions,
+      List<Gap> gaps,
+      Optional<Quorum> quorum) {
+    this(clusterId, takenAt, brokers, totalPartitions, partitions, gaps, quorum, Optional.empty());
   }
 
   /** True if a bootstrap address answered but no advertised one did, as behind a port-forward. */
@@ -57,6 +70,7 @@ public record ClusterSnapshot(
   }
 
   public ClusterSnapshot with(List<PartitionState> others) {
-    return new ClusterSnapshot(clusterId, takenAt, brokers, totalPartitions, others, gaps, quorum);
+    return new ClusterSnapshot(
+        clusterId, takenAt, brokers, totalPartitions, others, gaps, quorum, extras);
   }
 }

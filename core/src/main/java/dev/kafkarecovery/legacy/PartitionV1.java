@@ -9,11 +9,13 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.SnapshotExtras;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.stream.Stream;
 
 /** A partition of a version 1 snapshot, converted as soon as it is parsed to save memory. */
 final class PartitionV1 {
@@ -40,9 +42,11 @@ final class PartitionV1 {
       JsonNode highWatermark,
       JsonNode lastRecordTimestampMs,
       JsonNode logDir,
-      JsonNode sizeBytes) {}
+      JsonNode sizeBytes,
+      Optional<String> source) {}
 
   private final PartitionState state;
+  private final List<SnapshotExtras.Log> irregular;
 
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   PartitionV1(Stored old) {
@@ -67,10 +71,46 @@ final class PartitionV1 {
                     node ->
                         new Reassignment(
                             brokers(node.path("adding")), brokers(node.path("removing")))));
+    irregular =
+        old.replicas().stream()
+            .map(one -> readings(state.id(), one))
+            .filter(log -> !regular(log))
+            .toList();
   }
 
   PartitionState state() {
     return state;
+  }
+
+  List<SnapshotExtras.Log> irregularLogs() {
+    return irregular;
+  }
+
+  private static SnapshotExtras.Log readings(TopicPartition id, StoredReplica replica) {
+    return new SnapshotExtras.Log(
+        id,
+        replica.broker(),
+        number(replica.logStartOffset()),
+        number(replica.logEndOffset()),
+        number(replica.lastWrittenLeaderEpoch()),
+        number(replica.highWatermark()),
+        number(replica.lastRecordTimestampMs()),
+        number(replica.sizeBytes()),
+        observed(replica.logDir()).map(JsonNode::asText),
+        replica.source().filter(source -> !source.equals("NONE")));
+  }
+
+  /** Whether Kafka's own requests told everything about the log, or nobody told anything. */
+  private static boolean regular(SnapshotExtras.Log log) {
+    return log.source().map("PLAIN_PROTOCOL"::equals).orElse(true)
+        && Stream.of(
+                log.start(),
+                log.lastEpoch(),
+                log.highWatermark(),
+                log.lastTimestampMs(),
+                log.sizeBytes(),
+                log.logDir())
+            .allMatch(value -> value.isKnown() == log.end().isKnown());
   }
 
   private static Optional<Replica.Storage> storage(StoredReplica replica) {
@@ -122,7 +162,19 @@ final class PartitionV1 {
                 time));
   }
 
-  private static Observed<Long> number(JsonNode node) {
+  static Observed<Boolean> flag(JsonNode node) {
+    return observed(node)
+        .map(
+            value -> {
+              if (!value.isBoolean()) {
+                throw new IllegalArgumentException(
+                    "has %.40s where true or false belongs".formatted(value));
+              }
+              return value.asBoolean();
+            });
+  }
+
+  static Observed<Long> number(JsonNode node) {
     return observed(node).map(PartitionV1::integer);
   }
 
@@ -140,7 +192,7 @@ final class PartitionV1 {
     return node.valueStream().map(id -> (int) integer(id)).toList();
   }
 
-  private static Observed<JsonNode> observed(JsonNode node) {
+  static Observed<JsonNode> observed(JsonNode node) {
     if (!node.has("unknown")) {
       return Observed.known(node);
     }

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.legacy;
 
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -7,6 +9,8 @@ import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.SnapshotExtras;
+import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -22,7 +26,9 @@ public record SnapshotV1(
     int totalPartitions,
     List<OldBroker> brokers,
     List<PartitionV1> partitions,
+    Optional<List<OldTopic>> topics,
     Optional<List<Cut>> cuts,
+    Optional<List<OldTail>> tails,
     List<Problem> problems) {
   enum Registration {
     SERVING,
@@ -50,6 +56,46 @@ public record SnapshotV1(
     }
   }
 
+  record OldTopic(SnapshotExtras.Topic converted) {
+    @JsonCreator
+    static OldTopic of(
+        @JsonProperty("topic") String topic,
+        @JsonProperty("minInsyncReplicas") JsonNode minIsr,
+        @JsonProperty("uncleanElectionEnabled") JsonNode unclean,
+        @JsonProperty("compacted") JsonNode compacted) {
+      return new OldTopic(
+          new SnapshotExtras.Topic(
+              topic,
+              PartitionV1.number(minIsr),
+              PartitionV1.flag(unclean),
+              PartitionV1.flag(compacted)));
+    }
+  }
+
+  record OldTail(SnapshotExtras.Tail converted) {
+    @JsonCreator
+    static OldTail of(
+        @JsonProperty("topic") String topic,
+        @JsonProperty("partition") int partition,
+        @JsonProperty("broker") int broker,
+        @JsonProperty("from") long from,
+        @JsonProperty("content") JsonNode content) {
+      return new OldTail(
+          new SnapshotExtras.Tail(
+              new TopicPartition(topic, partition),
+              broker,
+              from,
+              PartitionV1.observed(content)
+                  .map(
+                      read ->
+                          new SnapshotExtras.Content(
+                              PartitionV1.number(read.path("firstTimestampMs")),
+                              PartitionV1.number(read.path("records")),
+                              PartitionV1.number(read.path("bytes")),
+                              read.path("transactional").asBoolean()))));
+    }
+  }
+
   record Extent(int broker, long start, long end, int lastEpoch) {
     boolean describes(PartitionState partition) {
       return partition
@@ -63,11 +109,13 @@ public record SnapshotV1(
 
   /** The offset to which a follower truncates under a leader. */
   record Cut(String topic, int partition, Extent leader, Extent follower, JsonNode cutTo) {
+    boolean fits(PartitionState state) {
+      return cutTo.isIntegralNumber() && leader.describes(state) && follower.describes(state);
+    }
+
     /** A follower that begins before the leader may drop its whole log without diverging. */
     boolean showsDivergence(PartitionState state) {
-      return cutTo.isIntegralNumber()
-          && leader.describes(state)
-          && follower.describes(state)
+      return fits(state)
           && (cutTo.asLong() > follower.start() || follower.start() >= leader.start());
     }
   }
@@ -88,7 +136,28 @@ public record SnapshotV1(
                 state ->
                     withCuts(state, byPartition.getOrDefault(state.id().toString(), List.of())))
             .toList(),
-        problems.stream().map(Problem::convert).toList());
+        problems.stream().map(Problem::convert).toList(),
+        Optional.empty(),
+        Optional.of(extras(byPartition)));
+  }
+
+  private SnapshotExtras extras(Map<String, List<Cut>> byPartition) {
+    List<SnapshotExtras.Cut> fitting = new ArrayList<>();
+    for (PartitionV1 partition : partitions) {
+      TopicPartition id = partition.state().id();
+      for (Cut cut : byPartition.getOrDefault(id.toString(), List.of())) {
+        if (cut.fits(partition.state())) {
+          fitting.add(
+              new SnapshotExtras.Cut(
+                  id, cut.leader().broker(), cut.follower().broker(), cut.cutTo().asLong()));
+        }
+      }
+    }
+    return new SnapshotExtras(
+        topics.orElse(List.of()).stream().map(OldTopic::converted).toList(),
+        partitions.stream().flatMap(one -> one.irregularLogs().stream()).toList(),
+        fitting,
+        tails.orElse(List.of()).stream().map(OldTail::converted).toList());
   }
 
   /**
