@@ -78,8 +78,12 @@ recovery_locate() {
 
 # Prints the class path. Always in the same order: the archive of loaded classes is bound to it.
 recovery_class_path() {
-  local LC_ALL=C IFS=: jars
-  jars=("$1"/*.jar)
+  local LC_ALL=C IFS=: jars=() jar own=("$1"/console-*.jar)
+  # A release that was unpacked over an earlier one leaves that one's jars, which would come first.
+  ((${#own[@]} == 1)) || own=("$(printf '%s\n' "${own[@]}" | sort -V | tail -n 1)")
+  for jar in "$1"/*.jar; do
+    [[ ${jar##*/} =~ ^(console|core)-[0-9] && $jar != *-"${own[0]##*/console-}" ]] || jars+=("$jar")
+  done
   echo "${jars[*]}"
 }
 

@@ -86,6 +86,15 @@ final class LauncherTest {
   }
 
   @Test
+  void jars_of_an_earlier_release_in_the_same_folder_are_left_out() throws Exception {
+    for (String jar : List.of("console-0.1.0-SNAPSHOT", "core-0.1.0-SNAPSHOT", "kafka-clients-4")) {
+      Files.writeString(lib.resolve(jar + ".jar"), "");
+    }
+    assertThat(run(bin.resolve("kafka-repair")).output())
+        .contains("<%1$s/console-1.jar:%1$s/core-1.jar:%1$s/kafka-clients-4.jar>".formatted(lib));
+  }
+
+  @Test
   void options_and_jars_can_be_added_and_the_environment_of_a_broker_does_not_count()
       throws Exception {
     variables.put("KAFKA_RECOVERY_OPTS", "-Xmx3g -Dmine=*");
