@@ -4,7 +4,7 @@
 
   <groupId>dev.kafkarecovery</groupId>
   <artifactId>kafka-recovery-console</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.4.0</version>
   <packaging>pom</packaging>
   <name>Kafka Recovery Console</name>
 
@@ -225,6 +225,37 @@
     </pluginManagement>
 
     <plugins>
+      <plugin>
+        <!-- Scripts find jars and the tarball by wildcard, so those of other versions must go. -->
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-clean-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>other-versions</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>clean</goal>
+            </goals>
+            <configuration>
+              <excludeDefaultDirectories>true</excludeDefaultDirectories>
+              <filesets>
+                <fileset>
+                  <directory>${project.build.directory}</directory>
+                  <includes>
+                    <include>lab-*.jar</include>
+                    <include>lib/console-*.jar</include>
+                    <include>lib/core-*.jar</include>
+                    <include>kafka-recovery-console-*.tar.gz*</include>
+                  </includes>
+                  <excludes>
+                    <exclude>**/*-${project.version}.*</exclude>
+                  </excludes>
+                </fileset>
+              </filesets>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>

@@ -5,7 +5,7 @@
   <parent>
     <groupId>dev.kafkarecovery</groupId>
     <artifactId>kafka-recovery-console</artifactId>
-    <version>0.1.0-SNAPSHOT</version>
+    <version>0.4.0</version>
   </parent>
 
   <artifactId>console</artifactId>

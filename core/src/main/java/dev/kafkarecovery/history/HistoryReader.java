@@ -27,8 +27,8 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * Reads one cluster's events from a journal. Runs of release 0f21550 have none, so theirs are
- * derived from their requests and results.
+ * Reads one cluster's events from a journal. Runs of release 0.2.0 have none, so theirs are derived
+ * from their requests and results.
  */
 final class HistoryReader {
   /**
