@@ -8,8 +8,8 @@ import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.MovePlanner;
 import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.text.RateText;
 import dev.kafkarecovery.text.RepairReview;
-import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.AbandonWorkflow;
 import dev.kafkarecovery.workflow.MinIsrWorkflow;
@@ -132,10 +132,9 @@ public final class RepairCommand implements Callable<Integer> {
           @Nullable Path salvage,
       @Mixin RepairRunner run)
       throws InterruptedException {
-    OptionalLong rate = throttle == null ? OptionalLong.empty() : RepairText.rate(throttle);
+    OptionalLong rate = throttle == null ? OptionalLong.empty() : RateText.parse(throttle);
     if (throttle != null && rate.isEmpty()) {
-      throw new UsageException(
-          "--throttle takes %s, not '%s'".formatted(RepairText.RATE, throttle));
+      throw new UsageException("--throttle " + RateText.mistake(throttle));
     }
     if (export != null) {
       TextFile.checkWritable(export, /* overwrite= */ false);

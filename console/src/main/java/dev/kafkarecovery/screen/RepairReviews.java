@@ -10,8 +10,8 @@ import dev.kafkarecovery.repair.MovePlanner;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.FindingText;
+import dev.kafkarecovery.text.RateText;
 import dev.kafkarecovery.text.RepairReview;
-import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.AbandonWorkflow;
@@ -225,9 +225,9 @@ record RepairReviews(
               prompt(
                   't',
                   "throttle",
-                  "For each broker, in %s. Empty for no throttle.".formatted(RepairText.RATE),
-                  typed -> typed.isEmpty() || RepairText.rate(typed).isPresent(),
-                  typed -> move(kind, lower, RepairText.rate(typed))));
+                  "For each broker, in %s. Empty for no throttle.".formatted(RateText.RATE),
+                  typed -> typed.isEmpty() || RateText.parse(typed).isPresent(),
+                  typed -> move(kind, lower, RateText.parse(typed))));
           options.add(
               Binding.of(
                   Key.ctrl('e'),

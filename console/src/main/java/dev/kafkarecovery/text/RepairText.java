@@ -13,34 +13,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.OptionalLong;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The changes, progress and results of repairs in words. */
 public final class RepairText {
-  public static final String RATE = "bytes per second, such as 50MiB, and at least 1KiB";
-
-  private static final Pattern BYTES = Pattern.compile("(\\d{1,12})\\h*(?:([kmg])(i?))?b?(?:/s)?");
-
   private RepairText() {}
-
-  /** Reads a {@link #RATE}; empty for anything else. */
-  public static OptionalLong rate(String text) {
-    Matcher found = BYTES.matcher(text.strip().toLowerCase(Locale.ROOT));
-    if (!found.matches()) {
-      return OptionalLong.empty();
-    }
-    double unit =
-        found.group(2) == null
-            ? 1
-            : Math.pow(found.group(3).isEmpty() ? 1000 : 1024, "kmg".indexOf(found.group(2)) + 1);
-    long rate = (long) (Double.parseDouble(found.group(1)) * unit);
-    return rate < 1024 ? OptionalLong.empty() : OptionalLong.of(rate);
-  }
 
   /** A line for each change that would be sent. */
   public static List<String> planned(List<RepairResult> changes) {
