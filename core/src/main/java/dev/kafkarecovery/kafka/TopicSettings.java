@@ -15,12 +15,11 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 
-/** Which topics are tiered or compacted. Each topic is asked about once. */
+/** Which topics are tiered or compacted. Each topic is asked about until it is known. */
 final class TopicSettings {
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   private final BrokerClient brokers;
-  private final Set<String> answered = ConcurrentHashMap.newKeySet();
   private final Set<String> notCompacted = ConcurrentHashMap.newKeySet();
   private final Map<String, Boolean> known = new ConcurrentHashMap<>();
 
@@ -34,7 +33,7 @@ final class TopicSettings {
         partitions.stream()
             .map(partition -> partition.id().topic())
             .distinct()
-            .filter(topic -> !answered.contains(topic))
+            .filter(topic -> !known.containsKey(topic))
             .map(
                 topic ->
                     new DescribeConfigsResource()
@@ -71,17 +70,16 @@ final class TopicSettings {
   private void remember(DescribeConfigsResponseData response) {
     for (var topic : response.results()) {
       if (topic.errorCode() == Errors.NONE.code()) {
-        known.put(
-            topic.resourceName(),
-            topic.configs().stream().anyMatch(config -> Boolean.parseBoolean(config.value())));
         if (topic.configs().stream()
             .noneMatch(
                 config ->
                     String.valueOf(config.value()).contains(TopicConfig.CLEANUP_POLICY_COMPACT))) {
           notCompacted.add(topic.resourceName());
         }
+        known.put(
+            topic.resourceName(),
+            topic.configs().stream().anyMatch(config -> Boolean.parseBoolean(config.value())));
       }
-      answered.add(topic.resourceName());
     }
   }
 }

@@ -1,0 +1,56 @@
+package dev.kafkarecovery.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.fake.Partitions;
+import java.util.List;
+import java.util.Properties;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.message.DescribeConfigsResponseData;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResourceResult;
+import org.apache.kafka.common.message.DescribeConfigsResponseData.DescribeConfigsResult;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+final class TopicSettingsTest {
+  @ParameterizedTest
+  @EnumSource(names = {"UNKNOWN_TOPIC_OR_PARTITION", "TOPIC_AUTHORIZATION_FAILED"})
+  void an_error_is_not_remembered_but_an_answer_is(Errors error) throws Exception {
+    AtomicInteger requests = new AtomicInteger();
+    FakeBroker broker =
+        new FakeBroker()
+            .on(
+                ApiKeys.DESCRIBE_CONFIGS,
+                AbstractRequest.class,
+                any -> tiered(requests.incrementAndGet() == 1 ? error : Errors.NONE));
+    List<PartitionState> partitions =
+        List.of(Partitions.partition("orders", 0).dead(1).isr(1).build());
+    try (FakePort port = new FakePort(broker)) {
+      Properties client = new Properties();
+      client.setProperty("bootstrap.servers", "127.0.0.1:" + port.number());
+      try (BrokerClient brokers = new BrokerClient(new ClientSettings(client))) {
+        TopicSettings settings = new TopicSettings(brokers);
+        assertThat(settings.tiered(partitions)).isEmpty();
+        assertThat(settings.tiered(partitions)).containsEntry("orders", true);
+        assertThat(settings.tiered(partitions)).containsEntry("orders", true);
+      }
+    }
+    assertThat(requests).hasValue(2);
+  }
+
+  private static DescribeConfigsResponseData tiered(Errors error) {
+    var setting =
+        new DescribeConfigsResourceResult().setName("remote.storage.enable").setValue("true");
+    return new DescribeConfigsResponseData()
+        .setResults(
+            List.of(
+                new DescribeConfigsResult()
+                    .setResourceName("orders")
+                    .setErrorCode(error.code())
+                    .setConfigs(List.of(setting))));
+  }
+}
