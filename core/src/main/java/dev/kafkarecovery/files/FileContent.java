@@ -29,13 +29,15 @@ public final class FileContent {
   private static final int MAX_LINE_MIB = 32;
 
   private final Path file;
+  private final FileKind kind;
   private final long size;
 
   /** What a pipe delivered; empty for a regular file, which is streamed from disk. */
   private final Optional<List<byte[]>> buffered;
 
-  private FileContent(Path file, long size, Optional<List<byte[]>> buffered) {
+  private FileContent(Path file, FileKind kind, long size, Optional<List<byte[]>> buffered) {
     this.file = file;
+    this.kind = kind;
     this.size = size;
     this.buffered = buffered;
   }
@@ -56,7 +58,7 @@ public final class FileContent {
       }
       long size = Files.size(file);
       kind.checkSize(file, size);
-      return new FileContent(file, size, Optional.empty());
+      return new FileContent(file, kind, size, Optional.empty());
     } catch (IOException e) {
       throw unreadable(file, e);
     }
@@ -91,7 +93,7 @@ public final class FileContent {
       kind.checkSize(file, size);
       chunks.add(chunk);
     } while (chunk.length == CHUNK);
-    return new FileContent(file, size, Optional.of(chunks));
+    return new FileContent(file, kind, size, Optional.of(chunks));
   }
 
   Path file() {
@@ -145,6 +147,9 @@ public final class FileContent {
 
   /** Passes on each line that is not blank, with its number. Malformed bytes are replaced. */
   public void forEachLine(ObjIntConsumer<String> action) {
+    if (size > FileKind.MAX_ENTRIES) {
+      checkLineCount();
+    }
     try (Reader reader = reader(CodingErrorAction.REPLACE)) {
       StringBuilder line = new StringBuilder();
       char[] chunk = new char[CHUNK];
@@ -164,6 +169,22 @@ public final class FileContent {
         }
       }
       emit(line, number, action);
+    } catch (IOException e) {
+      throw unreadable(file, e);
+    }
+  }
+
+  private void checkLineCount() {
+    try (InputStream input = open()) {
+      byte[] chunk = new byte[CHUNK];
+      int lines = 0;
+      for (int count = input.read(chunk); count >= 0; count = input.read(chunk)) {
+        for (int i = 0; i < count; i++) {
+          if (chunk[i] == '\n' && ++lines > FileKind.MAX_ENTRIES) {
+            throw kind.tooMany(file, FileKind.MAX_ENTRIES, "lines");
+          }
+        }
+      }
     } catch (IOException e) {
       throw unreadable(file, e);
     }

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.files;
 
 import java.nio.file.Path;
+import java.util.Locale;
 
 /** The kinds of input file, each with its size limit (docs/tools.md). */
 public enum FileKind {
@@ -9,6 +10,9 @@ public enum FileKind {
   JOURNAL("a journal", 256, "split it before a run-started line"),
   MANIFEST("a salvage manifest", 256, "restore it from a copy"),
   SETTINGS("a settings file", 1, "remove what is not a setting");
+
+  /** Of partitions, of the entries of any list, and of lines. */
+  static final int MAX_ENTRIES = 2_000_000;
 
   private final String label;
   private final int mebibytes;
@@ -27,6 +31,18 @@ public enum FileKind {
           "%s is larger than %d MiB, the limit for %s: check that it is the right file, or %s"
               .formatted(file, mebibytes, label, remedy));
     }
+  }
+
+  FileException tooMany(Path file, int limit, String what) {
+    return new FileException(
+        String.format(
+            Locale.ROOT,
+            "%s has more than %,d %s, the limit for %s: check that it is the right file, or %s",
+            file,
+            limit,
+            what,
+            label,
+            remedy));
   }
 
   /** Throws a {@link FileException} that names the version if this release cannot read it. */

@@ -35,12 +35,13 @@ public final class InputFile {
     List<Entry> entries = json.read(Document.class).partitions();
     for (int i = 0; i < entries.size(); i++) {
       Entry entry = entries.get(i);
-      String place = "%s, partitions[%d]: ".formatted(file, i);
+      String place = place(file, i);
+      String topic = PastedText.name(entry.topic());
       if (entry.partition().isPresent() == entry.partitions().isPresent()) {
         throw new FileException(place + "give either partition or partitions");
       }
       for (int number : entry.partitions().orElseGet(() -> entry.partition().stream().toList())) {
-        if (!partitions.add(partition(entry.topic(), number, place))) {
+        if (!partitions.add(partition(topic, number, place))) {
           throw new FileException(place + "%s-%d is listed twice".formatted(entry.topic(), number));
         }
       }
@@ -48,9 +49,13 @@ public final class InputFile {
     return partitions;
   }
 
+  static String place(Path file, int index) {
+    return file + ", partitions[" + index + "]: ";
+  }
+
   static TopicPartition partition(String topic, int number, String place) {
     try {
-      return new TopicPartition(PastedText.name(topic), number);
+      return new TopicPartition(topic, number);
     } catch (IllegalArgumentException e) {
       throw new FileException(place + e.getMessage(), e);
     }

@@ -39,6 +39,14 @@ final class JsonFile {
   JsonFile(Path file, FileKind kind) {
     this.content = FileContent.of(file, kind);
     this.kind = kind;
+    // An entry takes at least two bytes.
+    if (content.size() > 2L * FileKind.MAX_ENTRIES) {
+      parse(
+          parser -> {
+            EntryLimit.check(parser, file, kind);
+            return true;
+          });
+    }
   }
 
   /**

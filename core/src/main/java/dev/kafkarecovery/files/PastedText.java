@@ -18,6 +18,7 @@ final class PastedText {
   private static final Pattern TOKEN =
       Pattern.compile(STRING_OR_COMMENT + "|(" + TYPOGRAPHIC_STRING + ")|(" + DECORATION + ")");
   private static final Pattern INVISIBLE = Pattern.compile("\\p{Cf}");
+  private static final Pattern PLAIN = Pattern.compile("[!-~]*");
   private static final Pattern SPACE = Pattern.compile("\\p{Z}");
 
   private PastedText() {}
@@ -42,6 +43,8 @@ final class PastedText {
 
   /** A topic name or cluster ID: neither can hold a space or a typographic hyphen. */
   static String name(String text) {
-    return trim(text).replace('\u2010', '-').replace('\u2011', '-');
+    return PLAIN.matcher(text).matches()
+        ? text
+        : trim(text).replace('\u2010', '-').replace('\u2011', '-');
   }
 }

@@ -62,8 +62,9 @@ public final class PlanFile {
     List<PlannedElection> elections = new ArrayList<>();
     for (int i = 0; i < document.partitions().size(); i++) {
       Entry entry = document.partitions().get(i);
-      String place = "%s, partitions[%d]: ".formatted(file, i);
-      TopicPartition id = InputFile.partition(entry.topic(), entry.partition(), place);
+      String place = InputFile.place(file, i);
+      TopicPartition id =
+          InputFile.partition(PastedText.name(entry.topic()), entry.partition(), place);
       if (entry.designatedLeader() < 0) {
         throw new FileException(place + "designatedLeader must be a broker ID");
       }
