@@ -17,6 +17,38 @@ recovery_refuse() {
   exit 2
 }
 
+# Java decodes arguments and file names by the locale, and loses all but ASCII under C or a locale that is not installed.
+# So it gets a UTF-8 locale; what it prints still follows the user's. Arguments: those of the tool.
+recovery_use_utf8() {
+  local name
+  case $(locale charmap 2>&1) in
+    UTF-8) return ;;
+    '' | *' '* | ANSI_X3.4-1968 | *ASCII) ;;
+    # File names are in that charset, such as ISO-8859-1, but printed commands have names in UTF-8.
+    *) recovery_is_utf8 "$*" || return 0 ;;
+  esac
+  for name in C.UTF-8 en_US.UTF-8; do
+    if recovery_has_locale "$name" 2>/dev/null; then
+      export KAFKA_RECOVERY_TERMINAL_LOCALE=${KAFKA_RECOVERY_TERMINAL_LOCALE:-${LC_ALL:-${LC_CTYPE:-${LANG:-C}}}}
+      export LC_ALL=$name
+      return
+    fi
+  done
+}
+
+# Succeeds if this UTF-8 locale is installed: only then are two bytes one letter.
+recovery_has_locale() {
+  local LC_ALL=$1 letter=$'\303\274'
+  ((${#letter} == 1))
+}
+
+# Succeeds if the text is UTF-8, and more than ASCII.
+recovery_is_utf8() {
+  ! iconv -f ASCII -t UTF-8 <<<"$1" &>/dev/null && iconv -f UTF-8 -t UTF-8 <<<"$1" &>/dev/null
+}
+
+recovery_use_utf8 "$@"
+
 # shellcheck source=bin/class-archive.bash
 source "${BASH_SOURCE[0]%/*}/class-archive.bash"
 

@@ -10,6 +10,7 @@ import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.text.Sanitizer;
+import dev.kafkarecovery.text.ShellWord;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -118,6 +119,7 @@ public final class Commands {
           .setUsageHelpLongOptionsMaxWidth(32)
           .setExpandAtFiles(false)
           .registerConverter(Path.class, Commands::path)
+          .registerConverter(String.class, Commands::word)
           .setParameterExceptionHandler(
               (mistake, given) -> {
                 say(environment, explained(mistake, config) + " (--help shows the options)");
@@ -153,13 +155,22 @@ public final class Commands {
     return line;
   }
 
-  private static Path path(String text) {
+  static Path path(String text) {
     try {
-      return Path.of(text);
+      return Path.of(ShellWord.read(text));
     } catch (InvalidPathException e) {
       throw new TypeConversionException(
           "'%s' is not a valid file name in this locale: set LC_ALL=C.UTF-8".formatted(text));
     }
+  }
+
+  /** A name whose bytes Java could not decode would silently match nothing. */
+  private static String word(String text) {
+    if (text.contains("\ufffd") && !ShellWord.SYSTEM.equals(StandardCharsets.UTF_8)) {
+      throw new TypeConversionException(
+          "it cannot be read in this locale: set LC_ALL to a UTF-8 locale that locale -a lists");
+    }
+    return ShellWord.read(text);
   }
 
   private static String explained(Exception failure, Optional<ConfigFile> config) {

@@ -8,6 +8,6 @@ import picocli.CommandLine.ITypeConverter;
 final class StandardInput implements ITypeConverter<Path> {
   @Override
   public Path convert(String text) {
-    return text.equals("-") ? TextFile.STANDARD_INPUT : Path.of(text);
+    return text.equals("-") ? TextFile.STANDARD_INPUT : Commands.path(text);
   }
 }

@@ -33,10 +33,11 @@ public record Traits(Depth depth, boolean ascii) {
 
   /**
    * True unless the locale says UTF-8. The first of LC_ALL, LC_CTYPE and LANG that is set decides,
-   * as in the C library.
+   * as in the C library. Where the launcher replaces the locale, it passes on the original one.
    */
   public static boolean ascii(Map<String, String> environment) {
-    for (String name : new String[] {"LC_ALL", "LC_CTYPE", "LANG"}) {
+    for (String name :
+        new String[] {"KAFKA_RECOVERY_TERMINAL_LOCALE", "LC_ALL", "LC_CTYPE", "LANG"}) {
       String locale = environment.getOrDefault(name, "").toLowerCase(Locale.ROOT);
       if (!locale.isEmpty()) {
         return !locale.contains("utf-8") && !locale.contains("utf8");

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -96,17 +97,18 @@ public final class Words {
 
   /** Short, and still good for a shell: {@code ~/plan.json}. */
   public static String path(Path path) {
-    Path home = Path.of(System.getProperty("user.home", "/"));
-    return path.startsWith(home)
-        ? "~/" + shell(home.relativize(path).toString())
-        : shell(path.toString());
+    // The shell takes ~ from HOME, which under sudo or in a container is not Java's user.home.
+    String home = System.getenv().getOrDefault("HOME", "");
+    boolean below =
+        home.length() > 1 && home.equals(System.getProperty("user.home")) && path.startsWith(home);
+    String text = (below ? Path.of(home).relativize(path) : path).toString();
+    return (below ? "~/" : "")
+        + ShellWord.quote(text.startsWith("-") ? "./" + text : text, ShellWord.SYSTEM);
   }
 
   /** One word of a shell command, quoted where the shell would split or expand it. */
   public static String shell(String word) {
-    return word.matches("[\\p{L}\\p{N}_@%+:,./-][\\p{L}\\p{N}_@%+=:,./-]*")
-        ? word
-        : "'" + word.replace("'", "'\\''") + "'";
+    return ShellWord.quote(word, StandardCharsets.UTF_8);
   }
 
   /** The path as Java takes it: {@code ~/} is known to shells only. */

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.kafkarecovery.text.TextTable.Align;
 import java.nio.file.Path;
@@ -65,6 +66,7 @@ class WordsTest {
   @Test
   void a_short_path_still_works_in_a_shell() {
     Path home = Path.of(System.getProperty("user.home"));
+    assumeTrue(home.getNameCount() > 0 && home.toString().equals(System.getenv("HOME")));
     assertThat(Words.path(home.resolve("plan.json"))).isEqualTo("~/plan.json");
     assertThat(Words.path(home.resolve("my plan.json"))).isEqualTo("~/'my plan.json'");
     assertThat(Words.withHome("~/plan.json")).isEqualTo(home + "/plan.json");

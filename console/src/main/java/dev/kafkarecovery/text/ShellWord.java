@@ -1,0 +1,64 @@
+package dev.kafkarecovery.text;
+
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Pattern;
+
+/** Writes a word in printable ASCII, so that any POSIX shell in any locale passes it on intact. */
+public final class ShellWord {
+  /** What this JVM uses for arguments and file names. */
+  public static final Charset SYSTEM = systemCharset();
+
+  /**
+   * A noncharacter that marks what cannot travel as an argument: NUL, a newline at the end, which
+   * shells drop, and a dash at the start, which reads as an option.
+   */
+  private static final String MARK = "\ufdd0";
+
+  private static final Pattern MARKED = Pattern.compile(MARK + "([-0n" + MARK + "])");
+  private static final Pattern PLAIN = Pattern.compile("[\\w@%+:,./-][\\w@%+=:,./-]*");
+  private static final Pattern PRINTABLE = Pattern.compile("[ -~]*");
+
+  private ShellWord() {}
+
+  private static Charset systemCharset() {
+    String name = System.getProperty("sun.jnu.encoding", "UTF-8");
+    return Charset.isSupported(name) ? Charset.forName(name) : StandardCharsets.UTF_8;
+  }
+
+  static String quote(String word, Charset charset) {
+    String marked =
+        word.replace(MARK, MARK + MARK)
+            .replace("\0", MARK + "0")
+            .replaceFirst("\n\\z", MARK + "n")
+            .replaceFirst("^-", MARK + "-");
+    if (PLAIN.matcher(marked).matches()) {
+      return marked;
+    }
+    if (PRINTABLE.matcher(marked).matches()) {
+      return "'" + marked.replace("'", "'\\''") + "'";
+    }
+    // Not $'...', which the sh of Debian and Ubuntu lacks.
+    StringBuilder format = new StringBuilder();
+    for (byte one :
+        marked.getBytes(
+            charset.newEncoder().canEncode(marked) ? charset : StandardCharsets.UTF_8)) {
+      boolean literal = one > 0 && (Character.isLetterOrDigit(one) || "_./-".indexOf(one) >= 0);
+      format.append(literal ? Character.toString(one) : "\\%03o".formatted(one & 0xff));
+    }
+    return "\"$(printf '" + format + "')\"";
+  }
+
+  /** The word that was quoted, from the argument that the shell made of it. */
+  public static String read(String argument) {
+    return MARKED
+        .matcher(argument)
+        .replaceAll(
+            marked ->
+                switch (marked.group(1)) {
+                  case "0" -> "\0";
+                  case "n" -> "\n";
+                  default -> marked.group(1);
+                });
+  }
+}
