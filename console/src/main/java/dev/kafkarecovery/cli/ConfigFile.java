@@ -1,7 +1,10 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.files.SettingsFile;
+import dev.kafkarecovery.files.SettingsFile.Setting;
 import dev.kafkarecovery.files.SettingsWriter;
+import dev.kafkarecovery.text.ShellWord;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -12,6 +15,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.IDefaultValueProvider;
@@ -53,6 +58,20 @@ final class ConfigFile implements IDefaultValueProvider {
   private static final List<String> SETTINGS =
       Stream.of(SWITCHES, PATHS, OTHERS).flatMap(Set::stream).sorted().toList();
 
+  /** Any other line may be the rest of a value, and so hold a secret. */
+  private static final Pattern ASSIGNMENT = Pattern.compile("\\s*[\\w.-]+\\s*=\\s*[^\\s=]");
+
+  private static final Pattern KEY = Pattern.compile("\\s*(?:[^\\s=:\\\\]|\\\\.)*+\\s*[=:]?\\s*");
+  private static final Pattern COMMENT = Pattern.compile("(^|\\s)#");
+
+  /** A name such as {@code Payments #2} stays. */
+  private static final Pattern COMMENT_IN_NAME = Pattern.compile("(^|\\s)#(\\s|$)");
+
+  private static final Pattern SWALLOWED =
+      Pattern.compile(
+          "(^|\\s)(cluster\\.\\S+\\.)?(name|%s|[\\w.-]*(password|secret|token))\\s*(=|:\\s)|metrics-url[\\s=:]"
+              .formatted(String.join("|", SETTINGS)));
+
   private final Path file;
   private final Map<String, String> variables;
   private final List<String> arguments;
@@ -72,9 +91,9 @@ final class ConfigFile implements IDefaultValueProvider {
     this.variables = variables;
     this.arguments = List.of(arguments);
     file = Environment.folder(variables, "XDG_CONFIG_HOME", ".config").resolve("config.properties");
-    cluster = named(this.arguments).orElse("");
+    cluster = named(this.arguments).map(ShellWord::read).orElse("");
     if (Files.exists(file)) {
-      SettingsFile.read(file).forEach(this::take);
+      SettingsFile.settings(file).forEach(this::take);
     }
     // With an address of its own on the command line, it is only a name to show.
     if (!cluster.isEmpty() && !clusters.contains(cluster) && !typed("--bootstrap-server")) {
@@ -94,28 +113,51 @@ final class ConfigFile implements IDefaultValueProvider {
     return (ConfigFile) Objects.requireNonNull(command).defaultValueProvider();
   }
 
-  private void take(String key, String value) {
+  private void take(Setting given) {
+    String key = given.key();
+    String value = given.value();
     String setting = setting(key);
     boolean ofCluster = key.startsWith(PREFIX) && key.lastIndexOf('.') > PREFIX.length();
     if (ofCluster
         ? !SETTINGS.contains(setting) && !setting.equals("name")
         : !SETTINGS.contains(key)) {
       throw new UsageException(
-          ("%s: unknown setting %s; valid settings are %s, optionally prefixed with"
+          ("%s, line %d: unknown setting%s; valid settings are %s, optionally prefixed with"
                   + " cluster.NAME.")
-              .formatted(file, key, String.join(", ", SETTINGS)));
+              .formatted(
+                  file,
+                  given.line(),
+                  ASSIGNMENT.matcher(given.written()).lookingAt() ? " " + key : "",
+                  String.join(", ", SETTINGS)));
+    }
+    if (PATHS.contains(setting) && (value.equals("~") || value.startsWith("~/"))) {
+      value = variables.getOrDefault("HOME", System.getProperty("user.home")) + value.substring(1);
+    }
+    // A path that exists is meant as it is written.
+    if (!given.quoted() && !(PATHS.contains(setting) && new File(value).exists())) {
+      refuseAmbiguous(given);
     }
     if (ofCluster) {
       clusters.add(key.substring(PREFIX.length(), key.lastIndexOf('.')));
     }
-    if (SWITCHES.contains(setting)) {
-      values.put(key, String.valueOf(isOn(key, value)));
-    } else if (PATHS.contains(setting) && (value.equals("~") || value.startsWith("~/"))) {
-      values.put(
-          key,
-          variables.getOrDefault("HOME", System.getProperty("user.home")) + value.substring(1));
-    } else {
-      values.put(key, value);
+    values.put(key, SWITCHES.contains(setting) ? String.valueOf(isOn(key, value)) : value);
+  }
+
+  private void refuseAmbiguous(Setting given) {
+    Matcher key = KEY.matcher(given.written());
+    String written = key.lookingAt() ? given.written().substring(key.end()) : given.written();
+    String place = "%s, line %d: the value of %s".formatted(file, given.line(), given.key());
+    if ((setting(given.key()).equals("name") ? COMMENT_IN_NAME : COMMENT).matcher(written).find()) {
+      throw new UsageException(
+          place
+              + " is ambiguous, since # starts a comment only at the start of a line: move the"
+              + " comment to its own line, or put the value in quotes if the # is part of it");
+    }
+    if (SWALLOWED.matcher(written).find()) {
+      throw new UsageException(
+          place
+              + " contains another setting, so lines were probably joined: put each setting on its"
+              + " own line, without a backslash at its end, or put the value in quotes");
     }
   }
 
@@ -128,9 +170,7 @@ final class ConfigFile implements IDefaultValueProvider {
     return switch (value.toLowerCase(Locale.ROOT)) {
       case "", "true", "yes", "on", "1" -> true;
       case "false", "no", "off", "0" -> false;
-      default ->
-          throw new UsageException(
-              "%s: %s must be true or false, not '%s'".formatted(file, key, value));
+      default -> throw new UsageException("%s: %s must be true or false".formatted(file, key));
     };
   }
 

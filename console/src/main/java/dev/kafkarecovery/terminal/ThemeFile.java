@@ -29,7 +29,9 @@ public final class ThemeFile {
 
   private ThemeFile(Path file) {
     this.file = file;
-    properties.putAll(ThemeV1.convert(SettingsFile.read(file)));
+    // No colour or style has a # after a space, so that can only be a comment.
+    ThemeV1.convert(SettingsFile.read(file))
+        .forEach((key, value) -> properties.put(key, value.replaceFirst("\\s#.*|^#\\s.*", "")));
   }
 
   /**

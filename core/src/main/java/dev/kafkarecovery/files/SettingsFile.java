@@ -5,12 +5,27 @@ import java.io.StringReader;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.regex.Pattern;
 
 /** Reads this product's own properties files: the configuration and themes. */
 public final class SettingsFile {
+  private static final Pattern COMMENT_LINE = Pattern.compile("[ \\t\\f]*+(?:[#!]|$)");
+  private static final Pattern QUOTED = Pattern.compile("([\"'])(?:(?!\\1).)*+\\1");
+
+  /**
+   * One setting.
+   *
+   * @param line the number of its first line
+   * @param written its lines as the file has them
+   * @param quoted whether one pair of quotes encloses the whole value
+   */
+  public record Setting(int line, String key, String value, String written, boolean quoted) {}
+
   private SettingsFile() {}
 
   /**
@@ -20,22 +35,59 @@ public final class SettingsFile {
    * @throws FileException if the file is unreadable, too large or malformed
    */
   public static Map<String, String> read(Path file) {
-    Properties properties = new Properties();
+    Map<String, String> values = new TreeMap<>();
+    settings(file).forEach(one -> values.put(one.key(), one.value()));
+    return values;
+  }
+
+  /** The same with their places, by key. Of two settings with one key the later counts. */
+  public static List<Setting> settings(Path file) {
+    Map<String, Setting> settings = new TreeMap<>();
     try {
-      String text = text(FileContent.of(file, FileKind.SETTINGS));
-      properties.load(new StringReader(text.replaceAll("\\p{Zs}", " ")));
+      List<String> lines =
+          text(FileContent.of(file, FileKind.SETTINGS)).replaceAll("\\p{Zs}", " ").lines().toList();
+      int next = 0;
+      while (next < lines.size()) {
+        int first = next++;
+        if (!COMMENT_LINE.matcher(lines.get(first)).lookingAt()) {
+          while (next < lines.size() && continued(lines.get(next - 1))) {
+            next++;
+          }
+          parse(first + 1, String.join("\n", lines.subList(first, next)))
+              .forEach(one -> settings.put(one.key(), one));
+        }
+      }
     } catch (IOException e) {
       throw FileContent.unreadable(file, e);
     } catch (IllegalArgumentException e) {
       throw new FileException(
           "%s contains a malformed \\uxxxx escape: write \\\\ for a backslash".formatted(file), e);
     }
-    Map<String, String> settings = new TreeMap<>();
-    properties.forEach(
-        (key, value) ->
-            settings.put(
-                PastedText.trim(key.toString()),
-                PastedText.trim(value.toString()).replaceFirst("^([\"'])(.*)\\1$", "$2")));
+    return List.copyOf(settings.values());
+  }
+
+  private static boolean continued(String line) {
+    int end = line.length();
+    while (end > 0 && line.charAt(end - 1) == '\\') {
+      end--;
+    }
+    return (line.length() - end) % 2 == 1;
+  }
+
+  private static List<Setting> parse(int line, String written) throws IOException {
+    Properties properties = new Properties();
+    properties.load(new StringReader(written));
+    List<Setting> settings = new ArrayList<>();
+    for (String key : properties.stringPropertyNames()) {
+      String value = PastedText.trim(properties.getProperty(key));
+      settings.add(
+          new Setting(
+              line,
+              PastedText.trim(key),
+              value.replaceFirst("^([\"'])(.*)\\1$", "$2"),
+              written,
+              QUOTED.matcher(value).matches()));
+    }
     return settings;
   }
 

@@ -68,7 +68,7 @@ public final class SettingsWriter {
 
   private static String edited(String text, String key, String value) {
     String name = escaped(key, " =:#!");
-    String line = name + "=" + escaped(value, "");
+    String line = name + "=" + escaped(value, "#");
     Matcher old =
         Pattern.compile("(?m)^[ \\t]*" + Pattern.quote(name) + "[ \\t=:].*").matcher(text);
     return old.find()
