@@ -3,8 +3,10 @@
   <statusListener class="ch.qos.logback.core.status.NopStatusListener"/>
   <appender name="STDERR" class="ch.qos.logback.core.ConsoleAppender">
     <target>System.err</target>
-    <encoder>
-      <pattern>%d{HH:mm:ss} %-5level %logger{0}: %msg%n</pattern>
+    <encoder class="ch.qos.logback.core.encoder.LayoutWrappingEncoder">
+      <layout class="dev.kafkarecovery.cli.LogWithoutSecrets">
+        <pattern>%d{HH:mm:ss} %-5level %logger{0}: %msg%n</pattern>
+      </layout>
     </encoder>
   </appender>
   <root level="${kafka.recovery.log.level:-OFF}">

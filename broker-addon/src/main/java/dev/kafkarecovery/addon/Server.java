@@ -130,11 +130,7 @@ final class Server {
     } catch (IOException e) {
       throw new AddOnException("it cannot listen on %s: %s".formatted(listener.address(), e));
     } catch (KafkaException e) {
-      Throwable cause = e;
-      while (cause.getCause() != null) {
-        cause = cause.getCause();
-      }
-      throw new AddOnException("ssl.* or sasl.* cannot be used: " + cause.getMessage());
+      throw new AddOnException("ssl.* or sasl.* cannot be used: " + settings.explain(e));
     } catch (IllegalArgumentException e) {
       // The message quotes the value, in which there may be a password.
       throw new AddOnException("sasl.jaas.config is missing or malformed");

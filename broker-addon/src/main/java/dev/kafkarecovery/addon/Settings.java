@@ -3,7 +3,10 @@ package dev.kafkarecovery.addon;
 import dev.kafkarecovery.files.FileContent;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.FileKind;
+import dev.kafkarecovery.kafka.SecretValues;
+import dev.kafkarecovery.kafka.SettingNames;
 import dev.kafkarecovery.kafka.rpc.RpcCodes;
+import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.ByteBuffer;
@@ -15,11 +18,11 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Pattern;
+import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 import org.apache.kafka.common.config.ConfigDef.Importance;
 import org.apache.kafka.common.config.ConfigDef.Range;
-import org.apache.kafka.common.config.ConfigException;
 import org.apache.kafka.common.config.internals.BrokerSecurityConfigs;
 
 /** The settings file. Names are Kafka's own; those that Kafka lacks begin with {@code addon.}. */
@@ -45,11 +48,15 @@ final class Settings {
 
   private static final String ANYBODY = "*";
 
+  private static final ConfigDef DEFINITION = definition();
+  private static final SettingNames NAMES = new SettingNames(DEFINITION.names());
+
   private final AbstractConfig config;
+  private final SecretValues secrets;
   private final Map<String, String> scramPasswords = new HashMap<>();
   private final List<Listener> listeners;
 
-  Settings(Properties properties) {
+  private static ConfigDef definition() {
     ConfigDef definition = new ConfigDef(BrokerSecurityConfigs.CONFIG_DEF);
     define(definition, JOURNAL, ConfigDef.Type.STRING, "");
     defineLimit(definition, SLOW_CLIENT, ConfigDef.Type.LONG, 10_000L, Range.atLeast(100));
@@ -76,29 +83,43 @@ final class Settings {
         ConfigDef.Type.SHORT,
         RpcCodes.DESCRIBE_LOG_RECOVERY);
     define(definition, ELECT_KEY, ConfigDef.Type.SHORT, RpcCodes.ELECT_LEADERS);
+    return definition;
+  }
+
+  Settings(Properties properties) {
+    secrets = new SecretValues(properties, NAMES);
     for (String name : properties.stringPropertyNames()) {
       if (name.startsWith(SCRAM_PASSWORD)) {
         scramPasswords.put(name.substring(SCRAM_PASSWORD.length()), properties.getProperty(name));
-      } else if (name.startsWith(OWN) && !definition.names().contains(name)) {
+      } else if (name.startsWith(OWN) && !DEFINITION.names().contains(name)) {
         // A slip in the name of a right must not go unnoticed.
-        throw new AddOnException("there is no setting " + name + "; see docs/addon.md");
+        throw new AddOnException(
+            "there is no setting " + withoutPassword(name) + "; see docs/addon.md");
+      } else if (name.startsWith(OWN) && properties.getProperty(name).matches("(.*\\s)?#.*")) {
+        BrokerLog.say(
+            "the # in " + name + " is part of the value: put comments on their own lines");
       }
     }
     try {
-      config = new AbstractConfig(definition, properties, /* doLog= */ false);
+      config = new AbstractConfig(DEFINITION, properties, /* doLog= */ false);
       Map<String, String> protocols = Listener.protocols(config.getList(Listener.PROTOCOL_MAP));
       listeners =
           config.getList(Listener.SETTING).stream()
               .map(text -> Listener.parse(text, protocols))
               .toList();
-    } catch (ConfigException | IllegalArgumentException e) {
-      throw new AddOnException("settings: " + e.getMessage());
+    } catch (KafkaException | IllegalArgumentException e) {
+      throw new AddOnException("settings: " + secrets.explain(e));
     }
     if (listeners.isEmpty()
         || listeners.stream().map(Listener::name).distinct().count() < listeners.size()) {
       throw new AddOnException("listeners must name at least one listener, and each only once");
     }
     listeners.forEach(this::checkAccess);
+  }
+
+  /** Where the equals sign is missing, the password is part of the name. */
+  private static String withoutPassword(String name) {
+    return name.replaceFirst("(?s)(scram|pass).+", "$1...");
   }
 
   private void checkAccess(Listener listener) {
@@ -155,6 +176,10 @@ final class Settings {
                   .decode(ByteBuffer.wrap(bytes))
                   .toString()
                   .replaceFirst("^\ufeff", "")));
+      Optional<String> joined = NAMES.joinedLines(properties);
+      if (joined.isPresent()) {
+        throw new AddOnException("in %s, %s".formatted(file, joined.get()));
+      }
       return properties;
     } catch (FileException e) {
       throw new AddOnException(String.valueOf(e.getMessage()));
@@ -166,6 +191,11 @@ final class Settings {
   /** What Kafka's classes read: {@code ssl.*}, {@code sasl.*}, {@code listener.name.*}. */
   AbstractConfig kafka() {
     return config;
+  }
+
+  /** Why Kafka refused these settings, without their values. */
+  String explain(KafkaException failure) {
+    return secrets.explain(failure);
   }
 
   List<Listener> listeners() {
@@ -215,6 +245,9 @@ final class Settings {
     String file = config.getString(CLIENT_CONFIG);
     if (file.isEmpty()) {
       throw new AddOnException("this add-on has no " + CLIENT_CONFIG + " to elect with");
+    }
+    if (!new File(file).canRead()) {
+      throw new AddOnException(CLIENT_CONFIG + " must name a readable file");
     }
     return properties(file);
   }

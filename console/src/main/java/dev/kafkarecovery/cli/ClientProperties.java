@@ -4,6 +4,7 @@ import dev.kafkarecovery.files.FileContent;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.FileKind;
 import dev.kafkarecovery.kafka.ConfigProviders;
+import dev.kafkarecovery.kafka.SettingNames;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;
@@ -39,6 +40,12 @@ final class ClientProperties {
     } catch (IOException impossible) {
       throw new UsageException("%s: %s cannot be read".formatted(option, file), impossible);
     }
+    SettingNames.CLIENT
+        .joinedLines(properties)
+        .ifPresent(
+            mistake -> {
+              throw new UsageException("%s: in %s, %s".formatted(option, file, mistake));
+            });
     allow("url", properties);
     allow("file", properties);
     return properties;

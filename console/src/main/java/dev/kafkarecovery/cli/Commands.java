@@ -122,7 +122,10 @@ public final class Commands {
           .registerConverter(String.class, Commands::word)
           .setParameterExceptionHandler(
               (mistake, given) -> {
-                say(environment, explained(mistake, config) + " (--help shows the options)");
+                say(
+                    environment,
+                    Sanitizer.withoutCredentials(explained(mistake, config))
+                        + " (--help shows the options)");
                 return ExitStatus.USAGE;
               })
           .setExecutionExceptionHandler(

@@ -117,12 +117,15 @@ final class ConnectionOptions {
     if (bootstrapServer == null) {
       throw new UsageException("--bootstrap-server is required: host:port of one or more brokers");
     }
+    if (bootstrapServer.contains("@")) {
+      throw new UsageException(
+          "--bootstrap-server must be host:port, without a login: put that in --command-config");
+    }
     for (String address : bootstrapServer.split(",", -1)) {
       Matcher matcher = ADDRESS.matcher(address.strip());
       if (!matcher.matches()) {
         throw new UsageException(
-            "--bootstrap-server must be host:port, separated by commas, not '%s'"
-                .formatted(address.strip()));
+            "--bootstrap-server must be host:port, separated by commas, such as b1:9092,b2:9092");
       }
       int port = Integer.parseInt(matcher.group(1));
       if (port < 1 || port > 65_535) {

@@ -1,6 +1,8 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.kafka.ConfigProviders;
+import java.io.File;
+import java.security.Security;
 import java.util.List;
 import java.util.Locale;
 import java.util.Properties;
@@ -28,7 +30,7 @@ final class TrustStore {
   /**
    * Does it, before anything speaks TLS.
    *
-   * @throws UsageException for a store of the type PEM, which the JVM cannot read by itself
+   * @throws UsageException for a store that the JVM cannot read, such as one of the type PEM
    */
   static void hand(Properties given) {
     Properties resolved = ConfigProviders.resolve(given);
@@ -38,19 +40,30 @@ final class TrustStore {
 
   private static void hand(List<Pair> store, Properties given) {
     Pair location = store.get(0);
-    String file = given.getProperty(location.kafka(), "");
+    String file = given.getProperty(location.kafka(), "").strip();
     if (file.isBlank() || System.getProperty(location.jvm()) != null) {
       return;
     }
+    // Checked here, since the JVM's own errors quote these values.
+    Pair type = store.get(2);
+    String format = given.getProperty(type.kafka(), "").strip().toUpperCase(Locale.ROOT);
+    if (format.equals("PEM")) {
+      throw new UsageException(
+          ("--command-config: %s=PEM cannot be used for JMX and metrics pages:"
+                  + " convert it to a PKCS12 store, or set the JVM property %s")
+              .formatted(type.kafka(), location.jvm()));
+    }
+    if (!format.isEmpty() && !Security.getAlgorithms("KeyStore").contains(format)) {
+      throw new UsageException(
+          "--command-config: %s must be PKCS12 or JKS".formatted(type.kafka()));
+    }
+    if (store.equals(KEYS) && !file.equals("NONE") && !new File(file).canRead()) {
+      throw new UsageException(
+          "--command-config: %s must name a readable file".formatted(location.kafka()));
+    }
     for (Pair pair : store) {
-      String value = given.getProperty(pair.kafka(), "");
-      if (pair.kafka().endsWith(".type") && value.toUpperCase(Locale.ROOT).equals("PEM")) {
-        throw new UsageException(
-            ("--command-config: %s=PEM cannot be used for JMX and metrics pages:"
-                    + " convert it to a PKCS12 store, or set the JVM property %s")
-                .formatted(pair.kafka(), location.jvm()));
-      }
-      if (!value.isBlank()) {
+      String value = given.getProperty(pair.kafka(), "").strip();
+      if (!value.isEmpty()) {
         System.setProperty(pair.jvm(), value);
       }
     }

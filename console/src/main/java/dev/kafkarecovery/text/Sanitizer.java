@@ -1,11 +1,17 @@
 package dev.kafkarecovery.text;
 
+import java.util.regex.Pattern;
+
 /**
  * Makes strings from brokers, files and people safe to print: whatever a terminal would obey or
  * hide is written out as {@code \}{@code u001b}. Kafka forbids most of it in topic names, but log
  * directories, error messages, hosts and notes are free text.
  */
 public final class Sanitizer {
+  private static final Pattern LOGIN =
+      Pattern.compile("(?<=://)\\S*@|(?<![^\\s'=])(?![^\\s':]*://)[^\\s':=]*:\\S*@");
+  private static final Pattern QUERY = Pattern.compile("(://[^\\s?]*\\?)[^\\s']*");
+
   private Sanitizer() {}
 
   /** The text on one line with nothing in it that moves the cursor, reorders or hides text. */
@@ -52,6 +58,11 @@ public final class Sanitizer {
    */
   public static String printable(String text, boolean onlyAscii) {
     return onlyAscii ? ascii(text) : clean(text);
+  }
+
+  /** The text without the logins and queries of the addresses in it. */
+  public static String withoutCredentials(String text) {
+    return QUERY.matcher(LOGIN.matcher(text).replaceAll("***@")).replaceAll("$1***");
   }
 
   private static String escape(int point) {

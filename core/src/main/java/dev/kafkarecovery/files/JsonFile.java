@@ -101,7 +101,8 @@ final class JsonFile {
           at == null || at.getLineNr() < 1
               ? ""
               : ", line %d, column %d".formatted(at.getLineNr(), at.getColumnNr());
-      throw new FileException("%s%s: %s".formatted(file, place, JsonMistake.describe(e)), e);
+      // Without the cause, which quotes the file: it may be a file of passwords, named by mistake.
+      throw new FileException("%s%s: %s".formatted(file, place, JsonMistake.describe(e)));
     } catch (IOException e) {
       throw FileContent.unreadable(file, e);
     }

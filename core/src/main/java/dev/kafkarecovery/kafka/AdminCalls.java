@@ -71,7 +71,7 @@ final class AdminCalls implements AutoCloseable {
         throw new ClusterException(
             ClusterException.Kind.CONNECTION,
             "cannot create an admin client; --verbose shows the cause",
-            e);
+            settings.secrets().hide(e));
       }
     }
     return admin;

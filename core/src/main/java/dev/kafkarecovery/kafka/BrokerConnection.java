@@ -79,7 +79,7 @@ final class BrokerConnection implements AutoCloseable {
       return new BrokerConnection(settings, node, metrics);
     } catch (KafkaException e) {
       metrics.close();
-      throw new BrokerException(Reason.FAILED, "cannot connect: " + e.getMessage());
+      throw new BrokerException(Reason.FAILED, "cannot connect: " + settings.secrets().explain(e));
     }
   }
 
@@ -198,7 +198,7 @@ final class BrokerConnection implements AutoCloseable {
                 client, node, Time.SYSTEM, Math.min(SLICE_MS, deadline.remainingMs()));
       } while (!ready && !deadline.passed() && !Thread.currentThread().isInterrupted());
     } catch (AuthenticationException e) {
-      throw failed(Reason.NOT_AUTHORIZED, LoginFault.clause(e) + hint());
+      throw failed(Reason.NOT_AUTHORIZED, LoginFault.clause(e, settings.secrets()) + hint());
     } catch (IOException e) {
       throw notConnected();
     } catch (OutOfMemoryError e) {
@@ -229,7 +229,7 @@ final class BrokerConnection implements AutoCloseable {
             ("no connection to %s: nothing is listening there, or it uses another"
                     + " security protocol%s")
                 .formatted(address(), hint()))
-        : failed(Reason.NOT_AUTHORIZED, LoginFault.clause(refused) + hint());
+        : failed(Reason.NOT_AUTHORIZED, LoginFault.clause(refused, settings.secrets()) + hint());
   }
 
   /**

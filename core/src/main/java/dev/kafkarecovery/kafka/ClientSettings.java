@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
-import javax.security.auth.login.LoginException;
 import org.apache.kafka.clients.ClientDnsLookup;
 import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.HostResolver;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.config.SaslConfigs;
 import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.Utils;
 import org.apache.kafka.common.utils.internals.LogContext;
@@ -28,7 +28,10 @@ final class ClientSettings {
           AdminClientConfig.CLIENT_ID_CONFIG, "kafka-recovery-console",
           AdminClientConfig.SOCKET_CONNECTION_SETUP_TIMEOUT_MS_CONFIG, "5000");
 
+  private static final String UNUSABLE = "the client properties cannot be used: ";
+
   private final AdminClientConfig config;
+  private final SecretValues secrets;
   private final HostResolver resolver;
   private final Map<String, List<InetAddress>> lastResolved = new ConcurrentHashMap<>();
   private @Nullable List<Node> bootstrapNodes;
@@ -42,18 +45,34 @@ final class ClientSettings {
     Properties properties = new Properties();
     DEFAULTS.forEach(properties::setProperty);
     given.stringPropertyNames().forEach(key -> properties.put(key, given.getProperty(key)));
+    secrets = new SecretValues(ConfigProviders.resolve(properties), SettingNames.CLIENT);
     try {
       config = new AdminClientConfig(properties);
+      checkMechanism(config);
       // Reads key stores and the like, so that a mistake in them is found before anything is sent.
       ClientUtils.createChannelBuilder(config, Time.SYSTEM, new LogContext()).close();
-    } catch (KafkaException e) {
-      throw unusable(e);
     } catch (IllegalArgumentException | SecurityException malformed) {
       // The message quotes the value, in which there may be a password: so it stays behind.
       throw new ClusterException(
           ClusterException.Kind.CONFIGURATION,
-          "the client properties cannot be used: " + JaasFault.clause(properties, malformed));
+          UNUSABLE + JaasFault.clause(properties, malformed) + secrets.commentHint());
+    } catch (RuntimeException e) {
+      throw unusable(e, secrets);
     }
+  }
+
+  /** Kafka would find out only as it connects, and report a broker that is down. */
+  private static void checkMechanism(AdminClientConfig config) {
+    String mechanism = String.valueOf(config.getString(SaslConfigs.SASL_MECHANISM));
+    if (String.valueOf(config.getString(AdminClientConfig.SECURITY_PROTOCOL_CONFIG))
+            .regionMatches(/* ignoreCase= */ true, 0, "SASL", 0, 4)
+        && !mechanism.matches("[\\w.-]+")) {
+      throw new KafkaException("sasl.mechanism must be one name, such as SCRAM-SHA-512");
+    }
+  }
+
+  SecretValues secrets() {
+    return secrets;
   }
 
   AdminClientConfig config() {
@@ -109,27 +128,16 @@ final class ClientSettings {
     } catch (KafkaException e) {
       throw new ClusterException(
           ClusterException.Kind.CONNECTION,
-          "cannot use the bootstrap servers %s: %s".formatted(servers, e.getMessage()),
-          e);
+          "cannot use the bootstrap servers [%s]: %s"
+              .formatted(
+                  secrets.hide(String.join(", ", servers)),
+                  secrets.hide(String.valueOf(e.getMessage()))),
+          secrets.hide(e));
     }
   }
 
-  static ClusterException unusable(KafkaException e) {
-    Throwable cause = e;
-    while (cause.getCause() instanceof KafkaException deeper) {
-      cause = deeper;
-    }
-    String said = String.valueOf(cause.getMessage());
-    if (cause.getCause() instanceof LoginException) {
-      // The whole stack trace is in its message.
-      said =
-          "login failed: "
-              + said.lines().findFirst().orElse("").replaceAll("^(\\S+Exception: )+", "");
-      if (said.contains("Krb5LoginModule")) {
-        said += "; Kerberos needs the Java modules jdk.security.auth and jdk.security.jgss";
-      }
-    }
+  static ClusterException unusable(RuntimeException e, SecretValues secrets) {
     return new ClusterException(
-        ClusterException.Kind.CONFIGURATION, "the client properties cannot be used: " + said, e);
+        ClusterException.Kind.CONFIGURATION, UNUSABLE + secrets.explain(e), secrets.hide(e));
   }
 }

@@ -1,7 +1,6 @@
 package dev.kafkarecovery.kafka;
 
 import java.util.Properties;
-import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.config.AbstractConfig;
 import org.apache.kafka.common.config.ConfigDef;
 
@@ -18,12 +17,13 @@ public final class ConfigProviders {
     if (!given.containsKey(AbstractConfig.CONFIG_PROVIDERS_CONFIG)) {
       return given;
     }
+    SecretValues secrets = new SecretValues(given, SettingNames.CLIENT);
     try {
       Properties resolved = new Properties();
       resolved.putAll(new AbstractConfig(new ConfigDef(), given, /* doLog= */ false).originals());
       return resolved;
-    } catch (KafkaException e) {
-      throw ClientSettings.unusable(e);
+    } catch (RuntimeException e) {
+      throw ClientSettings.unusable(e, secrets);
     }
   }
 }

@@ -21,17 +21,17 @@ final class LoginFault {
    * A clause such as {@code authentication failed: its certificate is not signed by an authority
    * that ssl.truststore.* trusts}.
    */
-  static String clause(AuthenticationException fault) {
+  static String clause(AuthenticationException fault, SecretValues secrets) {
     return "authentication failed: "
-        + (fault instanceof SslAuthenticationException ? handshake(fault) : login(fault));
+        + (fault instanceof SslAuthenticationException ? handshake(fault) : login(fault, secrets));
   }
 
-  private static String login(AuthenticationException fault) {
+  private static String login(AuthenticationException fault, SecretValues secrets) {
     String said = String.valueOf(fault.getMessage());
     return said.startsWith(REFUSED + "invalid credentials")
         ? said.substring(REFUSED.length())
             + ": the user is unknown, or the password in sasl.jaas.config is wrong"
-        : said;
+        : secrets.hide(said) + secrets.commentHint();
   }
 
   private static String handshake(AuthenticationException fault) {

@@ -71,7 +71,7 @@ final class RawChannel implements AutoCloseable {
       channel = new RawChannel(settings, place, deadline, metrics);
     } catch (KafkaException e) {
       metrics.close();
-      throw new BrokerException(Reason.FAILED, "cannot connect: " + e.getMessage());
+      throw new BrokerException(Reason.FAILED, "cannot connect: " + settings.secrets().explain(e));
     }
     boolean ready = false;
     try {
@@ -227,7 +227,8 @@ final class RawChannel implements AutoCloseable {
       case AUTHENTICATION_FAILED ->
           failed(
               Reason.NOT_AUTHORIZED,
-              "rejected the login: %s%s".formatted(LoginFault.clause(state.exception()), hint()));
+              "rejected the login: %s%s"
+                  .formatted(LoginFault.clause(state.exception(), settings.secrets()), hint()));
       case AUTHENTICATE ->
           failed(Reason.FAILED, "closed the connection during authentication" + hint());
       case READY, EXPIRED, FAILED_SEND, LOCAL_CLOSE ->
