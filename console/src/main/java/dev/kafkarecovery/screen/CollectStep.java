@@ -275,7 +275,7 @@ final class CollectStep {
           return new SalvageRun.Outcome(
               "Saved %s in %s."
                   .formatted(
-                      Words.count(workflow.progress().replicas(), "log"), Words.path(folder)),
+                      Words.count(workflow.progress().replicas(), "log"), Words.place(folder)),
               saved ? List.of() : CollectText.problems(collected));
         });
   }

@@ -149,7 +149,7 @@ final class ProgressSourceScreen extends Screen {
     try {
       sources.save(clusterId, working.orElseThrow());
       app.close(this);
-      app.say("Saved in " + Words.path(sources.file()));
+      app.say("Saved in " + Words.place(sources.file()));
     } catch (FileException e) {
       fail("Not saved: " + e.getMessage());
     }

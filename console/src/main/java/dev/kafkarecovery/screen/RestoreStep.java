@@ -168,7 +168,7 @@ final class RestoreStep {
                 details.add(
                     "%s in %s"
                         .formatted(
-                            Words.count(one.records(), "record"), Words.path(one.directory()))));
+                            Words.count(one.records(), "record"), Words.place(one.directory()))));
     return List.of(
         run.afterwards(
             row(

@@ -125,7 +125,7 @@ public final class CollectText {
 
   public static String plan(Path directory) {
     return "Copies the records that the leaders lack to %s. The cluster and the disks are not changed. Keep these brokers stopped until then: they truncate their logs at startup."
-        .formatted(Words.path(directory));
+        .formatted(Words.place(directory));
   }
 
   /** A line for each log that is not saved yet. */

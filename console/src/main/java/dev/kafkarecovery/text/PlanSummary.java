@@ -88,7 +88,7 @@ public final class PlanSummary {
     return Optional.of(
         "Salvaged first to %s: %s on other replicas, where readable.%s"
             .formatted(
-                Words.path(directory),
+                Words.place(directory),
                 DecisionText.records(total, Math.max(0, removed - offloaded), "record"),
                 not.isEmpty() ? "" : " Cannot be salvaged: %s.".formatted(String.join(", ", not))));
   }

@@ -437,7 +437,7 @@ public record ReportText(IncidentReport report, String cluster) {
                     "To see the saved records: bin/kafka-salvage list "
                         + Words.path(Path.of(directory))));
     report.unread().forEach(what -> notes.add("Not covered by this report: " + what));
-    report.journals().forEach(journal -> notes.add("Journal: " + Words.path(Path.of(journal))));
+    report.journals().forEach(journal -> notes.add("Journal: " + Words.place(Path.of(journal))));
     return notes;
   }
 
@@ -454,6 +454,6 @@ public record ReportText(IncidentReport report, String cluster) {
   }
 
   public static String location(Path file) {
-    return "Full report: " + Words.path(file);
+    return "Full report: " + Words.place(file);
   }
 }

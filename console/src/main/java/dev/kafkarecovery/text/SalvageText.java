@@ -107,6 +107,6 @@ public final class SalvageText {
   /** Names a folder inside the chosen directory that the command does not read. */
   public static String notIncluded(Path runFolder) {
     return "NOT INCLUDED: %s contains records from another cluster."
-        .formatted(Words.path(runFolder));
+        .formatted(Words.place(runFolder));
   }
 }

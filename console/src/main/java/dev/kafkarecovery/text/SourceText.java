@@ -59,6 +59,6 @@ public final class SourceText {
 
   public static String offerToSave(Path file) {
     return "The source works and is now in use. Save it for this cluster in %s?"
-        .formatted(Words.path(file));
+        .formatted(Words.place(file));
   }
 }

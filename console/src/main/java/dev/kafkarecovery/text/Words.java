@@ -97,13 +97,29 @@ public final class Words {
 
   /** Short, and still good for a shell: {@code ~/plan.json}. */
   public static String path(Path path) {
-    // The shell takes ~ from HOME, which under sudo or in a container is not Java's user.home.
-    String home = System.getenv().getOrDefault("HOME", "");
-    boolean below =
-        home.length() > 1 && home.equals(System.getProperty("user.home")) && path.startsWith(home);
-    String text = (below ? Path.of(home).relativize(path) : path).toString();
-    return (below ? "~/" : "")
+    String text = (belowHome(path) ? home().relativize(path) : path).toString();
+    return (belowHome(path) ? "~/" : "")
         + ShellWord.quote(text.startsWith("-") ? "./" + text : text, ShellWord.SYSTEM);
+  }
+
+  /** The same for a sentence, in which letters outside ASCII stay readable. */
+  public static String place(Path path) {
+    if (path.toString().chars().allMatch(letter -> letter <= '~')) {
+      return path(path);
+    }
+    return belowHome(path) ? "~/" + home().relativize(path) : path.toString();
+  }
+
+  private static Path home() {
+    return Path.of(System.getProperty("user.home", "/"));
+  }
+
+  /** The shell takes ~ from HOME, which under sudo or in a container is not Java's user.home. */
+  private static boolean belowHome(Path path) {
+    Path home = home();
+    return home.getNameCount() > 0
+        && home.toString().equals(System.getenv("HOME"))
+        && path.startsWith(home);
   }
 
   /** One word of a shell command, quoted where the shell would split or expand it. */

@@ -74,6 +74,13 @@ class WordsTest {
   }
 
   @Test
+  void a_path_in_a_sentence_keeps_its_letters() {
+    assumeTrue(ShellWord.SYSTEM.newEncoder().canEncode('ü'));
+    assertThat(Words.place(Path.of("/srv/Rückholung"))).isEqualTo("/srv/Rückholung");
+    assertThat(Words.place(Path.of("/srv/a b"))).isEqualTo("'/srv/a b'");
+  }
+
+  @Test
   void tables_line_up_and_cannot_be_broken_by_a_cell() {
     TextTable table = new TextTable().column("TOPIC", Align.LEFT).column("END", Align.RIGHT);
     table.column("STATE", Align.LEFT).row("a-0", "1,234", "down\n");
