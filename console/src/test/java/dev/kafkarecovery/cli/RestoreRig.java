@@ -121,4 +121,12 @@ final class RestoreRig {
     rig.report();
     return rig.state(".md").replaceAll(" +", " ");
   }
+
+  /** Broker 1 leads alone. Its former replica 3 has two more records on a disk. */
+  void leaveRecordsOnDisk() {
+    holds(3, plain(0, 10, "k=first k=\u001b[2J"));
+    rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").leader(1).isr(1));
+    rig.tools.file("disk/meta.properties", "node.id=3");
+    rig.tools.file("disk/pay-0/partition.metadata", "");
+  }
 }

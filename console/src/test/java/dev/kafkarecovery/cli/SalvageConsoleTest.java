@@ -5,6 +5,7 @@ import static dev.kafkarecovery.cli.RestoreRig.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.TopicClient;
+import dev.kafkarecovery.screen.Golden;
 import dev.kafkarecovery.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,40 +23,15 @@ final class SalvageConsoleTest {
     incident = new RestoreRig(folder);
   }
 
-  /** Broker 1 leads alone. Its former replica 3 has two more records on a disk. */
-  private void leaveRecordsOnDisk() {
-    incident.holds(3, plain(0, 10, "k=first k=\u001b[2J"));
-    incident.rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").leader(1).isr(1));
-    incident.rig.tools.file("disk/meta.properties", "node.id=3");
-    incident.rig.tools.file("disk/pay-0/partition.metadata", "");
-  }
-
-  private static String settled(HeadlessConsole console) {
-    console.press();
-    console.look();
-    return console.press();
-  }
-
-  private static String select(HeadlessConsole console, String row) {
-    String screen = settled(console);
-    for (int moves = 0;
-        screen.lines().noneMatch(line -> line.contains("▶") && line.contains(row));
-        moves++) {
-      assertThat(moves).as(screen).isLessThan(10);
-      screen = console.press("down");
-    }
-    return screen;
-  }
-
   @Test
   void disk_is_collected_released_previewed_and_restored() throws Exception {
-    leaveRecordsOnDisk();
+    incident.leaveRecordsOnDisk();
     HeadlessConsole console = incident.rig.console("--log-dirs", "@disk");
-    assertThat(select(console, "1 unsaved log on broker 3")).doesNotContain("can be released");
+    assertThat(console.select("1 unsaved log on broker 3")).doesNotContain("can be released");
     assertThat(console.press("c")).containsPattern("pay-0 +3 +10 +12");
     console.press("y");
 
-    assertThat(select(console, "2 salvaged records"))
+    assertThat(console.select("2 salvaged records"))
         .contains("2 records saved: the volume can be released", "missing from 1 topic");
     assertThat(console.press("c", "enter"))
         .containsPattern("pay-0 +10 +11:04:31 +restore +k +first")
@@ -63,7 +39,7 @@ final class SalvageConsoleTest {
     assertThat(incident.restored()).isEmpty();
     console.press("restore 2", "enter");
     assertThat(incident.restored()).startsWith("first ");
-    assertThat(settled(console)).doesNotContain("salvaged records");
+    assertThat(console.settled()).doesNotContain("salvaged records");
     assertThat(incident.report()).contains("Restored: 2 records.");
   }
 
@@ -74,21 +50,21 @@ final class SalvageConsoleTest {
     incident.elect(pay().alive(1, "0:10").onDisk(2, "0:11").onDisk(3, "0:10 1:12").isr(3));
     incident.leaderGets(plain(99, 10, "resent"));
     HeadlessConsole console = incident.rig.console();
-    select(console, "2 salvaged records");
+    console.select("2 salvaged records");
 
     assertThat(console.press("c"))
         .contains("Restore 1 record", "Leave out: 1 abandoned", "Leave out: 1 possibly resent");
     console.press("^a");
     console.press("restore 2", "enter");
     assertThat(incident.restored()).isEqualTo("abandoned lost");
-    assertThat(settled(console)).containsPattern("1 salvaged record +left out");
+    assertThat(console.settled()).containsPattern("1 salvaged record +left out");
   }
 
   @Test
   void read_only_console_shows_the_records_and_writes_none() throws Exception {
     incident.lose(plain(0, 10, "a"));
     HeadlessConsole console = incident.rig.console("--read-only");
-    select(console, "1 salvaged record");
+    console.select("1 salvaged record");
 
     console.press("c");
     assertThat(console.press("restore 1", "enter")).contains("Restore 1 record");
@@ -103,7 +79,7 @@ final class SalvageConsoleTest {
           throw new TopicClient.Failure("INVALID_RECORD", /* retriable= */ false, "refused");
         });
     HeadlessConsole console = incident.rig.console();
-    select(console, "1 salvaged record");
+    console.select("1 salvaged record");
 
     console.press("c");
     assertThat(console.press("restore 1", "enter"))
@@ -113,7 +89,7 @@ final class SalvageConsoleTest {
 
   @Test
   void volume_with_a_folder_that_was_not_compared_is_kept() throws Exception {
-    leaveRecordsOnDisk();
+    incident.leaveRecordsOnDisk();
     incident.rig.tools.file("disk/pay-0." + "0".repeat(32) + "-stray/partition.metadata", "");
 
     assertThat(
@@ -123,5 +99,27 @@ final class SalvageConsoleTest {
                 .run(SalvageCommand::new, "collect", "@saved", "--log-dirs", "@disk")
                 .out())
         .contains("Broker 3: keep the volume");
+  }
+
+  @Test
+  void collect_review_is_as_it_was_looked_at() throws Exception {
+    incident.leaveRecordsOnDisk();
+    HeadlessConsole console =
+        incident.rig.console("--log-dirs", "@disk", "--salvage-dir", "/var/lib/salvage");
+    console.select("1 unsaved log");
+    console.press("c");
+    Golden.screen("collect-review", console.inWindow(100, 30) + console.inWindow(80, 24));
+  }
+
+  @Test
+  void restore_review_is_as_it_was_looked_at() throws Exception {
+    incident.holds(2, plain(0, 10, "abandoned"));
+    incident.holds(3, plain(1, 10, "k=lost k=resent"));
+    incident.elect(pay().alive(1, "0:10").onDisk(2, "0:11").onDisk(3, "0:10 1:12").isr(3));
+    incident.leaderGets(plain(99, 10, "k=resent"));
+    HeadlessConsole console = incident.rig.console();
+    console.select("2 salvaged records");
+    console.press("c");
+    Golden.screen("restore-review", console.inWindow(100, 30) + console.inWindow(80, 24));
   }
 }

@@ -11,8 +11,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.HashMap;
-import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,7 +47,7 @@ class GoldenScreensTest {
     if (scene == Scene.MAIN) {
       text.append(scene.show(FOLDER, /* ascii= */ true).text());
     }
-    check("console/src/test/resources/golden/%s.txt", scene.name(), text.toString());
+    Golden.screen(scene.name(), text.toString());
   }
 
   /** So a console without colours says the same. */
@@ -84,23 +82,8 @@ class GoldenScreensTest {
   void pictures_are_the_screens_as_they_are(String name, Scene scene, String theme)
       throws IOException {
     Canvas canvas = scene.show(FOLDER, /* ascii= */ false).canvas();
-    check(
+    Golden.check(
         "docs/images/%s.svg", name, Svg.of(canvas, ThemeFile.find(HOME.resolve("themes"), theme)));
-  }
-
-  private static void check(String place, String name, String text) throws IOException {
-    Path file = HOME.resolve(place.formatted(name.toLowerCase(Locale.ROOT).replace('_', '-')));
-    if (Boolean.getBoolean("golden.update")) {
-      Files.createDirectories(file.getParent());
-      Files.writeString(file, text);
-    }
-    List<String> before = Files.readAllLines(file);
-    List<String> now = text.lines().toList();
-    for (int i = 0; i < Math.max(before.size(), now.size()); i++) {
-      assertThat(i < now.size() ? now.get(i) : "(the end)")
-          .as("%s, line %d; -Dgolden.update=true writes it anew", file, i + 1)
-          .isEqualTo(i < before.size() ? before.get(i) : "(the end)");
-    }
   }
 
   @ParameterizedTest

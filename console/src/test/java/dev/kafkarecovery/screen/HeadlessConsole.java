@@ -1,5 +1,7 @@
 package dev.kafkarecovery.screen;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 /** Lets tests of other packages press keys in a console that its command has set up. */
 public final class HeadlessConsole {
   private final ConsoleRig rig;
@@ -26,5 +28,29 @@ public final class HeadlessConsole {
   /** Stops reading log recovery progress. */
   public void stopWatching() {
     rig.session.progress().close();
+  }
+
+  /** What a window of this size shows. */
+  public String inWindow(int width, int height) {
+    return rig.window(width, height).text();
+  }
+
+  /** Reads the cluster again; gives what is on the screen afterwards. */
+  public String settled() {
+    press();
+    look();
+    return press();
+  }
+
+  /** Moves the cursor to the row with these words. */
+  public String select(String row) {
+    String screen = settled();
+    for (int moves = 0;
+        screen.lines().noneMatch(line -> line.contains("▶") && line.contains(row));
+        moves++) {
+      assertThat(moves).as(screen).isLessThan(10);
+      screen = press("down");
+    }
+    return screen;
   }
 }
