@@ -7,8 +7,12 @@ import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.time.Ticker;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Arrays;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -21,6 +25,7 @@ final class ArchitectureTest {
 
   @ParameterizedTest
   @CsvSource({
+    "time, ''",
     "cluster, ''",
     "plan, cluster",
     "execute, cluster plan",
@@ -36,7 +41,7 @@ final class ArchitectureTest {
   })
   void packages_know_only_those_below_them(String name, String below) {
     String[] known =
-        Stream.concat(Stream.of(name), Arrays.stream(below.split(" ")))
+        Stream.concat(Stream.of(name, "time"), Arrays.stream(below.split(" ")))
             .filter(one -> !one.isEmpty())
             .map(one -> "dev.kafkarecovery." + one + "..")
             .toArray(String[]::new);
@@ -82,6 +87,24 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage(library)
+        .check(CORE);
+  }
+
+  @Test
+  void changes_wait_only_on_the_clock_of_their_cluster() {
+    noClasses()
+        .that()
+        .resideInAnyPackage("..execute..", "..workflow..")
+        .should()
+        .callMethod(System.class, "nanoTime")
+        .orShould()
+        .callMethod(Thread.class, "sleep", long.class)
+        .orShould()
+        .callMethod(TimeUnit.class, "sleep", long.class)
+        .orShould()
+        .callMethod(Deadline.class, "after", Duration.class)
+        .orShould()
+        .accessField(Ticker.class, "SYSTEM")
         .check(CORE);
   }
 }

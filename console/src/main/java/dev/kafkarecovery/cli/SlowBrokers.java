@@ -4,12 +4,13 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.Set;
 
 /** Gives brokers that are slow to connect the whole time limit, after naming them. */
 final class SlowBrokers {
-  private static final long PAUSE_MS = 500;
+  private static final Duration PAUSE = Duration.ofMillis(500);
 
   private SlowBrokers() {}
 
@@ -26,13 +27,13 @@ final class SlowBrokers {
           "No advertised broker address has answered yet: %s. Waiting up to %s ..."
               .formatted(Words.few(pending), Words.duration(timeLimit)));
     }
-    long end = System.nanoTime() + timeLimit.toNanos();
+    Deadline deadline = cluster.ticker().after(timeLimit);
     while (true) {
       ClusterSnapshot next = cluster.snapshot(targets, timeLimit);
-      if (!next.bootstrapOnly() || pending.isEmpty() || System.nanoTime() - end > 0) {
+      if (!next.bootstrapOnly() || pending.isEmpty() || deadline.passed()) {
         return next;
       }
-      Thread.sleep(PAUSE_MS);
+      cluster.ticker().sleep(PAUSE);
     }
   }
 }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cluster;
 
+import dev.kafkarecovery.time.Ticker;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -78,6 +79,11 @@ public interface Cluster extends AutoCloseable {
 
   /** The reads and changes that follow the elections. Does not block. */
   ClusterRepairs repairs();
+
+  /** The clock that times the waits for this cluster. */
+  default Ticker ticker() {
+    return Ticker.SYSTEM;
+  }
 
   /** The addresses of brokers that have owed an answer for longer than this. Does not block. */
   Set<String> notResponding(Duration time);

@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -251,7 +252,7 @@ public final class BrokerDisks {
       List<Gap> gaps,
       Duration timeLimit)
       throws InterruptedException {
-    long end = System.nanoTime() + timeLimit.toNanos();
+    Deadline end = Deadline.after(timeLimit);
     Map<Integer, Disks> stopped = new TreeMap<>();
     byBroker.forEach(
         (broker, disks) -> {
@@ -266,8 +267,8 @@ public final class BrokerDisks {
     for (Map.Entry<Integer, Disks> one : List.copyOf(stopped.entrySet())) {
       int broker = one.getKey();
       try {
-        long left = one.getValue().hangs ? 0 : Math.max(0, end - System.nanoTime());
-        one.getValue().reading.get(left, TimeUnit.NANOSECONDS);
+        long left = one.getValue().hangs ? 0 : end.remainingMs();
+        one.getValue().reading.get(left, TimeUnit.MILLISECONDS);
       } catch (TimeoutException e) {
         // What was read of it counts.
         gaps.add(gap(broker, "it is not responding"));

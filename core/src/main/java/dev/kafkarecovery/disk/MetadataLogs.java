@@ -3,6 +3,7 @@ package dev.kafkarecovery.disk;
 import dev.kafkarecovery.cluster.MetadataLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -28,7 +29,7 @@ final class MetadataLogs {
   /** Newest first. A disk that hangs delays no other. */
   synchronized List<MetadataLog> rank(List<BrokerDisk> disks, Duration timeLimit)
       throws InterruptedException {
-    long end = System.nanoTime() + timeLimit.toNanos();
+    Deadline end = Deadline.after(timeLimit);
     List<CompletableFuture<Scan>> started =
         disks.stream()
             .map(disk -> start(disk.directory().resolve(MetadataLogScan.FOLDER)))
@@ -76,10 +77,10 @@ final class MetadataLogs {
     }
   }
 
-  private static Observed<MetadataLog.Content> await(CompletableFuture<Scan> scan, long end)
+  private static Observed<MetadataLog.Content> await(CompletableFuture<Scan> scan, Deadline end)
       throws InterruptedException {
     try {
-      return scan.get(Math.max(0, end - System.nanoTime()), TimeUnit.NANOSECONDS).content();
+      return scan.get(end.remainingMs(), TimeUnit.MILLISECONDS).content();
     } catch (TimeoutException e) {
       return Observed.unknown(
           Reason.NOT_RESPONDING, "the scan did not finish within --recovery-duration-ms");

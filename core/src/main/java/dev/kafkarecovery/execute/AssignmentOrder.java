@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.OrderResult.Code;
+import dev.kafkarecovery.time.Backoff;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -18,14 +19,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 
 /**
  * The orders of replicas that were changed for elections. Puts the old ones back, right after a run
  * or long after it was killed, wherever that is safe.
  */
 public final class AssignmentOrder {
-  private static final long PAUSE_MS = 100;
+  private static final Backoff LOOKS = Backoff.every(100);
 
   private final Cluster cluster;
   private final ExecutionSettings settings;
@@ -122,19 +122,21 @@ public final class AssignmentOrder {
    */
   public List<OrderResult> restore(Set<TopicPartition> led) throws InterruptedException {
     Set<TopicPartition> sent = new HashSet<>();
-    long end = System.nanoTime() + settings.verifyTimeout().toNanos();
-    while (!changes.isEmpty() && System.nanoTime() < end) {
-      try {
-        for (List<TopicPartition> chunk : Chunks.of(changes.keySet(), settings.chunk())) {
-          sent.addAll(send(ready(chunk, led, sent)));
-        }
-      } catch (ClusterException e) {
-        // Nobody answers at the moment. The time limit says for how long to ask again.
-      }
-      if (!changes.isEmpty()) {
-        TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
-      }
-    }
+    cluster
+        .ticker()
+        .after(settings.verifyTimeout())
+        .poll(
+            LOOKS,
+            () -> {
+              try {
+                for (List<TopicPartition> chunk : Chunks.of(changes.keySet(), settings.chunk())) {
+                  sent.addAll(send(ready(chunk, led, sent)));
+                }
+              } catch (ClusterException e) {
+                // Nobody answers at the moment. The time limit says for how long to ask again.
+              }
+              return changes.isEmpty();
+            });
     return results();
   }
 

@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.time.Backoff;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -23,7 +24,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -32,7 +32,7 @@ import java.util.function.BooleanSupplier;
  * the lost ones (docs/kafka-facts.md#reassignments).
  */
 public final class EmptyReplicas {
-  private static final long PAUSE_MS = 500;
+  private static final Backoff STEPS = Backoff.every(500);
 
   private final Cluster cluster;
   private final Journal journal;
@@ -100,17 +100,19 @@ public final class EmptyReplicas {
   }
 
   private void stepUntilServed() throws InterruptedException {
-    long end = System.nanoTime() + settings.verifyTimeout().toNanos();
-    while (!open.isEmpty() && System.nanoTime() < end) {
-      try {
-        step();
-      } catch (ClusterException e) {
-        // No broker answers at the moment.
-      }
-      if (!open.isEmpty()) {
-        TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
-      }
-    }
+    cluster
+        .ticker()
+        .after(settings.verifyTimeout())
+        .poll(
+            STEPS,
+            () -> {
+              try {
+                step();
+              } catch (ClusterException e) {
+                // No broker answers at the moment.
+              }
+              return open.isEmpty();
+            });
   }
 
   /** Sends what each partition needs next, by what the cluster shows. */

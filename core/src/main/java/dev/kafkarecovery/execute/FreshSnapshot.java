@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.HashMap;
@@ -32,13 +33,13 @@ final class FreshSnapshot {
 
   private Set<TopicPartition> covered = Set.of();
   private String clusterId = "";
-  private long takenNanos;
+  private Deadline freshUntil;
 
   FreshSnapshot(Cluster cluster, Clock clock, Duration readTimeout) {
     this.cluster = cluster;
     this.clock = clock;
     this.readTimeout = readTimeout;
-    outdate();
+    freshUntil = cluster.ticker().after(Duration.ZERO);
   }
 
   /** Takes one that was read before. */
@@ -52,7 +53,7 @@ final class FreshSnapshot {
         .forEach(partition -> offline.putIfAbsent(partition.id(), partition));
     covered = partitions.keySet();
     Duration age = Duration.between(snapshot.takenAt(), clock.instant());
-    takenNanos = System.nanoTime() - (age.isNegative() ? MAX_AGE : age).toNanos();
+    freshUntil = cluster.ticker().after(age.isNegative() ? Duration.ZERO : MAX_AGE.minus(age));
   }
 
   /**
@@ -68,16 +69,16 @@ final class FreshSnapshot {
     take(cluster.snapshot(Targets.of(next), readTimeout));
     covered = next;
     // A broker that is not responding takes all the time: that must not make it too old at once.
-    takenNanos = System.nanoTime();
+    freshUntil = cluster.ticker().after(MAX_AGE);
   }
 
   boolean fresh() {
-    return System.nanoTime() - takenNanos < MAX_AGE.toNanos();
+    return !freshUntil.passed();
   }
 
   /** From now on it is too old. */
   void outdate() {
-    takenNanos = System.nanoTime() - MAX_AGE.toNanos();
+    freshUntil = cluster.ticker().after(Duration.ZERO);
   }
 
   String clusterId() {

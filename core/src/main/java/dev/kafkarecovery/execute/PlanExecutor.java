@@ -15,6 +15,8 @@ import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.time.Backoff;
+import dev.kafkarecovery.time.Ticker;
 import java.io.UncheckedIOException;
 import java.time.Clock;
 import java.util.ArrayList;
@@ -25,7 +27,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 
@@ -37,7 +38,9 @@ import java.util.stream.Collectors;
 public final class PlanExecutor {
   private static final int SAVING_ROUNDS = 5;
   private static final int ORDER_ROUNDS = 5;
-  private static final long FIRST_PAUSE_MS = 50;
+  private static final Backoff RESEND = new Backoff(400, 3_200);
+
+  private final Ticker ticker;
 
   private final Journal journal;
   private final ExecutionSettings settings;
@@ -68,6 +71,7 @@ public final class PlanExecutor {
       RecoveryPlan plan,
       ExecutionListener listener,
       BooleanSupplier stop) {
+    ticker = cluster.ticker();
     this.journal = journal;
     this.settings = settings;
     this.saver = saver;
@@ -195,7 +199,7 @@ public final class PlanExecutor {
     for (int attempt = 0; !open.isEmpty() && !stop.getAsBoolean(); attempt++) {
       boolean last = attempt >= settings.retries();
       if (attempt > 0) {
-        TimeUnit.MILLISECONDS.sleep(FIRST_PAUSE_MS << Math.min(attempt + 2, 6));
+        ticker.sleep(RESEND.after(attempt - 1));
         snapshots.outdate();
       }
       List<PlannedElection> retry = new ArrayList<>();

@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.time.Backoff;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -22,7 +23,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
@@ -36,15 +36,12 @@ final class SentElections {
   private static final Duration UNVERIFIED = Duration.ofSeconds(5);
 
   private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(2);
-  private static final long FIRST_PAUSE_MS = 50;
+  private static final Backoff VERIFICATIONS = new Backoff(50, 400);
+  private static final Backoff SAMPLES = Backoff.every(100);
   private static final int SAMPLE = 50;
 
   private record Sent(
-      PlannedElection election, PartitionState partition, ControllerAnswer answer, long nanoTime) {
-    boolean olderThan(Duration age) {
-      return System.nanoTime() - nanoTime > age.toNanos();
-    }
-  }
+      PlannedElection election, PartitionState partition, ControllerAnswer answer, long nanoTime) {}
 
   private final Cluster cluster;
   private final ExecutionSettings settings;
@@ -68,13 +65,15 @@ final class SentElections {
     for (TopicPartition id : ids) {
       PlannedElection election = Optional.ofNullable(elections.get(id)).orElseThrow();
       PartitionState partition = Optional.ofNullable(partitions.get(id)).orElseThrow();
-      open.put(id, new Sent(election, partition, NO_ANSWER, System.nanoTime()));
+      open.put(id, new Sent(election, partition, NO_ANSWER, cluster.ticker().nanoTime()));
     }
   }
 
   void answered(TopicPartition id, ControllerAnswer answer) {
     open.computeIfPresent(
-        id, (same, one) -> new Sent(one.election(), one.partition(), answer, System.nanoTime()));
+        id,
+        (same, one) ->
+            new Sent(one.election(), one.partition(), answer, cluster.ticker().nanoTime()));
   }
 
   void remove(TopicPartition id) {
@@ -98,7 +97,11 @@ final class SentElections {
 
   /** Whether one has been unverified for long. */
   boolean overdue() {
-    return open.values().stream().anyMatch(one -> one.olderThan(UNVERIFIED));
+    return open.values().stream().anyMatch(one -> olderThan(one, UNVERIFIED));
+  }
+
+  private boolean olderThan(Sent one, Duration age) {
+    return cluster.ticker().since(one.nanoTime()).compareTo(age) > 0;
   }
 
   void verifyAll() throws InterruptedException {
@@ -106,7 +109,7 @@ final class SentElections {
     for (int round = 0; !open.isEmpty(); round++) {
       verify();
       if (!open.isEmpty()) {
-        TimeUnit.MILLISECONDS.sleep(FIRST_PAUSE_MS << Math.min(round, 3));
+        cluster.ticker().sleep(VERIFICATIONS.after(round));
       }
     }
   }
@@ -123,11 +126,16 @@ final class SentElections {
     Collections.shuffle(all);
     Map<TopicPartition, Integer> sample = new HashMap<>();
     all.subList(0, SAMPLE).forEach(one -> sample.put(one.election().id(), one.election().leader()));
-    long begun = System.nanoTime();
-    while (!sample.isEmpty() && System.nanoTime() - begun < LEADER_TIMEOUT.toNanos()) {
-      TimeUnit.MILLISECONDS.sleep(2 * FIRST_PAUSE_MS);
-      sample.keySet().removeAll(cluster.served(sample, LEADER_TIMEOUT));
-    }
+    cluster.ticker().sleep(SAMPLES.after(0));
+    cluster
+        .ticker()
+        .after(LEADER_TIMEOUT)
+        .poll(
+            SAMPLES,
+            () -> {
+              sample.keySet().removeAll(cluster.served(sample, LEADER_TIMEOUT));
+              return sample.isEmpty();
+            });
   }
 
   /**
@@ -192,7 +200,7 @@ final class SentElections {
           int leader = shown.leader().orElseThrow();
           Optional<ReplicaLog> log =
               Optional.ofNullable(states.get(one.election().id())).flatMap(now -> now.log(leader));
-          if (log.isPresent() || one.olderThan(settings.verifyTimeout())) {
+          if (log.isPresent() || olderThan(one, settings.verifyTimeout())) {
             Optional<ReplicaLog> inherited =
                 log.flatMap(known -> ElectionResult.inherited(one.partition(), known));
             boolean same =
@@ -220,14 +228,14 @@ final class SentElections {
             .orElse(OptionalInt.empty());
     if (leader.isPresent() && leader.getAsInt() != one.election().leader()) {
       settle(one, ResultCode.OTHER_LEADER, leader);
-    } else if (leader.isPresent() && one.olderThan(settings.verifyTimeout())) {
+    } else if (leader.isPresent() && olderThan(one, settings.verifyTimeout())) {
       settle(one, ResultCode.NOT_SERVING, leader);
     } else if (leader.isEmpty() && one.answer().status() == Status.NOT_TAKEN) {
       // What nobody took is hardly ever done all the same.
-      if (one.olderThan(LEADER_TIMEOUT)) {
+      if (olderThan(one, LEADER_TIMEOUT)) {
         settle(one, ResultCode.NO_CONTROLLER, leader);
       }
-    } else if (one.olderThan(settings.verifyTimeout())) {
+    } else if (olderThan(one, settings.verifyTimeout())) {
       settle(one, ResultCode.NO_LEADER_YET, leader);
     }
   }

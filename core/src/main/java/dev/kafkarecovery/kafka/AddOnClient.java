@@ -17,6 +17,7 @@ import dev.kafkarecovery.kafka.rpc.RpcCodes;
 import dev.kafkarecovery.progress.RecoveryGauges;
 import dev.kafkarecovery.progress.RecoveryGauges.LogDir;
 import dev.kafkarecovery.progress.RecoverySource;
+import dev.kafkarecovery.time.Deadline;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.time.Instant;

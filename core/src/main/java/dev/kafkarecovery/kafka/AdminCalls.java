@@ -3,6 +3,7 @@ package dev.kafkarecovery.kafka;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

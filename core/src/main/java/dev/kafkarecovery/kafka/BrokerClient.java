@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterException.Kind;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Comparator;

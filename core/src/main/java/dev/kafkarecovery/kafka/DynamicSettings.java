@@ -3,6 +3,7 @@ package dev.kafkarecovery.kafka;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.execute.Chunks;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

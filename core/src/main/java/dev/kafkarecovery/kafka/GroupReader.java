@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.Chunks;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

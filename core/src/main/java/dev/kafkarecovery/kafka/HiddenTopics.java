@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

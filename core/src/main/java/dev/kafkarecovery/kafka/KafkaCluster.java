@@ -16,6 +16,7 @@ import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;

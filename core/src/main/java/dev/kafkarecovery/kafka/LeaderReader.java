@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.PartitionHealth.Service;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.Chunks;
+import dev.kafkarecovery.time.Deadline;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Iterator;

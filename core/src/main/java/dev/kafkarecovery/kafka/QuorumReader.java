@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.Quorum.Voter;
 import dev.kafkarecovery.cluster.Reassignment.Completion;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.disk.DiskHints;
 import dev.kafkarecovery.kafka.EpochSearch.Lookup;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

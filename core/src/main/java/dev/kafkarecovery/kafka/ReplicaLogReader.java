@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.Chunks;
+import dev.kafkarecovery.time.Deadline;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -13,6 +13,7 @@ import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kafka.ControllerClient.Reassignments;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
 import dev.kafkarecovery.plan.KeepDown;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;

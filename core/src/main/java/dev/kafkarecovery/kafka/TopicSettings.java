@@ -1,6 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.plan.KeepDown;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;

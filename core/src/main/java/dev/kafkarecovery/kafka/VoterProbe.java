@@ -1,6 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Quorum.Contact;
+import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

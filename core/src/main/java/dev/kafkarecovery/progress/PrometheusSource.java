@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.progress.GaugeCollector.Gauge;
+import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.HttpURLConnection;
@@ -70,7 +71,7 @@ public final class PrometheusSource implements RecoverySource {
 
   private Observed<RecoveryGauges> read(
       HttpURLConnection connection, String page, Duration timeLimit) throws IOException {
-    long end = System.nanoTime() + timeLimit.toNanos();
+    Deadline end = Deadline.after(timeLimit);
     int timeoutMs = (int) Math.max(1, timeLimit.toMillis());
     connection.setConnectTimeout(timeoutMs);
     connection.setReadTimeout(timeoutMs);
@@ -105,13 +106,13 @@ public final class PrometheusSource implements RecoverySource {
   }
 
   /** Keeps one line at a time: a page can have hundreds of megabytes. */
-  private static void readLines(InputStream body, MetricsPage metrics, long end)
+  private static void readLines(InputStream body, MetricsPage metrics, Deadline end)
       throws IOException {
     byte[] bytes = new byte[LONGEST_LINE];
     byte[] line = new byte[LONGEST_LINE];
     int length = 0;
     for (int count = body.read(bytes); count >= 0; count = body.read(bytes)) {
-      if (System.nanoTime() > end) {
+      if (end.passed()) {
         throw new SocketTimeoutException();
       }
       for (int i = 0; i < count; i++) {

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Observed.Unknown;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -105,10 +106,10 @@ public final class RecoveryWatch implements AutoCloseable {
    */
   public synchronized Map<Integer, BrokerRecovery> await(
       Predicate<BrokerRecovery> enough, Duration timeLimit) throws InterruptedException {
-    long end = System.nanoTime() + timeLimit.toNanos();
+    Deadline end = Deadline.after(timeLimit);
     while (!latest.keySet().equals(brokers.keySet())
         || !latest.values().stream().allMatch(enough)) {
-      long leftMs = (end - System.nanoTime()) / 1_000_000;
+      long leftMs = end.remainingMs();
       if (leftMs <= 0) {
         break;
       }
@@ -187,14 +188,14 @@ public final class RecoveryWatch implements AutoCloseable {
 
   /** The first answer that tells. A source has its part of the time, so that the next has some. */
   private Observed<RecoveryGauges> ask(Broker broker) throws InterruptedException {
-    long end = System.nanoTime() + deadline.toNanos();
+    Deadline end = Deadline.after(deadline);
     Observed<RecoveryGauges> answer =
         Observed.unknown(
             Reason.NOT_REQUESTED, "use --addon, --jmx or --metrics-url to see its log recovery");
     for (int i = 0; i < sources.size() && !answer.isKnown(); i++) {
-      long share = (end - System.nanoTime()) / (sources.size() - i);
+      long share = end.remainingMs() / (sources.size() - i);
       Observed<RecoveryGauges> next =
-          sources.get(i).read(broker, Duration.ofNanos(Math.max(share, 1_000_000)));
+          sources.get(i).read(broker, Duration.ofMillis(Math.max(share, 1)));
       answer = answer.isUnknown(Reason.NOT_REQUESTED) || next.isKnown() ? next : both(answer, next);
     }
     return answer;

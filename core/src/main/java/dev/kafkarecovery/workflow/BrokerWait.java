@@ -9,6 +9,7 @@ import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionListener;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;
@@ -17,7 +18,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -35,7 +35,7 @@ public record BrokerWait(
     Supplier<Map<Integer, BrokerRecovery>> recovery) {
   public static final BrokerWait NONE = new BrokerWait(Set.of(), Duration.ZERO, Map::of);
 
-  private static final long PAUSE_MS = 2_000;
+  private static final Duration PAUSE = Duration.ofSeconds(2);
 
   /** So many checks in a row must show that no broker is coming: one may be restarted. */
   private static final int HOPELESS_CHECKS = 30;
@@ -77,9 +77,9 @@ public record BrokerWait(
     listener.onStep(ExecutionListener.Step.WAITING);
     Set<TopicPartition> waiting = new TreeSet<>(partitions);
     Map<TopicPartition, Integer> hopeless = new HashMap<>();
-    long end = System.nanoTime() + limit.toNanos();
-    while (System.nanoTime() < end && !waiting.isEmpty() && !stop.getAsBoolean()) {
-      TimeUnit.MILLISECONDS.sleep(PAUSE_MS);
+    Deadline deadline = context.ticker().after(limit);
+    while (!deadline.passed() && !waiting.isEmpty() && !stop.getAsBoolean()) {
+      context.ticker().sleep(PAUSE);
       Map<Integer, BrokerRecovery> known = recovery.get();
       RecoveryPlanner planner = new RecoveryPlanner(proposal.plan().declaredLost(), known);
       Set<TopicPartition> released = new TreeSet<>();

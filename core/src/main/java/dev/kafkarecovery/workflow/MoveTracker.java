@@ -8,6 +8,9 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
 import dev.kafkarecovery.repair.ReplicaMove;
+import dev.kafkarecovery.time.Backoff;
+import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.time.Ticker;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -26,26 +29,28 @@ final class MoveTracker {
   /** The whole move gets this many times the patience that its next wave has with it. */
   private static final int FINAL_PATIENCE = 6;
 
-  private static final long SIZES_EVERY_NANOS = Duration.ofSeconds(2).toNanos();
+  private static final Duration SIZES_EVERY = Duration.ofSeconds(2);
+  private static final Backoff POLLS = new Backoff(100, 1_000);
 
   /** Polls compete with the copying, so each is followed by this many times its duration. */
   private static final int REST = 10;
 
   private static final long LONGEST_REST_MS = 5_000;
 
-  /** A number that changes as a broker copies blocked partitions, and when it last did. */
-  private record Copying(long mark, long since) {}
+  /** A number that changes as a broker copies blocked partitions, and when patience ends. */
+  private record Copying(long mark, Deadline stalled) {}
 
   private final RepairRun run;
+  private final Ticker ticker;
   private final Map<Integer, Copying> copies = new HashMap<>();
   private final BooleanSupplier stop;
   private final Duration patience;
   private final Map<TopicPartition, ReplicaMove> unsent = new HashMap<>();
   private final Map<TopicPartition, ReplicaMove> open = new LinkedHashMap<>();
-  private final Map<TopicPartition, Long> divergedSince = new HashMap<>();
+  private final Map<TopicPartition, Deadline> diverged = new HashMap<>();
   private final MoveGauge gauge;
   private Optional<ClusterHealth> last = Optional.empty();
-  private long sizesRead = System.nanoTime();
+  private Deadline sizesDue;
 
   private int done;
   private boolean blocked;
@@ -59,6 +64,8 @@ final class MoveTracker {
   MoveTracker(RepairRun run, List<ReplicaMove> moves, BooleanSupplier stop) {
     this.run = run;
     this.stop = stop;
+    ticker = run.context().ticker();
+    sizesDue = ticker.after(SIZES_EVERY);
     patience = run.context().settings().verifyTimeout();
     moves.forEach(move -> unsent.put(move.id(), move));
     gauge = new MoveGauge(moves);
@@ -89,10 +96,7 @@ final class MoveTracker {
     blocked = open.values().stream().anyMatch(move -> move.partition().belowMinIsr());
     copies.clear();
     waitWhile(
-        () ->
-            blocked
-                && copies.values().stream()
-                    .allMatch(one -> System.nanoTime() - one.since() < patience.toNanos()),
+        () -> blocked && copies.values().stream().noneMatch(one -> one.stalled().passed()),
         patience);
   }
 
@@ -128,17 +132,14 @@ final class MoveTracker {
   }
 
   private void waitWhile(BooleanSupplier wanted, Duration idleLimit) throws InterruptedException {
-    long active = System.nanoTime();
+    Deadline idle = ticker.after(idleLimit);
     // Brokers need more than a millisecond to create a replica.
     long rest = Math.min(LONGEST_REST_MS, open.size());
-    for (long pause = 100;
-        !open.isEmpty()
-            && wanted.getAsBoolean()
-            && !stop.getAsBoolean()
-            && System.nanoTime() - active < idleLimit.toNanos();
-        pause = Math.min(1_000, pause * 3 / 2)) {
-      Thread.sleep(Math.max(pause, rest));
-      long begun = System.nanoTime();
+    for (int round = 0;
+        !open.isEmpty() && wanted.getAsBoolean() && !stop.getAsBoolean() && !idle.passed();
+        round++) {
+      ticker.sleep(Duration.ofMillis(Math.max(POLLS.after(round).toMillis(), rest)));
+      long begun = ticker.nanoTime();
       long before = activity;
       try {
         poll();
@@ -146,9 +147,8 @@ final class MoveTracker {
         // Copying can take hours, and outlasts a restart of the broker that was asked.
         continue;
       }
-      rest =
-          Math.min(LONGEST_REST_MS, REST * Duration.ofNanos(System.nanoTime() - begun).toMillis());
-      active = activity == before ? active : System.nanoTime();
+      rest = Math.min(LONGEST_REST_MS, REST * ticker.since(begun).toMillis());
+      idle = activity == before ? idle : ticker.after(idleLimit);
     }
   }
 
@@ -162,10 +162,10 @@ final class MoveTracker {
     open.values().removeIf(move -> outcome(move, now).map(ended::add).isPresent());
     done += (int) ended.stream().filter(RepairResult::success).count();
     run.report(ended, List.of());
-    if (!open.isEmpty() && System.nanoTime() - sizesRead >= SIZES_EVERY_NANOS) {
+    if (!open.isEmpty() && sizesDue.passed()) {
       Map<Integer, DiskUsage> disks = run.cluster().disks(now, open.keySet(), run.limit());
-      sizesRead = System.nanoTime();
-      gauge.sizes(disks, sizesRead);
+      sizesDue = ticker.after(SIZES_EVERY);
+      gauge.sizes(disks, ticker.nanoTime());
     }
     last = Optional.of(now);
     watchBlocked(now);
@@ -181,14 +181,16 @@ final class MoveTracker {
   private Optional<RepairResult> outcome(ReplicaMove move, ClusterHealth health) {
     PartitionHealth now = health.partitions().get(move.id());
     if (betweenSteps && now != null && move.partlySent(now)) {
-      divergedSince.remove(move.id());
+      diverged.remove(move.id());
       return Optional.empty();
     }
     if (now == null || !Set.copyOf(now.target()).equals(Set.copyOf(move.to()))) {
       // The metadata lags behind the controller.
       boolean lasting =
-          System.nanoTime() - divergedSince.computeIfAbsent(move.id(), any -> System.nanoTime())
-              > patience.toNanos() * (FINAL_PATIENCE / 2);
+          diverged
+              .computeIfAbsent(
+                  move.id(), any -> ticker.after(patience.multipliedBy(FINAL_PATIENCE / 2)))
+              .passed();
       return lasting
           ? Optional.of(
               move.planned()
@@ -197,7 +199,7 @@ final class MoveTracker {
                       "the cluster does not show this assignment; somebody may have changed it: check again"))
           : Optional.empty();
     }
-    divergedSince.remove(move.id());
+    diverged.remove(move.id());
     if (now.offline()) {
       return Optional.of(
           move.planned()
@@ -240,7 +242,7 @@ final class MoveTracker {
         .entrySet()
         .removeIf(one -> !Objects.equals(marks.get(one.getKey()), one.getValue().mark()));
     marks.forEach(
-        (broker, mark) -> copies.putIfAbsent(broker, new Copying(mark, System.nanoTime())));
+        (broker, mark) -> copies.putIfAbsent(broker, new Copying(mark, ticker.after(patience))));
   }
 
   private void watchActivity(ClusterHealth health) {

@@ -15,6 +15,7 @@ import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.Salvager;
+import dev.kafkarecovery.time.Ticker;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -64,6 +65,10 @@ public final class RecoveryContext {
 
   Cluster cluster() {
     return cluster;
+  }
+
+  Ticker ticker() {
+    return cluster.ticker();
   }
 
   ExecutionSettings settings() {

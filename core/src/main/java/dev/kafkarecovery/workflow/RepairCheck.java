@@ -21,6 +21,7 @@ import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
+import dev.kafkarecovery.time.Backoff;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -29,10 +30,12 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -43,6 +46,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RepairCheck {
   private static final int NAMES_IN_JOURNAL = 100;
+  private static final Backoff COORDINATORS = Backoff.every(250);
 
   private final RecoveryContext context;
   private int saves;
@@ -59,13 +63,18 @@ public final class RepairCheck {
 
   /** Checks right after a change, giving new coordinators a moment to load their state. */
   public Findings afterChange() throws InterruptedException {
-    long end = System.nanoTime() + context.settings().readTimeout().toNanos();
-    Findings found = run();
-    while (!found.coordinators().isEmpty() && System.nanoTime() - end < 0) {
-      Thread.sleep(250);
-      found = run();
-    }
-    return found;
+    AtomicReference<Findings> found = new AtomicReference<>();
+    context
+        .ticker()
+        .after(context.settings().readTimeout())
+        .poll(
+            COORDINATORS,
+            () -> {
+              Findings now = run();
+              found.set(now);
+              return now.coordinators().isEmpty();
+            });
+    return Objects.requireNonNull(found.get());
   }
 
   /**

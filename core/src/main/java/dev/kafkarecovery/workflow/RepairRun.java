@@ -10,6 +10,8 @@ import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
 import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.time.Backoff;
+import dev.kafkarecovery.time.Deadline;
 import java.io.UncheckedIOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -24,16 +26,12 @@ import java.util.stream.Stream;
 
 /** A repair under way: its journal and its results. */
 final class RepairRun {
+  private static final Backoff READ_BACK = new Backoff(50, 1_000);
   static final String STOPPED = "stopped before it was sent: run it again";
 
   /** The steps of a repair. */
   interface Steps {
     void run(RepairRun run) throws InterruptedException;
-  }
-
-  /** A question to the cluster. */
-  interface Condition {
-    boolean holds() throws InterruptedException;
   }
 
   private final RecoveryContext context;
@@ -121,13 +119,8 @@ final class RepairRun {
   }
 
   /** Asks until the condition holds, or the time for a verification is up. */
-  void await(Condition condition) throws InterruptedException {
-    long end = System.nanoTime() + context.settings().verifyTimeout().toNanos();
-    for (long pause = 50;
-        !condition.holds() && System.nanoTime() - end < 0;
-        pause = Math.min(1_000, pause * 2)) {
-      Thread.sleep(pause);
-    }
+  void await(Deadline.Condition condition) throws InterruptedException {
+    context.ticker().after(context.settings().verifyTimeout()).poll(READ_BACK, condition);
   }
 
   /** The result of a change that was sent and not found in place. After a timeout it may yet be. */

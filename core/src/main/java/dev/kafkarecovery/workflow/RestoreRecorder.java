@@ -7,6 +7,8 @@ import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.restore.Obstacle;
 import dev.kafkarecovery.salvage.restore.PartitionRestorer;
 import dev.kafkarecovery.salvage.restore.RestoreTask;
+import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.time.Ticker;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,16 +20,20 @@ import java.util.function.Consumer;
 
 /** Journals the restore of one target partition while it runs, so that a kill loses little. */
 final class RestoreRecorder implements PartitionRestorer.Listener {
-  private static final long INTERVAL_NANOS = Duration.ofSeconds(5).toNanos();
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
 
   private final RestoreTask task;
   private final Consumer<List<IncidentEvent>> journal;
   private final RestoreProgress progress;
   private final Map<TopicPartition, List<FateRange>> unwritten = new HashMap<>();
-  private long due = System.nanoTime();
+  private Deadline due;
 
   RestoreRecorder(
-      RestoreTask task, Consumer<List<IncidentEvent>> journal, RestoreProgress progress) {
+      RestoreTask task,
+      Consumer<List<IncidentEvent>> journal,
+      RestoreProgress progress,
+      Ticker ticker) {
+    due = ticker.after(Duration.ZERO);
     this.task = task;
     this.journal = journal;
     this.progress = progress;
@@ -60,10 +66,10 @@ final class RestoreRecorder implements PartitionRestorer.Listener {
   @Override
   public void acknowledged(int records, Position last, Duration throttle) {
     progress.add(records, last, throttle);
-    if (System.nanoTime() - due >= 0) {
+    if (due.passed()) {
       journal.accept(events(task, unwritten, /* running= */ true, Optional.empty()));
       unwritten.keySet().retainAll(Set.of(last.partition()));
-      due = System.nanoTime() + INTERVAL_NANOS;
+      due = due.ticker().after(INTERVAL);
     }
   }
 

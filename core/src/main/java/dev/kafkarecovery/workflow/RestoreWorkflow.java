@@ -71,7 +71,7 @@ public final class RestoreWorkflow {
     List<RestoreTask> tasks = tasks(wanted, options, stop);
     RestoreLock.check(directories(tasks), spareLockFolder());
     Queue<PartitionReview> reviews = new ConcurrentLinkedQueue<>();
-    new RestoreWorkers(context.cluster()::topicClient, THREADS, stop)
+    new RestoreWorkers(context.cluster(), THREADS, stop)
         .run(
             tasks,
             task -> task,
@@ -216,7 +216,7 @@ public final class RestoreWorkflow {
               ? new RestoreLock.Producer(newId.getAsLong(), /* reused= */ false)
               : lock.producer(context.log().clusterId(), newId);
       new RestoreWorkers(
-              context.cluster()::topicClient,
+              context.cluster(),
               plain ? 1 : THREADS,
               () -> stop.getAsBoolean() || (plain && !progress.obstacles().isEmpty()))
           .run(
@@ -233,7 +233,8 @@ public final class RestoreWorkflow {
       RestoreLock.Producer producer,
       Consumer<List<IncidentEvent>> journal,
       RestoreProgress progress) {
-    RestoreRecorder recorder = new RestoreRecorder(review.task(), journal, progress);
+    RestoreRecorder recorder =
+        new RestoreRecorder(review.task(), journal, progress, context.ticker());
     Optional<Obstacle> obstacle = Optional.empty();
     try {
       journal.accept(
@@ -278,7 +279,7 @@ public final class RestoreWorkflow {
 
   private <T> T ask(String failure, RetryingClient.Attempt<T> request, BooleanSupplier stop) {
     try (TopicClient client = context.cluster().topicClient()) {
-      return new RetryingClient(client, stop).call(request);
+      return new RetryingClient(client, context.ticker(), stop).call(request);
     } catch (Obstacle.Met met) {
       throw new ClusterException(
           met.obstacle().cause() == Cause.PERMISSION

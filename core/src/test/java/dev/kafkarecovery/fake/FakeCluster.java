@@ -33,7 +33,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -64,6 +63,7 @@ public final class FakeCluster implements Cluster {
   private record Change(Leadership before, long nanoTime) {}
 
   private final Clock clock;
+  private final FakeTicker ticker = new FakeTicker();
   private final FakeRepairs repairs = new FakeRepairs(this);
   private final TreeMap<TopicPartition, PartitionState> partitions = new TreeMap<>();
   private final Map<TopicPartition, Change> changes = new HashMap<>();
@@ -76,7 +76,7 @@ public final class FakeCluster implements Cluster {
   private final List<Set<TopicPartition>> elections = new ArrayList<>();
   private Dependents dependents = Dependents.NONE;
   private LogReader logs = (id, broker, offset, size) -> Observed.unknown(Reason.NO_REPLICA, "");
-  private long controllerBack = System.nanoTime();
+  private long controllerBack;
   private boolean denied;
   private Duration lag = Duration.ZERO;
   private String clusterId = ID;
@@ -115,7 +115,7 @@ public final class FakeCluster implements Cluster {
   /** Changes a partition, as the controller does, so that metadata may lag behind. */
   public synchronized void change(TopicPartition id, UnaryOperator<PartitionState> change) {
     PartitionState now = state(id);
-    changes.put(id, new Change(leadership(now), System.nanoTime()));
+    changes.put(id, new Change(leadership(now), ticker.nanoTime()));
     partitions.put(id, change.apply(now));
   }
 
@@ -190,7 +190,7 @@ public final class FakeCluster implements Cluster {
 
   /** For so long the controller takes requests and does nothing. */
   public void silenceController(Duration time) {
-    controllerBack = System.nanoTime() + time.toNanos();
+    controllerBack = ticker.nanoTime() + time.toNanos();
   }
 
   /** For so long after each change the brokers' metadata shows the leader before it. */
@@ -280,7 +280,7 @@ public final class FakeCluster implements Cluster {
       Map<TopicPartition, Leadership> leaders = new TreeMap<>();
       for (TopicPartition id : ids) {
         Change last = changes.get(id);
-        if (last != null && System.nanoTime() - last.nanoTime() < lag.toNanos()) {
+        if (last != null && ticker.nanoTime() - last.nanoTime() < lag.toNanos()) {
           leaders.put(id, last.before());
         } else if (partitions.containsKey(id)) {
           leaders.put(id, leadership(state(id)));
@@ -334,8 +334,8 @@ public final class FakeCluster implements Cluster {
   public Observed<Map<TopicPartition, Reassignment>> reassignments(
       Set<TopicPartition> ids, Duration timeLimit) throws InterruptedException {
     happen(Call.REASSIGNMENTS);
-    long silence = controllerBack - System.nanoTime();
-    TimeUnit.NANOSECONDS.sleep(Math.min(silence, timeLimit.toNanos()));
+    long silence = controllerBack - ticker.nanoTime();
+    ticker.sleep(Duration.ofNanos(Math.min(silence, timeLimit.toNanos())));
     if (silence > timeLimit.toNanos()) {
       return Observed.unknown(Reason.NOT_RESPONDING, noAnswer(timeLimit));
     }
@@ -493,7 +493,7 @@ public final class FakeCluster implements Cluster {
   private Map<TopicPartition, ControllerAnswer> control(
       Call call, Set<TopicPartition> ids, Runnable remember, Act act) throws InterruptedException {
     happen(call);
-    TimeUnit.NANOSECONDS.sleep(controllerBack - System.nanoTime());
+    ticker.sleep(Duration.ofNanos(controllerBack - ticker.nanoTime()));
     synchronized (this) {
       remember.run();
       Optional<Scripted> script =
@@ -534,6 +534,11 @@ public final class FakeCluster implements Cluster {
       int maxBytes,
       Duration timeLimit) {
     return logs.read(partition, broker, offset, maxBytes);
+  }
+
+  @Override
+  public FakeTicker ticker() {
+    return ticker;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
 import java.util.List;
@@ -14,7 +15,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Works on several partitions at once, each thread with connections of its own. */
@@ -25,14 +25,14 @@ public final class RestoreWorkers {
     Optional<Obstacle> run(RetryingClient client, T item);
   }
 
-  private final Supplier<TopicClient> clients;
+  private final Cluster cluster;
   private final int threads;
   private final BooleanSupplier stop;
   private final Map<OptionalInt, Obstacle> unreachable = new ConcurrentHashMap<>();
   private volatile boolean abandoned;
 
-  public RestoreWorkers(Supplier<TopicClient> clients, int threads, BooleanSupplier stop) {
-    this.clients = clients;
+  public RestoreWorkers(Cluster cluster, int threads, BooleanSupplier stop) {
+    this.cluster = cluster;
     this.threads = threads;
     this.stop = () -> abandoned || stop.getAsBoolean();
   }
@@ -48,8 +48,8 @@ public final class RestoreWorkers {
     Queue<T> queue = new ConcurrentLinkedQueue<>(items);
     Runnable work =
         () -> {
-          try (TopicClient topics = clients.get()) {
-            RetryingClient client = new RetryingClient(topics, stop);
+          try (TopicClient topics = cluster.topicClient()) {
+            RetryingClient client = new RetryingClient(topics, cluster.ticker(), stop);
             for (T item = queue.poll(); item != null; item = queue.poll()) {
               OptionalInt leader = task.apply(item).leader();
               Obstacle known =

@@ -4,16 +4,18 @@ import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicClient.Failure;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.time.Backoff;
+import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.time.Ticker;
 import java.time.Duration;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.apache.kafka.clients.producer.ProducerConfig;
 
 /** Repeats requests that fail for a transient reason. Gives up with an {@link Obstacle.Met}. */
 public final class RetryingClient {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
-  private static final long SLICE_MS = 100;
+  private static final Backoff RETRIES = new Backoff(50, 1_000);
+  private static final Duration SLICE = Duration.ofMillis(100);
 
   /** Requests that are safe to repeat. */
   public interface Attempt<T> {
@@ -21,10 +23,12 @@ public final class RetryingClient {
   }
 
   private final TopicClient client;
+  private final Ticker ticker;
   private final BooleanSupplier stop;
   private final Duration patience;
 
-  public RetryingClient(TopicClient client, BooleanSupplier stop) {
+  public RetryingClient(TopicClient client, Ticker ticker, BooleanSupplier stop) {
+    this.ticker = ticker;
     this.client = client;
     this.stop = stop;
     try {
@@ -41,27 +45,31 @@ public final class RetryingClient {
   }
 
   public <T> T call(Attempt<T> attempt) {
-    long deadline = System.nanoTime() + patience.toNanos();
-    for (long backoffMs = 50; ; backoffMs = Math.min(1_000, backoffMs * 2)) {
+    Deadline deadline = ticker.after(patience);
+    for (int round = 0; ; round++) {
       try {
         return attempt.with(client);
       } catch (Failure failure) {
-        if (!failure.retriable() || System.nanoTime() - deadline >= 0) {
+        if (!failure.retriable() || deadline.passed()) {
           throw new Obstacle.Met(Obstacle.of(failure));
         }
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
-      pause(Duration.ofMillis(backoffMs));
+      pause(RETRIES.after(round));
     }
   }
 
   /** Waits, unless the run is stopped. */
   void pause(Duration time) {
-    long end = System.nanoTime() + time.toNanos();
+    Deadline end = ticker.after(time);
     checkStop();
-    for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
-      LockSupport.parkNanos(Math.min(left, TimeUnit.MILLISECONDS.toNanos(SLICE_MS)));
+    while (!end.passed()) {
+      try {
+        ticker.sleep(end.atMost(SLICE).remaining());
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
       checkStop();
     }
   }

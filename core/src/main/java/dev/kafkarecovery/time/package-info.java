@@ -1,0 +1,2 @@
+/** Deadlines and polling on a clock that tests can replace. */
+package dev.kafkarecovery.time;
