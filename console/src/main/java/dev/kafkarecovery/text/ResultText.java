@@ -1,6 +1,6 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.cluster.ControllerAnswer;
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.execute.ElectionResult;
@@ -152,7 +152,7 @@ public final class ResultText {
 
   private static String cordoned(ElectionResult result) {
     int broker =
-        new ControllerAnswer(ControllerAnswer.Status.REFUSED, "", result.detail())
+        new Answer(Answer.Status.REFUSED, "", result.detail())
             .refusedBroker()
             .map(Map.Entry::getKey)
             .or(

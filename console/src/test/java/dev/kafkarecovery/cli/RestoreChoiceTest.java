@@ -11,6 +11,7 @@ import static org.apache.kafka.common.record.internal.ControlRecordType.ABORT;
 import static org.apache.kafka.common.record.internal.ControlRecordType.COMMIT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicClient;
@@ -342,7 +343,7 @@ final class RestoreChoiceTest {
     leader.script.add(
         (id, batch) -> {
           incident.leaderGets(plain(9, 10, "y=y2"));
-          throw new TopicClient.Failure("NOT_LEADER_OR_FOLLOWER", /* retriable= */ true, "moved");
+          throw new TopicClient.Failure(Answer.Status.UNKNOWN, "NOT_LEADER_OR_FOLLOWER", "moved");
         });
 
     assertThat(incident.produce().status()).isZero();

@@ -9,6 +9,7 @@ import static dev.kafkarecovery.cli.RestoreRig.transactional;
 import static org.apache.kafka.common.record.internal.ControlRecordType.ABORT;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicClient.Failure;
 import dev.kafkarecovery.fake.FakeTopics;
 import dev.kafkarecovery.salvage.restore.RestoreLock;
@@ -57,7 +58,7 @@ final class RestoreDeliveryTest {
   }
 
   private static Failure timeout() {
-    return new Failure("NETWORK_EXCEPTION", /* retriable= */ true, "no response");
+    return new Failure(Answer.Status.UNKNOWN, "NETWORK_EXCEPTION", "no response");
   }
 
   @Test
@@ -86,7 +87,7 @@ final class RestoreDeliveryTest {
   @Test
   void first_failure_stops_the_partition_and_is_named() throws Exception {
     incident.lose(plain(0, 10, "a b c"));
-    failSecondRequest(new Failure("TOPIC_AUTHORIZATION_FAILED", /* retriable= */ false, "denied"));
+    failSecondRequest(new Failure(Answer.Status.REFUSED, "TOPIC_AUTHORIZATION_FAILED", "denied"));
 
     Rig.Run run = incident.produce();
     assertThat(run.status()).isEqualTo(1);

@@ -4,6 +4,7 @@ import static dev.kafkarecovery.cli.RestoreRig.pay;
 import static dev.kafkarecovery.cli.RestoreRig.plain;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.screen.Golden;
 import dev.kafkarecovery.screen.HeadlessConsole;
@@ -76,7 +77,7 @@ final class SalvageConsoleTest {
     incident.lose(plain(0, 10, "a"));
     incident.leader.script.add(
         (id, batch) -> {
-          throw new TopicClient.Failure("INVALID_RECORD", /* retriable= */ false, "refused");
+          throw new TopicClient.Failure(Answer.Status.REFUSED, "INVALID_RECORD", "refused");
         });
     HeadlessConsole console = incident.rig.console();
     console.select("1 salvaged record");

@@ -3,8 +3,8 @@ package dev.kafkarecovery.screen;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.cluster.ControllerAnswer;
-import dev.kafkarecovery.cluster.ControllerAnswer.Status;
+import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.Answer.Status;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster.Call;
 import dev.kafkarecovery.fake.Partitions;
@@ -198,7 +198,7 @@ class KeysTest {
   void a_failure_stays_in_its_row_until_it_is_reviewed_again() {
     ConsoleRig console = show(Scene.MAIN);
     console.cluster.answer(
-        Call.ELECTION, new ControllerAnswer(Status.REFUSED, "POLICY_VIOLATION", "no"), false);
+        Call.ELECTION, new Answer(Status.REFUSED, "POLICY_VIOLATION", "no"), false);
     console.press("c", "y", "escape", "enter", "down");
     console.look();
     assertThat(console.row("▶")).contains("✖ the cluster refused it");

@@ -48,11 +48,14 @@ public interface Cluster extends AutoCloseable {
    *
    * @return an answer for each partition
    */
-  Map<TopicPartition, ControllerAnswer> assign(Map<TopicPartition, List<Integer>> replicas)
+  Map<TopicPartition, Answer> assign(Map<TopicPartition, List<Integer>> replicas)
       throws InterruptedException;
 
+  /** Cancels the reassignments in flight of these partitions; gives an answer for each. */
+  Map<TopicPartition, Answer> cancel(Set<TopicPartition> partitions) throws InterruptedException;
+
   /** Sends one unclean election of exactly these partitions; gives an answer for each. */
-  Map<TopicPartition, ControllerAnswer> electUnclean(Set<TopicPartition> partitions)
+  Map<TopicPartition, Answer> electUnclean(Set<TopicPartition> partitions)
       throws InterruptedException;
 
   /** Consumer groups and transactions of these partitions, as far as the time allows. */

@@ -5,10 +5,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/**
- * What is read and changed after the elections. The rules of {@link Cluster} apply. A change gives
- * the cluster's error, which is never a proof of what happened.
- */
+/** What is read and changed after the elections. The rules of {@link Cluster} apply. */
 public interface ClusterRepairs {
   /** Every partition, as the metadata and its leader describe it. */
   ClusterHealth health(Duration timeLimit) throws InterruptedException;
@@ -39,22 +36,17 @@ public interface ClusterRepairs {
   Map<SettingKey, Observed<Optional<String>>> settings(Set<SettingKey> keys, Duration timeLimit)
       throws InterruptedException;
 
-  /** Sets values, and deletes the keys whose value is empty. */
-  Map<SettingKey, String> configure(Map<SettingKey, Optional<String>> values, Duration timeLimit)
+  /** Sets values, and deletes the keys whose value is empty; gives an answer for each. */
+  Map<SettingKey, Answer> configure(Map<SettingKey, Optional<String>> values, Duration timeLimit)
       throws InterruptedException;
 
-  Optional<String> commit(
-      String group, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit)
+  Answer commit(String group, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit)
       throws InterruptedException;
 
   /** Writes an abort marker into one partition, once: a second one could hit a live transaction. */
-  Optional<String> abort(ClusterHealth health, OpenTransaction transaction, Duration timeLimit)
+  Answer abort(ClusterHealth health, OpenTransaction transaction, Duration timeLimit)
       throws InterruptedException;
 
   /** Has the coordinator abort a transaction in all its partitions, and fence its producer. */
-  Optional<String> fence(String transactionalId, Duration timeLimit) throws InterruptedException;
-
-  /** Cancels the reassignments of these partitions. */
-  Map<TopicPartition, String> cancel(Set<TopicPartition> partitions, Duration timeLimit)
-      throws InterruptedException;
+  Answer fence(String transactionalId, Duration timeLimit) throws InterruptedException;
 }

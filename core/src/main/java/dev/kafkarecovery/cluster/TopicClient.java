@@ -18,24 +18,22 @@ public interface TopicClient extends AutoCloseable {
   final class Failure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final String error;
-    private final boolean retriable;
+    private final transient Answer answer;
+
+    public Failure(Answer answer) {
+      super(answer.message());
+      this.answer = answer;
+    }
 
     /**
      * @param error the name of Kafka's error code
      */
-    public Failure(String error, boolean retriable, String message) {
-      super(message);
-      this.error = error;
-      this.retriable = retriable;
+    public Failure(Answer.Status status, String error, String message) {
+      this(new Answer(status, error, message));
     }
 
-    public String error() {
-      return error;
-    }
-
-    public boolean retriable() {
-      return retriable;
+    public Answer answer() {
+      return answer;
     }
   }
 

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.execute;
 
+import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.Answer.Status;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
-import dev.kafkarecovery.cluster.ControllerAnswer;
-import dev.kafkarecovery.cluster.ControllerAnswer.Status;
 import dev.kafkarecovery.cluster.Leadership;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Reassignment;
@@ -55,11 +55,11 @@ public final class AssignmentOrder {
   }
 
   /** Sets orders. They are remembered first: whatever happens then, it is looked at later. */
-  Map<TopicPartition, ControllerAnswer> set(Map<TopicPartition, OrderChange> wanted)
+  Map<TopicPartition, Answer> set(Map<TopicPartition, OrderChange> wanted)
       throws InterruptedException {
     Map<TopicPartition, OrderChange> earlier = new HashMap<>(changes);
     wanted.forEach((id, change) -> changes.merge(id, change, OrderChange::then));
-    Map<TopicPartition, ControllerAnswer> answers = requests.setOrders(wanted);
+    Map<TopicPartition, Answer> answers = requests.setOrders(wanted);
     answers.forEach(
         (id, answer) -> {
           if (answer.status() == Status.DONE) {
@@ -183,10 +183,10 @@ public final class AssignmentOrder {
   private Set<TopicPartition> send(Map<TopicPartition, OrderChange> ready)
       throws InterruptedException {
     Set<TopicPartition> sent = new HashSet<>();
-    Map<TopicPartition, ControllerAnswer> answers = requests.restoreOrders(ready);
+    Map<TopicPartition, Answer> answers = requests.restoreOrders(ready);
     ready.forEach(
         (id, change) -> {
-          ControllerAnswer answer = answers.getOrDefault(id, SentElections.NO_ANSWER);
+          Answer answer = answers.getOrDefault(id, SentElections.NO_ANSWER);
           String detail = answer.status() == Status.DONE ? "" : answer.text();
           OrderResult refused = new OrderResult(id, change.before(), Code.REFUSED, detail);
           switch (answer.status()) {

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.execute;
 
+import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.Answer.Status;
 import dev.kafkarecovery.cluster.Cluster;
-import dev.kafkarecovery.cluster.ControllerAnswer;
-import dev.kafkarecovery.cluster.ControllerAnswer.Status;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.PlannedElection;
 import java.util.ArrayList;
@@ -27,15 +27,14 @@ final class ControllerRequests {
     this.journal = journal;
   }
 
-  private interface Request<V> {
-    Map<TopicPartition, ControllerAnswer> send(Map<TopicPartition, V> part)
-        throws InterruptedException;
+  interface Request<V> {
+    Map<TopicPartition, Answer> send(Map<TopicPartition, V> part) throws InterruptedException;
   }
 
   /**
    * @param sending is told of partitions right before the cluster may elect their leaders
    */
-  Map<TopicPartition, ControllerAnswer> elect(
+  Map<TopicPartition, Answer> elect(
       Map<TopicPartition, PlannedElection> elections, Consumer<Set<TopicPartition>> sending)
       throws InterruptedException {
     return send(
@@ -52,7 +51,7 @@ final class ControllerRequests {
    *
    * @param before their assignments so far, for the journal
    */
-  Map<TopicPartition, ControllerAnswer> assign(
+  Map<TopicPartition, Answer> assign(
       Map<TopicPartition, List<Integer>> replicas, Map<TopicPartition, List<Integer>> before)
       throws InterruptedException {
     return send(
@@ -62,14 +61,20 @@ final class ControllerRequests {
         cluster::assign);
   }
 
+  /** Cancels reassignments. The journal gets the replicas that each partition returns to. */
+  Map<TopicPartition, Answer> cancel(Map<TopicPartition, List<Integer>> original)
+      throws InterruptedException {
+    return send("cancel", original, part -> cluster.cancel(part.keySet()));
+  }
+
   /** Sets the orders of these changes. */
-  Map<TopicPartition, ControllerAnswer> setOrders(Map<TopicPartition, OrderChange> changes)
+  Map<TopicPartition, Answer> setOrders(Map<TopicPartition, OrderChange> changes)
       throws InterruptedException {
     return send("order", changes, part -> cluster.assign(orders(part)));
   }
 
   /** Puts the orders of these changes back. */
-  Map<TopicPartition, ControllerAnswer> restoreOrders(Map<TopicPartition, OrderChange> changes)
+  Map<TopicPartition, Answer> restoreOrders(Map<TopicPartition, OrderChange> changes)
       throws InterruptedException {
     Map<TopicPartition, OrderChange> back = new HashMap<>();
     changes.forEach((id, change) -> back.put(id, new OrderChange(change.set(), change.restored())));
@@ -83,12 +88,12 @@ final class ControllerRequests {
     return orders;
   }
 
-  private <V> Map<TopicPartition, ControllerAnswer> send(
+  private <V> Map<TopicPartition, Answer> send(
       String name, Map<TopicPartition, V> all, Request<V> request) throws InterruptedException {
     return send(name, all, Map.of(), request);
   }
 
-  private <V> Map<TopicPartition, ControllerAnswer> send(
+  private <V> Map<TopicPartition, Answer> send(
       String name, Map<TopicPartition, V> all, Map<String, Object> fields, Request<V> request)
       throws InterruptedException {
     if (all.isEmpty()) {
@@ -97,7 +102,7 @@ final class ControllerRequests {
     Map<String, Object> line = new TreeMap<>(fields);
     line.put("partitions", byName(all));
     journal.write(name + "-sent", line);
-    Map<TopicPartition, ControllerAnswer> answers = new HashMap<>(request.send(all));
+    Map<TopicPartition, Answer> answers = new HashMap<>(request.send(all));
     Map<TopicPartition, String> errors = new HashMap<>();
     answers.forEach((id, answer) -> errors.put(id, answer.text()));
     journal.write(name + "-answered", Map.of("partitions", byName(errors)));

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.execute;
 
+import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.Answer.Status;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
-import dev.kafkarecovery.cluster.ControllerAnswer;
-import dev.kafkarecovery.cluster.ControllerAnswer.Status;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -214,7 +214,7 @@ public final class EmptyReplicas {
         : !fresh.contains(now.leader().orElse(-1));
   }
 
-  private void answered(TopicPartition id, ControllerAnswer answer) {
+  private void answered(TopicPartition id, Answer answer) {
     ResultCode code =
         switch (answer.status()) {
           case DONE, NOT_NEEDED, UNKNOWN -> ResultCode.NO_LEADER_YET;

@@ -1,10 +1,10 @@
 package dev.kafkarecovery.execute;
 
+import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.Answer.Status;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.ControllerAnswer;
-import dev.kafkarecovery.cluster.ControllerAnswer.Status;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ExecutionListener.Step;
@@ -336,11 +336,11 @@ public final class PlanExecutor {
     }
     Set<TopicPartition> earlier = sent.ids();
     listener.onStep(Step.ELECTING);
-    Map<TopicPartition, ControllerAnswer> answers =
+    Map<TopicPartition, Answer> answers =
         requests.elect(elections, ids -> sent.add(ids, elections, partitions));
     listener.onStep(Step.VERIFYING);
     for (ReadyElection one : ready) {
-      ControllerAnswer answer = answers.getOrDefault(one.id(), SentElections.NO_ANSWER);
+      Answer answer = answers.getOrDefault(one.id(), SentElections.NO_ANSWER);
       sent.answered(one.id(), answer);
       if (answer.status() == Status.REFUSED || answer.status() == Status.TOO_LARGE) {
         sent.remove(one.id());

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.execute;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.Cluster;
-import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.Leadership;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
@@ -63,7 +63,7 @@ final class Reordering {
     Map<TopicPartition, OrderChange> wanted = new HashMap<>();
     elections.forEach(one -> change(one).ifPresent(change -> wanted.put(one.id(), change)));
     List<ReadyElection> current = unchanged(elections, wanted, retry);
-    Map<TopicPartition, ControllerAnswer> answers = orders.set(wanted);
+    Map<TopicPartition, Answer> answers = orders.set(wanted);
     List<ReadyElection> ready = new ArrayList<>();
     List<ReadyElection> again = new ArrayList<>();
     for (ReadyElection one : current) {
@@ -72,7 +72,7 @@ final class Reordering {
         ready.add(one);
         continue;
       }
-      ControllerAnswer answer = answers.getOrDefault(one.id(), SentElections.NO_ANSWER);
+      Answer answer = answers.getOrDefault(one.id(), SentElections.NO_ANSWER);
       switch (answer.status()) {
         case DONE, NOT_NEEDED -> {
           ready.add(one);

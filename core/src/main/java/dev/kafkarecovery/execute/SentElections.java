@@ -1,9 +1,9 @@
 package dev.kafkarecovery.execute;
 
+import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.Answer.Status;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
-import dev.kafkarecovery.cluster.ControllerAnswer;
-import dev.kafkarecovery.cluster.ControllerAnswer.Status;
 import dev.kafkarecovery.cluster.Leadership;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -30,7 +30,7 @@ import java.util.function.Consumer;
  * answered: the designated leader has to answer as leader.
  */
 final class SentElections {
-  static final ControllerAnswer NO_ANSWER = new ControllerAnswer(Status.UNKNOWN, "NO_ANSWER", "");
+  static final Answer NO_ANSWER = Answer.lost("");
 
   /** While there is more to elect, a leader may be unverified for so long. */
   private static final Duration UNVERIFIED = Duration.ofSeconds(5);
@@ -41,7 +41,7 @@ final class SentElections {
   private static final int SAMPLE = 50;
 
   private record Sent(
-      PlannedElection election, PartitionState partition, ControllerAnswer answer, long nanoTime) {}
+      PlannedElection election, PartitionState partition, Answer answer, long nanoTime) {}
 
   private final Cluster cluster;
   private final ExecutionSettings settings;
@@ -69,7 +69,7 @@ final class SentElections {
     }
   }
 
-  void answered(TopicPartition id, ControllerAnswer answer) {
+  void answered(TopicPartition id, Answer answer) {
     open.computeIfPresent(
         id,
         (same, one) ->

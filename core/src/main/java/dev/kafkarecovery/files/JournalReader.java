@@ -26,7 +26,14 @@ public final class JournalReader {
   private static final int VERSION = 2;
   private static final Pattern PARTITION = Pattern.compile("(.+)-(\\d{1,9})");
   private static final Set<String> NO_ORDER_CHANGE =
-      Set.of("election-sent", "election-answered", "replicas-sent", "replicas-answered", HISTORY);
+      Set.of(
+          "election-sent",
+          "election-answered",
+          "replicas-sent",
+          "replicas-answered",
+          "cancel-sent",
+          "cancel-answered",
+          HISTORY);
 
   /**
    * What a journal says.

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.kafka;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -9,10 +10,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
@@ -82,8 +83,7 @@ final class AdminCalls implements AutoCloseable {
     return (int) Math.max(1, deadline.remainingMs());
   }
 
-  static <T> Observed<T> await(KafkaFuture<T> future, Deadline deadline)
-      throws InterruptedException {
+  static <T> Observed<T> await(Future<T> future, Deadline deadline) throws InterruptedException {
     try {
       // After the call's own timeout, so that partial results arrive.
       return Observed.known(future.get(deadline.remainingMs() + 500, TimeUnit.MILLISECONDS));
@@ -100,24 +100,37 @@ final class AdminCalls implements AutoCloseable {
     }
   }
 
-  /** The error of a change that needs this permission; empty if it was accepted. */
-  static Optional<String> error(KafkaFuture<Void> change, String permission, Deadline deadline)
+  /** The answer to a change that needs this permission. */
+  static Answer answer(KafkaFuture<Void> change, String permission, Deadline deadline)
       throws InterruptedException {
-    return await(change.thenApply(done -> true), deadline)
-        .why()
-        .map(
-            why ->
-                why.reason() == Observed.Reason.NOT_AUTHORIZED
-                    ? "missing " + permission
-                    : why.detail());
+    Observed<Answer> answer =
+        await(
+            change
+                .toCompletionStage()
+                .handle(
+                    (done, failure) -> failure == null ? Answer.DONE : failed(failure, permission))
+                .toCompletableFuture(),
+            deadline);
+    return answer.asOptional().orElseGet(() -> Answer.lost(answer.why().orElseThrow().detail()));
+  }
+
+  private static Answer failed(Throwable failure, String permission) {
+    Throwable cause = Errors.maybeUnwrapException(failure);
+    return ErrorCodes.ofBroker(
+        Errors.forException(cause),
+        cause instanceof AuthorizationException ? "missing " + permission : explanation(cause));
   }
 
   static String describe(Throwable failure) {
-    Errors error = Errors.forException(failure);
-    return switch (error) {
+    return ErrorCodes.ofBroker(Errors.forException(failure), explanation(failure)).text();
+  }
+
+  /** Kafka's message, for the errors whose name says too little. */
+  private static String explanation(Throwable failure) {
+    return switch (Errors.forException(failure)) {
       case UNKNOWN_SERVER_ERROR, INVALID_CONFIG, INVALID_REQUEST, POLICY_VIOLATION ->
-          error.name() + ": " + failure.getMessage();
-      default -> error.name();
+          String.valueOf(failure.getMessage());
+      default -> "";
     };
   }
 

@@ -124,7 +124,7 @@ record AssignmentRules(
       var result = results.find(PROBE + id);
       if (result != null && result.errorCode() == Errors.INVALID_REPLICA_ASSIGNMENT.code()) {
         restricted.remove(id, Restriction.POSSIBLY_UNREGISTERED);
-        ControllerClient.answer(Errors.INVALID_REPLICA_ASSIGNMENT, result.errorMessage())
+        ErrorCodes.ofController(Errors.INVALID_REPLICA_ASSIGNMENT, result.errorMessage())
             .refusedBroker()
             .ifPresent(refused -> restricted.put(id, refused.getValue()));
       }

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.kafka;
 
+import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.Answer.Status;
 import dev.kafkarecovery.cluster.ClusterException;
-import dev.kafkarecovery.cluster.ControllerAnswer;
-import dev.kafkarecovery.cluster.ControllerAnswer.Status;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Reassignment;
@@ -145,8 +145,7 @@ final class ControllerClient {
     return Observed.known(reassignments);
   }
 
-  Map<TopicPartition, ControllerAnswer> elect(Set<TopicPartition> partitions)
-      throws InterruptedException {
+  Map<TopicPartition, Answer> elect(Set<TopicPartition> partitions) throws InterruptedException {
     // Kafka reads a null list as "all partitions", so that it must never come to one.
     if (partitions.isEmpty()) {
       return Map.of();
@@ -174,27 +173,38 @@ final class ControllerClient {
         });
   }
 
-  Map<TopicPartition, ControllerAnswer> assign(Map<TopicPartition, List<Integer>> orders)
+  Map<TopicPartition, Answer> assign(Map<TopicPartition, List<Integer>> orders)
       throws InterruptedException {
-    if (orders.isEmpty()) {
+    return reassign(orders.keySet(), orders);
+  }
+
+  Map<TopicPartition, Answer> cancel(Set<TopicPartition> partitions) throws InterruptedException {
+    return reassign(partitions, Map.of());
+  }
+
+  /** A partition without replicas in the request has its reassignment cancelled. */
+  private Map<TopicPartition, Answer> reassign(
+      Set<TopicPartition> partitions, Map<TopicPartition, List<Integer>> replicas)
+      throws InterruptedException {
+    if (partitions.isEmpty()) {
       return Map.of();
     }
     Map<String, ReassignableTopic> topics = new LinkedHashMap<>();
-    orders.forEach(
-        (id, replicas) ->
+    partitions.forEach(
+        id ->
             topics
                 .computeIfAbsent(id.topic(), name -> new ReassignableTopic().setName(name))
                 .partitions()
                 .add(
                     new ReassignablePartition()
                         .setPartitionIndex(id.partition())
-                        .setReplicas(replicas)));
+                        .setReplicas(replicas.get(id))));
     AlterPartitionReassignmentsRequestData request =
         new AlterPartitionReassignmentsRequestData()
             .setTimeoutMs((int) LIMIT.toMillis())
             .setTopics(List.copyOf(topics.values()));
     return change(
-        orders.keySet(),
+        partitions,
         new AlterPartitionReassignmentsRequest.Builder(request),
         AlterPartitionReassignmentsResponse.class,
         response -> {
@@ -220,25 +230,29 @@ final class ControllerClient {
   }
 
   private static final class Answers {
-    private final ControllerAnswer whole;
-    private final Map<TopicPartition, ControllerAnswer> byPartition = new HashMap<>();
+    private final Answer whole;
+    private final Map<TopicPartition, Answer> byPartition = new HashMap<>();
 
-    Answers(ControllerAnswer whole) {
+    Answers(Answer whole) {
       this.whole = whole;
     }
 
     /** The error of the whole answer stands for partitions that it leaves out: never a success. */
     Answers(short error, @Nullable String message) {
       Errors known = Errors.forCode(error);
-      whole = answer(known == Errors.NONE ? Errors.UNKNOWN_SERVER_ERROR : known, message);
+      whole =
+          ErrorCodes.ofController(
+              known == Errors.NONE ? Errors.UNKNOWN_SERVER_ERROR : known, message);
     }
 
     void add(String topic, int partition, short error, @Nullable String message) {
-      byPartition.put(new TopicPartition(topic, partition), answer(Errors.forCode(error), message));
+      byPartition.put(
+          new TopicPartition(topic, partition),
+          ErrorCodes.ofController(Errors.forCode(error), message));
     }
   }
 
-  private <R extends AbstractResponse> Map<TopicPartition, ControllerAnswer> change(
+  private <R extends AbstractResponse> Map<TopicPartition, Answer> change(
       Collection<TopicPartition> partitions,
       AbstractRequest.Builder<?> request,
       Class<R> type,
@@ -262,8 +276,8 @@ final class ControllerClient {
                 } catch (BrokerException e) {
                   return new Answers(
                       e.reason() == Reason.UNSUPPORTED
-                          ? new ControllerAnswer(Status.REFUSED, "UNSUPPORTED_VERSION", e.clause())
-                          : new ControllerAnswer(Status.UNKNOWN, "NO_ANSWER", e.clause()));
+                          ? new Answer(Status.REFUSED, "UNSUPPORTED_VERSION", e.clause())
+                          : Answer.lost(e.clause()));
                 }
               },
               deadline);
@@ -271,26 +285,12 @@ final class ControllerClient {
       // From now on nobody takes it any more.
       Status status = taken.getAndSet(true) ? Status.UNKNOWN : Status.NOT_TAKEN;
       String detail = String.valueOf(e.getMessage());
-      answers = new Answers(new ControllerAnswer(status, "NO_ANSWER", detail));
+      answers = new Answers(new Answer(status, "NO_ANSWER", detail));
     }
-    Map<TopicPartition, ControllerAnswer> all = new HashMap<>();
+    Map<TopicPartition, Answer> all = new HashMap<>();
     for (TopicPartition id : partitions) {
       all.put(id, answers.byPartition.getOrDefault(id, answers.whole));
     }
     return all;
-  }
-
-  static ControllerAnswer answer(Errors error, @Nullable String message) {
-    Status status =
-        switch (error) {
-          case NONE -> Status.DONE;
-          case ELECTION_NOT_NEEDED -> Status.NOT_NEEDED;
-          case NOT_CONTROLLER, THROTTLING_QUOTA_EXCEEDED, BROKER_NOT_AVAILABLE -> Status.NOT_TAKEN;
-          case POLICY_VIOLATION -> Status.TOO_LARGE;
-          // Whoever stopped waiting may have gone on with it.
-          case REQUEST_TIMED_OUT, UNKNOWN_SERVER_ERROR, NETWORK_EXCEPTION -> Status.UNKNOWN;
-          default -> Status.REFUSED;
-        };
-    return new ControllerAnswer(status, error.name(), Optional.ofNullable(message).orElse(""));
   }
 }

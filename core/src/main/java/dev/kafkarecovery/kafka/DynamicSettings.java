@@ -1,5 +1,6 @@
 package dev.kafkarecovery.kafka;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.execute.Chunks;
@@ -18,6 +19,7 @@ import org.apache.kafka.clients.admin.AlterConfigsOptions;
 import org.apache.kafka.clients.admin.Config;
 import org.apache.kafka.clients.admin.ConfigEntry;
 import org.apache.kafka.clients.admin.DescribeConfigsOptions;
+import org.apache.kafka.common.KafkaFuture;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.protocol.Errors;
 
@@ -38,13 +40,16 @@ record DynamicSettings(AdminCalls calls, Duration timeLimit) {
                   new DescribeConfigsOptions().timeoutMs(AdminCalls.millis(deadline)))
               .values();
       for (SettingKey key : chunk) {
-        Observed<Config> config =
-            AdminCalls.await(Objects.requireNonNull(configs.get(resource(key))), deadline);
+        KafkaFuture<Config> read = Objects.requireNonNull(configs.get(resource(key)));
+        Observed<Config> config = AdminCalls.await(read, deadline);
         boolean deleted =
-            config
-                .why()
-                .filter(why -> why.detail().equals(Errors.UNKNOWN_TOPIC_OR_PARTITION.name()))
-                .isPresent();
+            read.toCompletionStage()
+                .handle(
+                    (known, failure) ->
+                        failure != null
+                            && Errors.forException(failure) == Errors.UNKNOWN_TOPIC_OR_PARTITION)
+                .toCompletableFuture()
+                .getNow(false);
         if (config.isUnknown(Observed.Reason.NOT_AUTHORIZED)) {
           config =
               Observed.unknown(
@@ -72,9 +77,9 @@ record DynamicSettings(AdminCalls calls, Duration timeLimit) {
         : Observed.known(Optional.of(entry.value()));
   }
 
-  Map<SettingKey, String> write(Map<SettingKey, Optional<String>> values)
+  Map<SettingKey, Answer> write(Map<SettingKey, Optional<String>> values)
       throws InterruptedException {
-    Map<SettingKey, String> errors = new HashMap<>();
+    Map<SettingKey, Answer> results = new HashMap<>();
     for (var chunk : Chunks.of(values.entrySet(), PER_CALL)) {
       Map<ConfigResource, Collection<AlterConfigOp>> operations = new HashMap<>();
       for (var one : chunk) {
@@ -96,14 +101,15 @@ record DynamicSettings(AdminCalls calls, Duration timeLimit) {
               .values();
       for (var one : chunk) {
         SettingKey key = one.getKey();
-        AdminCalls.error(
+        results.put(
+            key,
+            AdminCalls.answer(
                 Objects.requireNonNull(answers.get(resource(key))),
                 permission("ALTER_CONFIGS", key),
-                deadline)
-            .ifPresent(error -> errors.put(key, error));
+                deadline));
       }
     }
-    return errors;
+    return results;
   }
 
   private static String permission(String operation, SettingKey key) {

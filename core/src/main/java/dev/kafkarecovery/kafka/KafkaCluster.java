@@ -1,10 +1,10 @@
 package dev.kafkarecovery.kafka;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Leadership;
 import dev.kafkarecovery.cluster.LogChunk;
@@ -197,18 +197,23 @@ public final class KafkaCluster implements Cluster {
   }
 
   @Override
-  public Map<TopicPartition, ControllerAnswer> assign(Map<TopicPartition, List<Integer>> orders)
+  public Map<TopicPartition, Answer> assign(Map<TopicPartition, List<Integer>> orders)
       throws InterruptedException {
-    Map<TopicPartition, ControllerAnswer> answers = controller.assign(orders);
-    if (answers.values().stream()
-        .anyMatch(answer -> answer.status() == ControllerAnswer.Status.REFUSED)) {
+    Map<TopicPartition, Answer> answers = controller.assign(orders);
+    if (answers.values().stream().anyMatch(answer -> answer.status() == Answer.Status.REFUSED)) {
       snapshots.forgetRules();
     }
     return answers;
   }
 
   @Override
-  public Map<TopicPartition, ControllerAnswer> electUnclean(Set<TopicPartition> partitions)
+  public Map<TopicPartition, Answer> cancel(Set<TopicPartition> partitions)
+      throws InterruptedException {
+    return controller.cancel(partitions);
+  }
+
+  @Override
+  public Map<TopicPartition, Answer> electUnclean(Set<TopicPartition> partitions)
       throws InterruptedException {
     return controller.elect(partitions);
   }

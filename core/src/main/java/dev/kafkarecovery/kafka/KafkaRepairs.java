@@ -1,5 +1,6 @@
 package dev.kafkarecovery.kafka;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -22,13 +23,11 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.AlterPartitionReassignmentsOptions;
 import org.apache.kafka.clients.admin.FenceProducersOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Node;
@@ -172,14 +171,13 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
   }
 
   @Override
-  public Map<SettingKey, String> configure(
+  public Map<SettingKey, Answer> configure(
       Map<SettingKey, Optional<String>> values, Duration timeLimit) throws InterruptedException {
     return new DynamicSettings(calls, timeLimit).write(values);
   }
 
   @Override
-  public Optional<String> commit(
-      String group, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit)
+  public Answer commit(String group, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
     var wanted =
@@ -189,7 +187,7 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
                     one -> AdminCalls.toKafka(one.getKey()),
                     one ->
                         new OffsetAndMetadata(one.getValue().offset(), one.getValue().metadata())));
-    return AdminCalls.error(
+    return AdminCalls.answer(
         calls
             .admin()
             .alterConsumerGroupOffsets(
@@ -202,8 +200,7 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
   }
 
   @Override
-  public Optional<String> abort(
-      ClusterHealth health, OpenTransaction transaction, Duration timeLimit)
+  public Answer abort(ClusterHealth health, OpenTransaction transaction, Duration timeLimit)
       throws InterruptedException {
     TopicPartition id = transaction.id();
     Node leader =
@@ -211,7 +208,8 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
             .nodes()
             .get(health.partition(id).map(PartitionHealth::leader).orElse(-1));
     if (leader == null) {
-      return Optional.of("no leader responds");
+      return new Answer(
+          Answer.Status.NOT_TAKEN, Errors.LEADER_NOT_AVAILABLE.name(), "no leader responds");
     }
     // The coordinator epoch is -1 until a producer's first marker.
     var marker =
@@ -242,48 +240,21 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
                         .next()),
             deadline);
     return answer
-        .why()
-        .map(why -> "no response (%s)".formatted(why.detail()))
-        .or(
-            () ->
-                answer
-                    .asOptional()
-                    .filter(error -> error != Errors.NONE)
-                    .map(
-                        error ->
-                            error == Errors.CLUSTER_AUTHORIZATION_FAILED
-                                ? "missing ALTER permission on the cluster (CLUSTER_ACTION before Kafka 3.8)"
-                                : error.name()));
+        .asOptional()
+        .map(
+            error ->
+                ErrorCodes.ofBroker(
+                    error,
+                    error == Errors.CLUSTER_AUTHORIZATION_FAILED
+                        ? "missing ALTER permission on the cluster (CLUSTER_ACTION before Kafka 3.8)"
+                        : ""))
+        .orElseGet(() -> Answer.lost(answer.why().orElseThrow().detail()));
   }
 
   @Override
-  public Map<TopicPartition, String> cancel(Set<TopicPartition> partitions, Duration timeLimit)
-      throws InterruptedException {
+  public Answer fence(String transactionalId, Duration timeLimit) throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
-    var answers =
-        calls
-            .admin()
-            .alterPartitionReassignments(
-                partitions.stream()
-                    .collect(Collectors.toMap(AdminCalls::toKafka, any -> Optional.empty())),
-                new AlterPartitionReassignmentsOptions().timeoutMs(AdminCalls.millis(deadline)))
-            .values();
-    Map<TopicPartition, String> errors = new HashMap<>();
-    for (TopicPartition id : partitions) {
-      AdminCalls.error(
-              Objects.requireNonNull(answers.get(AdminCalls.toKafka(id))),
-              "ALTER permission on the cluster",
-              deadline)
-          .ifPresent(error -> errors.put(id, error));
-    }
-    return errors;
-  }
-
-  @Override
-  public Optional<String> fence(String transactionalId, Duration timeLimit)
-      throws InterruptedException {
-    Deadline deadline = Deadline.after(timeLimit);
-    return AdminCalls.error(
+    return AdminCalls.answer(
         calls
             .admin()
             .fenceProducers(

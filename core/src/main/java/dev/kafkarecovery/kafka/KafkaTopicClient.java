@@ -1,5 +1,6 @@
 package dev.kafkarecovery.kafka;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
@@ -29,7 +30,6 @@ import org.apache.kafka.common.Node;
 import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.acl.AclOperation;
 import org.apache.kafka.common.config.ConfigResource;
-import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.DescribeProducersRequestData;
@@ -202,13 +202,13 @@ final class KafkaTopicClient implements TopicClient {
     Route route = routes.get(partition);
     if (route == null) {
       throw new Failure(
-          Errors.LEADER_NOT_AVAILABLE.name(), /* retriable= */ true, "it has no leader");
+          Answer.Status.NOT_TAKEN, Errors.LEADER_NOT_AVAILABLE.name(), "it has no leader");
     }
     if (!topicIds
         .computeIfAbsent(partition.topic(), name -> route.topicId())
         .equals(route.topicId())) {
       throw new Failure(
-          Errors.INCONSISTENT_TOPIC_ID.name(), /* retriable= */ false, "its topic was recreated");
+          Answer.Status.REFUSED, Errors.INCONSISTENT_TOPIC_ID.name(), "its topic was recreated");
     }
     return route;
   }
@@ -299,8 +299,8 @@ final class KafkaTopicClient implements TopicClient {
                 .flatMap(answer -> answer));
     if (chunk.startOffset() > offset) {
       throw new Failure(
+          Answer.Status.NOT_TAKEN,
           Errors.OFFSET_MOVED_TO_TIERED_STORAGE.name(),
-          /* retriable= */ true,
           "tiered storage did not return offset " + offset);
     }
     return new Fetched(chunk.batches(), data.logStartOffset(), data.highWatermark());
@@ -347,8 +347,8 @@ final class KafkaTopicClient implements TopicClient {
     check(response.data().errorCode(), null);
     if (response.throttleTimeMs() > 0 && response.data().responses().isEmpty()) {
       throw new Failure(
+          Answer.Status.NOT_TAKEN,
           Errors.THROTTLING_QUOTA_EXCEEDED.name(),
-          /* retriable= */ true,
           "the consumer_byte_rate quota is too low to read offset " + offset);
     }
     return only(only(response.data().responses()).partitions());
@@ -458,8 +458,10 @@ final class KafkaTopicClient implements TopicClient {
       return brokers.askAny(broker -> broker.send(request, type, deadline), deadline);
     } catch (ClusterException e) {
       throw new Failure(
+          e.kind() == ClusterException.Kind.CONNECTION
+              ? Answer.Status.UNKNOWN
+              : Answer.Status.REFUSED,
           Errors.NETWORK_EXCEPTION.name(),
-          e.kind() == ClusterException.Kind.CONNECTION,
           String.valueOf(e.getMessage()));
     }
   }
@@ -471,8 +473,10 @@ final class KafkaTopicClient implements TopicClient {
     routes.clear();
     Observed.Unknown<T> why = answer.why().orElseThrow();
     throw new Failure(
+        why.reason() == Reason.NOT_AUTHORIZED || why.reason() == Reason.UNSUPPORTED
+            ? Answer.Status.REFUSED
+            : Answer.Status.UNKNOWN,
         Errors.NETWORK_EXCEPTION.name(),
-        why.reason() != Reason.NOT_AUTHORIZED && why.reason() != Reason.UNSUPPORTED,
         "broker %d: %s"
             .formatted(route.leader().id(), why.detail().isEmpty() ? why.reason() : why.detail()));
   }
@@ -482,19 +486,19 @@ final class KafkaTopicClient implements TopicClient {
     if (error != Errors.NONE) {
       routes.clear();
       throw new Failure(
-          error.name(),
-          error.exception() instanceof RetriableException,
-          "the broker returned "
-              + error.name()
-              + (message == null || message.isEmpty() ? "" : " (%s)".formatted(message)));
+          ErrorCodes.ofBroker(
+              error,
+              "the broker returned "
+                  + error.name()
+                  + (message == null || message.isEmpty() ? "" : " (%s)".formatted(message))));
     }
   }
 
   private static <T> T only(Collection<T> answers) {
     if (answers.isEmpty()) {
       throw new Failure(
+          Answer.Status.UNKNOWN,
           Errors.UNKNOWN_SERVER_ERROR.name(),
-          /* retriable= */ true,
           "it is missing from the broker's response");
     }
     return answers.iterator().next();

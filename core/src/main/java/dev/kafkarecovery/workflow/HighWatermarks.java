@@ -1,7 +1,6 @@
 package dev.kafkarecovery.workflow;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -129,12 +128,13 @@ public final class HighWatermarks {
       throws InterruptedException {
     List<Swapping> ready = showing(from);
     Map<TopicPartition, String> errors = new HashMap<>();
-    run.reassign(
+    run.reassignments()
+        .assign(
             ready.stream().collect(Collectors.toMap(Swapping::id, to)),
             ready.stream().collect(Collectors.toMap(Swapping::id, from)))
         .forEach(
             (id, answer) -> {
-              if (answer.status() == ControllerAnswer.Status.REFUSED) {
+              if (!answer.taken()) {
                 errors.put(id, answer.text());
               }
             });

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.workflow;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -70,15 +70,14 @@ final class MoveSender {
         .forEach(move -> run.remember(move.planned().as(Status.UNVERIFIED, "")));
     run.report(cancelEarlier(ready), List.of());
 
-    Map<TopicPartition, ControllerAnswer> answers =
+    Map<TopicPartition, Answer> answers =
         new HashMap<>(assign(ready, move -> move.firstStep().orElse(move.to()), now));
     List<ReplicaMove> whole = new ArrayList<>();
     for (ReplicaMove move : ready) {
-      ControllerAnswer answer = Objects.requireNonNull(answers.get(move.id()));
-      if (taken(answer)) {
+      Answer answer = Objects.requireNonNull(answers.get(move.id()));
+      if (answer.taken()) {
         move.firstStep().ifPresent(step -> partlySent.add(move));
-      } else if (move.firstStep().isPresent()
-          && answer.status() == ControllerAnswer.Status.REFUSED) {
+      } else if (move.firstStep().isPresent() && answer.status() == Answer.Status.REFUSED) {
         // A first step names a lost broker, which may be unregistered or cordoned.
         whole.add(move);
       }
@@ -130,32 +129,26 @@ final class MoveSender {
     return run.assignments(moves.stream().map(ReplicaMove::id).toList());
   }
 
-  private Map<TopicPartition, ControllerAnswer> assign(
+  private Map<TopicPartition, Answer> assign(
       List<ReplicaMove> moves, Function<ReplicaMove, List<Integer>> replicas, ClusterHealth now)
       throws InterruptedException {
-    return run.reassign(
-        moves.stream().collect(Collectors.toMap(ReplicaMove::id, replicas)),
-        moves.stream()
-            .collect(
-                Collectors.toMap(
-                    ReplicaMove::id, move -> now.partition(move.id()).orElseThrow().target())));
-  }
-
-  private static boolean taken(ControllerAnswer answer) {
-    return switch (answer.status()) {
-      case DONE, NOT_NEEDED, UNKNOWN -> true;
-      case REFUSED, NOT_TAKEN, TOO_LARGE -> false;
-    };
+    return run.reassignments()
+        .assign(
+            moves.stream().collect(Collectors.toMap(ReplicaMove::id, replicas)),
+            moves.stream()
+                .collect(
+                    Collectors.toMap(
+                        ReplicaMove::id, move -> now.partition(move.id()).orElseThrow().target())));
   }
 
   /** Reports the moves that the controller did not take, and gives the others. */
   private List<ReplicaMove> withoutRefused(
-      List<ReplicaMove> sent, Map<TopicPartition, ControllerAnswer> answers, ClusterHealth now) {
+      List<ReplicaMove> sent, Map<TopicPartition, Answer> answers, ClusterHealth now) {
     List<ReplicaMove> inFlight = new ArrayList<>();
     List<RepairResult> refused = new ArrayList<>();
     for (ReplicaMove move : sent) {
-      ControllerAnswer answer = Objects.requireNonNull(answers.get(move.id()));
-      if (taken(answer)) {
+      Answer answer = Objects.requireNonNull(answers.get(move.id()));
+      if (answer.taken()) {
         inFlight.add(move);
       } else {
         String advice =
@@ -181,26 +174,44 @@ final class MoveSender {
   }
 
   /**
-   * Removes the moves whose earlier reassignment could not be cancelled, and gives their results.
+   * Cancels earlier reassignments and reads that back. Removes the moves for which it was not seen,
+   * and gives their results.
    */
   private List<RepairResult> cancelEarlier(List<ReplicaMove> ready) throws InterruptedException {
-    Set<TopicPartition> ids =
-        ready.stream()
-            .filter(ReplicaMove::cancelsFirst)
-            .map(ReplicaMove::id)
-            .collect(Collectors.toSet());
-    Map<TopicPartition, String> errors =
-        ids.isEmpty() ? Map.of() : run.cluster().cancel(ids, run.limit());
-    List<RepairResult> refused = new ArrayList<>();
-    ready.stream()
-        .filter(move -> errors.containsKey(move.id()))
-        .forEach(
-            move ->
-                refused.add(
-                    RepairRun.notInPlace(
-                        move.planned(), Optional.ofNullable(errors.get(move.id())))));
-    ready.removeIf(move -> errors.containsKey(move.id()));
-    return refused;
+    List<ReplicaMove> open =
+        new ArrayList<>(ready.stream().filter(ReplicaMove::cancelsFirst).toList());
+    if (open.isEmpty()) {
+      return List.of();
+    }
+    Map<TopicPartition, Answer> answers =
+        run.reassignments()
+            .cancel(open.stream().collect(Collectors.toMap(ReplicaMove::id, ReplicaMove::from)));
+    Function<ReplicaMove, Answer> answer = move -> Objects.requireNonNull(answers.get(move.id()));
+    run.await(
+        () -> {
+          ClusterHealth now = read(open);
+          open.removeIf(move -> cancelled(move, now));
+          return open.stream().map(answer).noneMatch(Answer::taken);
+        });
+    ready.removeAll(open);
+    return open.stream()
+        .map(
+            move -> {
+              RepairResult result = RepairRun.notInPlace(move.planned(), answer.apply(move));
+              return result.as(
+                  result.status(), "the cancellation of its earlier move: " + result.detail());
+            })
+        .toList();
+  }
+
+  private static boolean cancelled(ReplicaMove move, ClusterHealth now) {
+    return now.reassignmentsKnown()
+        && now.partition(move.id())
+            .filter(
+                one ->
+                    !one.reassignment().inFlight()
+                        && Set.copyOf(one.replicas()).equals(Set.copyOf(move.from())))
+            .isPresent();
   }
 
   /** A first step from an earlier run may complete during the review. */

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.workflow;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -20,6 +21,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /** Rewinds consumer groups to the offset where the histories diverge. */
 public final class OffsetsWorkflow implements Repair {
@@ -154,13 +156,13 @@ public final class OffsetsWorkflow implements Repair {
                 () -> byGroup.computeIfAbsent(same.group(), any -> new ArrayList<>()).add(same));
       }
     }
-    Map<Rewind, Optional<String>> sent = new LinkedHashMap<>();
+    Map<Rewind, Answer> sent = new LinkedHashMap<>();
     for (var group : byGroup.entrySet()) {
       if (stop.getAsBoolean()) {
         break;
       }
       run.sending(group.getValue().stream().map(Rewind::planned).toList(), List.of());
-      Optional<String> error =
+      Answer answer =
           run.cluster()
               .commit(
                   group.getKey(),
@@ -171,38 +173,61 @@ public final class OffsetsWorkflow implements Repair {
                               one ->
                                   new GroupCommit(
                                       one.to(), OptionalInt.empty(), one.commit().metadata()))),
-                  run.limit())
-              .map(
-                  text ->
-                      text.equals("UNKNOWN_MEMBER_ID")
-                          ? "the group is active: stop all its consumers"
-                          : text);
-      group.getValue().forEach(one -> sent.put(one, error));
+                  run.limit());
+      group.getValue().forEach(one -> sent.put(one, answer));
     }
-    Map<String, Map<TopicPartition, GroupCommit>> after = new HashMap<>();
-    run.cluster()
-        .groups(now.health(), run.limit())
-        .groups()
-        .forEach(group -> after.put(group.name(), group.commits()));
+    Map<Rewind, Long> seen = new HashMap<>();
+    run.await(
+        () -> {
+          Map<String, Map<TopicPartition, GroupCommit>> after = new HashMap<>();
+          run.cluster()
+              .groups(now.health(), run.limit())
+              .groups()
+              .forEach(group -> after.put(group.name(), group.commits()));
+          sent.keySet()
+              .forEach(
+                  one ->
+                      Optional.ofNullable(after.getOrDefault(one.group(), Map.of()).get(one.id()))
+                          .ifPresent(commit -> seen.put(one, commit.offset())));
+          // A commit whose reply was lost may still be on its way.
+          return sent.entrySet().stream()
+              .noneMatch(
+                  one ->
+                      one.getValue().status() == Answer.Status.UNKNOWN
+                          && seen.getOrDefault(one.getKey(), -1L) != one.getKey().to());
+        });
     List<RepairResult> results = new ArrayList<>();
     List<RepairEvent> closed = new ArrayList<>();
     sent.forEach(
-        (one, error) -> {
-          GroupCommit commit = after.getOrDefault(one.group(), Map.of()).get(one.id());
-          if (commit != null && commit.offset() == one.to()) {
-            results.add(one.planned().done());
+        (one, answer) -> {
+          RepairResult result = result(one, answer, seen.get(one));
+          results.add(result);
+          if (result.success()) {
             closed.add(new RepairEvent.CommitClosed(one.group(), one.id(), Optional.empty()));
-          } else if (commit != null && error.isEmpty()) {
-            results.add(
-                one.planned()
-                    .as(
-                        RepairResult.Status.UNVERIFIED,
-                        "a consumer has committed offset %d since: stop it, and check again"
-                            .formatted(commit.offset())));
-          } else {
-            results.add(RepairRun.notInPlace(one.planned(), error));
           }
         });
     run.report(results, closed);
+  }
+
+  /**
+   * @param offset what the group has committed now; null if that could not be read
+   */
+  private static RepairResult result(Rewind one, Answer answer, @Nullable Long offset) {
+    if (offset != null && offset == one.to()) {
+      return one.planned().done();
+    }
+    if (offset != null && answer.status() == Answer.Status.DONE) {
+      return one.planned()
+          .as(
+              RepairResult.Status.UNVERIFIED,
+              "a consumer has committed offset %d since: stop it, and check again"
+                  .formatted(offset));
+    }
+    return answer.error().equals("UNKNOWN_MEMBER_ID")
+        ? one.planned()
+            .as(
+                RepairResult.Status.FAILED,
+                "the group is active: stop all its consumers, then run it again")
+        : RepairRun.notInPlace(one.planned(), answer);
   }
 }

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.workflow;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterRepairs;
-import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.Reassignments;
 import dev.kafkarecovery.repair.RepairEvent;
@@ -19,7 +19,6 @@ import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -86,12 +85,8 @@ final class RepairRun {
         .assignments(ids.stream().map(TopicPartition::topic).collect(Collectors.toSet()), limit());
   }
 
-  /** Sends new assignments, and journals them with the ones before. */
-  Map<TopicPartition, ControllerAnswer> reassign(
-      Map<TopicPartition, List<Integer>> replicas, Map<TopicPartition, List<Integer>> before)
-      throws InterruptedException {
-    return Reassignments.send(
-        context.cluster(), change.journal(), context.settings(), replicas, before);
+  Reassignments reassignments() {
+    return new Reassignments(context.cluster(), change.journal(), context.settings());
   }
 
   /** Takes a result without journalling it. */
@@ -123,14 +118,13 @@ final class RepairRun {
     context.ticker().after(context.settings().verifyTimeout()).poll(READ_BACK, condition);
   }
 
-  /** The result of a change that was sent and not found in place. After a timeout it may yet be. */
-  static RepairResult notInPlace(RepairResult change, Optional<String> error) {
-    boolean refused =
-        error
-            .filter(text -> !text.contains("TIMED_OUT") && !text.startsWith("no response"))
-            .isPresent();
+  /**
+   * The result of a change that was sent and not found in place. It may yet be, if it was taken.
+   */
+  static RepairResult notInPlace(RepairResult change, Answer answer) {
     return change.as(
-        refused ? Status.FAILED : Status.UNVERIFIED,
-        error.orElse("accepted, but not visible yet") + "; check, then run it again");
+        answer.taken() ? Status.UNVERIFIED : Status.FAILED,
+        (answer.status() == Answer.Status.DONE ? "accepted, but not visible yet" : answer.text())
+            + "; check, then run it again");
   }
 }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.workflow;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
@@ -19,9 +20,11 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -261,7 +264,8 @@ final class TemporarySettings {
       Map<SettingKey, Optional<String>> values,
       Map<SettingKey, RepairResult> changes)
       throws InterruptedException {
-    Map<SettingKey, String> errors = run.cluster().configure(values, run.limit());
+    Map<SettingKey, Answer> answers = run.cluster().configure(values, run.limit());
+    Function<SettingKey, Answer> answer = key -> Objects.requireNonNull(answers.get(key));
     Set<SettingKey> open = new HashSet<>(values.keySet());
     run.await(
         () -> {
@@ -272,7 +276,7 @@ final class TemporarySettings {
                       .asOptional()
                       .filter(now -> now.equals(values.get(key)))
                       .isPresent());
-          return errors.keySet().containsAll(open);
+          return open.stream().map(answer).noneMatch(Answer::taken);
         });
     Map<SettingKey, RepairResult> results = new LinkedHashMap<>();
     changes.forEach(
@@ -280,7 +284,7 @@ final class TemporarySettings {
             results.put(
                 key,
                 open.contains(key)
-                    ? RepairRun.notInPlace(change, Optional.ofNullable(errors.get(key)))
+                    ? RepairRun.notInPlace(change, answer.apply(key))
                     : change.done()));
     return results;
   }

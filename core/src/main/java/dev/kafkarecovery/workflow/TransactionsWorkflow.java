@@ -1,5 +1,6 @@
 package dev.kafkarecovery.workflow;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransactions;
@@ -143,7 +144,7 @@ public final class TransactionsWorkflow implements Repair {
       return;
     }
     run.sending(parts.stream().map(BlockingTransaction::planned).toList(), List.of());
-    Optional<String> error =
+    Answer answer =
         first.needsFencing()
             ? run.cluster().fence(first.name(), run.limit())
             : run.cluster().abort(health, first.open(), run.limit());
@@ -152,14 +153,14 @@ public final class TransactionsWorkflow implements Repair {
         () -> {
           OpenTransactions after = run.cluster().transactions(health, ids, run.limit());
           open.removeIf(one -> ended(one, after));
-          return open.isEmpty() || error.isPresent();
+          return open.isEmpty() || !answer.taken();
         });
     run.report(
         parts.stream()
             .map(
                 one ->
                     open.contains(one)
-                        ? RepairRun.notInPlace(one.planned(), error)
+                        ? RepairRun.notInPlace(one.planned(), answer)
                         : one.planned().done())
             .toList(),
         List.of());

@@ -3,9 +3,9 @@ package dev.kafkarecovery.execute;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.ControllerAnswer;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -113,7 +113,7 @@ final class EmptyReplicasTest {
     cluster.put(partition("a", 0).dead(7).dead(8).isr(8));
     cluster.answer(
         Call.ELECTION,
-        new ControllerAnswer(ControllerAnswer.Status.UNKNOWN, "REQUEST_TIMED_OUT", ""),
+        new Answer(Answer.Status.UNKNOWN, "REQUEST_TIMED_OUT", ""),
         /* done= */ false);
 
     assertThat(create()).isEqualTo(ResultCode.NO_LEADER_YET);

@@ -4,10 +4,10 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.Answer.Status;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.ControllerAnswer;
-import dev.kafkarecovery.cluster.ControllerAnswer.Status;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Reassignment;
@@ -45,10 +45,8 @@ final class PlanExecutorTest {
   private static final Clock CLOCK =
       Clock.fixed(Instant.parse("2026-11-29T12:00:00Z"), ZoneOffset.UTC);
   private static final TopicPartition FOO = new TopicPartition("foo", 0);
-  private static final ControllerAnswer NOT_CONTROLLER =
-      new ControllerAnswer(Status.NOT_TAKEN, "NOT_CONTROLLER", "");
-  private static final ControllerAnswer NO_ANSWER =
-      new ControllerAnswer(Status.UNKNOWN, "REQUEST_TIMED_OUT", "");
+  private static final Answer NOT_CONTROLLER = new Answer(Status.NOT_TAKEN, "NOT_CONTROLLER", "");
+  private static final Answer NO_ANSWER = new Answer(Status.UNKNOWN, "REQUEST_TIMED_OUT", "");
 
   private final FakeCluster cluster = new FakeCluster(CLOCK);
   private final List<String> journal = new ArrayList<>();
@@ -269,7 +267,7 @@ final class PlanExecutorTest {
   void order_that_was_set_is_not_called_unchanged_by_metadata_that_lags_behind() {
     cluster.put(foo());
     cluster.lagMetadata(Duration.ofSeconds(10));
-    cluster.answer(Call.ELECTION, new ControllerAnswer(Status.REFUSED, "POLICY", ""), false);
+    cluster.answer(Call.ELECTION, new Answer(Status.REFUSED, "POLICY", ""), false);
     assertOrderLeft(run(plan(3)), OrderResult.Code.NOT_VERIFIED);
   }
 
@@ -384,7 +382,7 @@ final class PlanExecutorTest {
     cluster.lead(FOO, OptionalInt.of(1));
     cluster.lead(FOO, OptionalInt.empty());
     cluster.lagMetadata(Duration.ofMinutes(5));
-    cluster.answer(Call.ELECTION, ControllerAnswer.DONE, /* done= */ false);
+    cluster.answer(Call.ELECTION, Answer.DONE, /* done= */ false);
     assertThat(elect(2)).isEqualTo(ResultCode.NO_LEADER_YET);
   }
 
@@ -393,7 +391,7 @@ final class PlanExecutorTest {
     cluster.put(foo());
     cluster.answer(
         Call.ORDER,
-        new ControllerAnswer(
+        new Answer(
             Status.REFUSED,
             "INVALID_REPLICA_ASSIGNMENT",
             "includes broker 3, but all its log directories are cordoned."),

@@ -1,10 +1,10 @@
 package dev.kafkarecovery.fake;
 
+import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.Answer.Status;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.ControllerAnswer;
-import dev.kafkarecovery.cluster.ControllerAnswer.Status;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Leadership;
@@ -58,7 +58,7 @@ public final class FakeCluster implements Cluster {
     Observed<LogChunk> read(TopicPartition partition, int broker, long offset, int maxBytes);
   }
 
-  private record Scripted(ControllerAnswer answer, boolean done) {}
+  private record Scripted(Answer answer, boolean done) {}
 
   private record Change(Leadership before, long nanoTime) {}
 
@@ -71,7 +71,7 @@ public final class FakeCluster implements Cluster {
   private final Set<Integer> unregistered = new TreeSet<>();
   private final Map<Call, Runnable> before = new EnumMap<>(Call.class);
   private final Map<Call, Deque<Scripted>> scripted = new EnumMap<>(Call.class);
-  private final Map<TopicPartition, ControllerAnswer> refused = new HashMap<>();
+  private final Map<TopicPartition, Answer> refused = new HashMap<>();
   private final List<Map<TopicPartition, List<Integer>>> orders = new ArrayList<>();
   private final List<Set<TopicPartition>> elections = new ArrayList<>();
   private Dependents dependents = Dependents.NONE;
@@ -174,13 +174,13 @@ public final class FakeCluster implements Cluster {
    *
    * @param done whether it is carried out all the same
    */
-  public void answer(Call call, ControllerAnswer answer, boolean done) {
+  public void answer(Call call, Answer answer, boolean done) {
     scripted.computeIfAbsent(call, any -> new ArrayDeque<>()).add(new Scripted(answer, done));
   }
 
   /** Whatever is asked of the controller for this partition is refused. */
   public void refuse(TopicPartition id, String error) {
-    refused.put(id, new ControllerAnswer(Status.REFUSED, error, ""));
+    refused.put(id, new Answer(Status.REFUSED, error, ""));
   }
 
   /** Larger requests are refused as too large. */
@@ -352,7 +352,7 @@ public final class FakeCluster implements Cluster {
   }
 
   @Override
-  public Map<TopicPartition, ControllerAnswer> assign(Map<TopicPartition, List<Integer>> wanted)
+  public Map<TopicPartition, Answer> assign(Map<TopicPartition, List<Integer>> wanted)
       throws InterruptedException {
     return control(
         Call.ORDER,
@@ -365,14 +365,14 @@ public final class FakeCluster implements Cluster {
                 .replica(broker)
                 .filter(one -> one.is(Replica.Restriction.CORDONED))
                 .isPresent()) {
-              return new ControllerAnswer(
+              return new Answer(
                   Status.REFUSED,
                   "INVALID_REPLICA_ASSIGNMENT",
                   "includes broker %d, but all its log directories are cordoned."
                       .formatted(broker));
             }
             if (unregistered.contains(broker)) {
-              return new ControllerAnswer(
+              return new Answer(
                   Status.REFUSED,
                   "INVALID_REPLICA_ASSIGNMENT",
                   "The manual partition assignment includes broker %d, but no such broker is registered."
@@ -381,8 +381,13 @@ public final class FakeCluster implements Cluster {
           }
           change(id, state -> completed(movingTo(order, state)));
           repairs().assigned(state(id));
-          return ControllerAnswer.DONE;
+          return Answer.DONE;
         });
+  }
+
+  @Override
+  public Map<TopicPartition, Answer> cancel(Set<TopicPartition> ids) {
+    return ids.stream().collect(Collectors.toMap(id -> id, repairs::cancel));
   }
 
   /** From now on no assignment may name this broker. Its replicas look as before. */
@@ -435,22 +440,22 @@ public final class FakeCluster implements Cluster {
   }
 
   @Override
-  public Map<TopicPartition, ControllerAnswer> electUnclean(Set<TopicPartition> ids)
+  public Map<TopicPartition, Answer> electUnclean(Set<TopicPartition> ids)
       throws InterruptedException {
     return control(Call.ELECTION, ids, () -> elections.add(Set.copyOf(ids)), this::elect);
   }
 
-  private ControllerAnswer elect(TopicPartition id) {
+  private Answer elect(TopicPartition id) {
     PartitionState state = state(id);
     if (state.leader().isPresent()) {
-      return new ControllerAnswer(Status.NOT_NEEDED, "ELECTION_NOT_NEEDED", "");
+      return new Answer(Status.NOT_NEEDED, "ELECTION_NOT_NEEDED", "");
     }
     OptionalInt chosen = chosen(state);
     if (chosen.isEmpty()) {
-      return new ControllerAnswer(Status.REFUSED, "ELIGIBLE_LEADERS_NOT_AVAILABLE", "");
+      return new Answer(Status.REFUSED, "ELIGIBLE_LEADERS_NOT_AVAILABLE", "");
     }
     lead(id, chosen);
-    return ControllerAnswer.DONE;
+    return Answer.DONE;
   }
 
   /** As PartitionChangeBuilder in Kafka's controller chooses in an unclean election. */
@@ -487,10 +492,10 @@ public final class FakeCluster implements Cluster {
   }
 
   private interface Act {
-    ControllerAnswer on(TopicPartition id);
+    Answer on(TopicPartition id);
   }
 
-  private Map<TopicPartition, ControllerAnswer> control(
+  private Map<TopicPartition, Answer> control(
       Call call, Set<TopicPartition> ids, Runnable remember, Act act) throws InterruptedException {
     happen(call);
     ticker.sleep(Duration.ofNanos(controllerBack - ticker.nanoTime()));
@@ -498,17 +503,17 @@ public final class FakeCluster implements Cluster {
       remember.run();
       Optional<Scripted> script =
           Optional.ofNullable(scripted.getOrDefault(call, new ArrayDeque<>()).poll());
-      Map<TopicPartition, ControllerAnswer> answers = new TreeMap<>();
+      Map<TopicPartition, Answer> answers = new TreeMap<>();
       for (TopicPartition id : ids) {
-        ControllerAnswer answer;
+        Answer answer;
         if (ids.size() > largestRequest) {
-          answer = new ControllerAnswer(Status.TOO_LARGE, "POLICY_VIOLATION", "excessively large");
+          answer = new Answer(Status.TOO_LARGE, "POLICY_VIOLATION", "excessively large");
         } else if (!partitions.containsKey(id)) {
-          answer = new ControllerAnswer(Status.REFUSED, "UNKNOWN_TOPIC_OR_PARTITION", "");
+          answer = new Answer(Status.REFUSED, "UNKNOWN_TOPIC_OR_PARTITION", "");
         } else if (refused.containsKey(id)) {
           answer = refused.get(id);
         } else {
-          answer = script.isEmpty() || script.get().done() ? act.on(id) : ControllerAnswer.DONE;
+          answer = script.isEmpty() || script.get().done() ? act.on(id) : Answer.DONE;
         }
         answers.put(id, script.map(Scripted::answer).orElse(answer));
       }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.fake;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterRepairs;
@@ -68,8 +69,11 @@ public final class FakeRepairs implements ClusterRepairs {
   /** Whether reassignments complete by the next read. */
   public boolean copies;
 
-  /** The error for every change. */
-  public Optional<String> refusal = Optional.empty();
+  /** The answer to every change. */
+  public Answer answer = Answer.DONE;
+
+  /** Whether changes are made, whatever the answer. */
+  public boolean applies = true;
 
   /** Runs before each call, and after each change. */
   public Runnable step = () -> {};
@@ -343,36 +347,35 @@ public final class FakeRepairs implements ClusterRepairs {
   }
 
   @Override
-  public Map<SettingKey, String> configure(
+  public Map<SettingKey, Answer> configure(
       Map<SettingKey, Optional<String>> values, Duration timeLimit) {
-    Map<SettingKey, String> errors = new HashMap<>();
+    Map<SettingKey, Answer> answers = new HashMap<>();
     values.forEach(
         (key, value) ->
-            change(
+            answers.put(
+                key,
+                change(
                     key + "=" + value.orElse(""),
                     () ->
                         value.ifPresentOrElse(
-                            text -> settings.put(key, text), () -> settings.remove(key)))
-                .ifPresent(error -> errors.put(key, error)));
-    return errors;
+                            text -> settings.put(key, text), () -> settings.remove(key)))));
+    return answers;
   }
 
   @Override
-  public Optional<String> commit(
-      String group, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit) {
+  public Answer commit(String group, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit) {
     return change("commit " + group, () -> commits.get(group).putAll(offsets));
   }
 
   @Override
-  public Optional<String> abort(
-      ClusterHealth health, OpenTransaction transaction, Duration timeLimit) {
+  public Answer abort(ClusterHealth health, OpenTransaction transaction, Duration timeLimit) {
     return change(
         "abort " + transaction.id(),
         () -> open.removeIf(one -> one.key().equals(transaction.key())));
   }
 
   @Override
-  public Optional<String> fence(String transactionalId, Duration timeLimit) {
+  public Answer fence(String transactionalId, Duration timeLimit) {
     return change(
         "fence " + transactionalId,
         () ->
@@ -380,25 +383,25 @@ public final class FakeRepairs implements ClusterRepairs {
                 one -> one.coordinated().orElseThrow().transactionalId().equals(transactionalId)));
   }
 
-  @Override
-  public Map<TopicPartition, String> cancel(Set<TopicPartition> partitions, Duration timeLimit) {
-    Map<TopicPartition, String> errors = new HashMap<>();
-    partitions.forEach(
-        id ->
-            change(
-                    "cancel " + id,
-                    () -> cluster.change(id, state -> without(state, inFlight(state).adding())))
-                .ifPresent(error -> errors.put(id, error)));
-    return errors;
+  Answer cancel(TopicPartition id) {
+    return change(
+        "cancel " + id,
+        () -> cluster.change(id, state -> without(state, inFlight(state).adding())));
   }
 
-  private Optional<String> change(String request, Runnable effect) {
+  /** From now on every change is refused with this error. */
+  public void refuse(String error) {
+    answer = new Answer(Answer.Status.REFUSED, error, "");
+    applies = false;
+  }
+
+  private Answer change(String request, Runnable effect) {
     step.run();
     sent.add(request);
-    if (refusal.isEmpty()) {
+    if (applies) {
       effect.run();
     }
     step.run();
-    return refusal;
+    return answer;
   }
 }

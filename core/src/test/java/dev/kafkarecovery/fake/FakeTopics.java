@@ -1,5 +1,6 @@
 package dev.kafkarecovery.fake;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicClient.Failure;
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
@@ -158,7 +159,7 @@ public final class FakeTopics implements TopicClient {
   /** A produce request that reaches the broker. */
   public synchronized Appended write(TopicPartition id, ByteBuffer bytes) {
     if (bytes.remaining() > Integer.parseInt(config.get("max.message.bytes"))) {
-      throw new Failure("MESSAGE_TOO_LARGE", /* retriable= */ false, "too large");
+      throw new Failure(Answer.Status.REFUSED, "MESSAGE_TOO_LARGE", "too large");
     }
     MemoryRecords records = MemoryRecords.readableRecords(ByteBuffer.wrap(Utils.toArray(bytes)));
     MutableRecordBatch batch = records.batches().iterator().next();
@@ -176,7 +177,7 @@ public final class FakeTopics implements TopicClient {
           .orElseThrow(
               () ->
                   new Failure(
-                      "OUT_OF_ORDER_SEQUENCE_NUMBER", /* retriable= */ false, "out of order"));
+                      Answer.Status.REFUSED, "OUT_OF_ORDER_SEQUENCE_NUMBER", "out of order"));
     }
     batch.setLastOffset(logEnd(id) + batch.lastOffset());
     batch.setPartitionLeaderEpoch(leaderEpoch);

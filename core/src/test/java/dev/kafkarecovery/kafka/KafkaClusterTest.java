@@ -3,10 +3,10 @@ package dev.kafkarecovery.kafka;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.Answer.Status;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.ControllerAnswer;
-import dev.kafkarecovery.cluster.ControllerAnswer.Status;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
@@ -29,6 +29,7 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.common.Node;
@@ -56,6 +57,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.AlterPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
 import org.apache.kafka.common.requests.ElectLeadersRequest;
@@ -351,7 +353,7 @@ final class KafkaClusterTest {
                                 .setPartitionResult(List.of(result)))));
   }
 
-  private ControllerAnswer elect() throws InterruptedException {
+  private Answer elect() throws InterruptedException {
     try (KafkaCluster cluster = cluster(1)) {
       return cluster.electUnclean(Set.of(FOO)).get(FOO);
     }
@@ -363,7 +365,7 @@ final class KafkaClusterTest {
     broker(1, other);
     broker(2, electing(Errors.NONE));
     controller = 2;
-    assertThat(elect()).isEqualTo(ControllerAnswer.DONE);
+    assertThat(elect()).isEqualTo(Answer.DONE);
     assertThat(other.heard).doesNotContain(ApiKeys.ELECT_LEADERS);
   }
 
@@ -372,9 +374,9 @@ final class KafkaClusterTest {
     broker(1, electing(Errors.NONE));
     controller = 2;
     ports.put(2, FakePort.refusing());
-    assertThat(elect()).isEqualTo(ControllerAnswer.DONE);
+    assertThat(elect()).isEqualTo(Answer.DONE);
     broker(2, FakePort.SILENT);
-    assertThat(elect()).isEqualTo(ControllerAnswer.DONE);
+    assertThat(elect()).isEqualTo(Answer.DONE);
   }
 
   @Test
@@ -385,7 +387,7 @@ final class KafkaClusterTest {
     slow.pause = Duration.ofSeconds(3);
     broker(2, slow);
     controller = 2;
-    assertThat(elect()).isEqualTo(ControllerAnswer.DONE);
+    assertThat(elect()).isEqualTo(Answer.DONE);
     assertThat(other.heard).doesNotContain(ApiKeys.ELECT_LEADERS);
   }
 
@@ -411,7 +413,7 @@ final class KafkaClusterTest {
     for (Map.Entry<Errors, Status> one : expected.entrySet()) {
       ports.clear();
       broker(1, electing(one.getKey()));
-      assertThat(elect()).isEqualTo(new ControllerAnswer(one.getValue(), one.getKey().name(), ""));
+      assertThat(elect()).isEqualTo(new Answer(one.getValue(), one.getKey().name(), ""));
     }
   }
 
@@ -500,6 +502,27 @@ final class KafkaClusterTest {
       assertThat(calls.admin()).isSameAs(calls.admin());
       brokers.live(List.of(new Node(2, "127.0.0.1", ports.get(2))));
       assertThat(calls.admin().listTopics().names().get()).containsExactly("foo");
+    }
+  }
+
+  @Test
+  void cancellation_whose_answer_was_lost_is_unknown_and_not_sent_again() throws Exception {
+    List<Optional<List<Integer>>> asked = new CopyOnWriteArrayList<>();
+    broker(
+        1,
+        healthy()
+            .on(
+                ApiKeys.ALTER_PARTITION_REASSIGNMENTS,
+                AlterPartitionReassignmentsRequest.class,
+                request -> {
+                  asked.add(
+                      Optional.ofNullable(
+                          request.data().topics().get(0).partitions().get(0).replicas()));
+                  return null;
+                }));
+    try (KafkaCluster cluster = cluster(1)) {
+      assertThat(cluster.cancel(Set.of(FOO)).get(FOO).status()).isEqualTo(Status.UNKNOWN);
+      assertThat(asked).containsExactly(Optional.empty());
     }
   }
 }

@@ -5,6 +5,7 @@ import static dev.kafkarecovery.workflow.RepairRig.ORDERS;
 import static dev.kafkarecovery.workflow.RepairRig.apply;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.Reassignment;
@@ -190,9 +191,10 @@ final class MoveWorkflowTest {
     rig.cluster.fence(5);
     rig.cluster.fence(6);
     var request = new MovePlanner.Request(Set.of(3, 4, 5), false, true, UNTHROTTLED);
-    for (Optional<String> refusal :
-        List.of(Optional.of("NOT_CONTROLLER"), Optional.<String>empty())) {
-      rig.kafka.refusal = refusal;
+    for (boolean taken : List.of(false, true)) {
+      rig.kafka.answer =
+          taken ? Answer.DONE : new Answer(Answer.Status.NOT_TAKEN, "NOT_CONTROLLER", "");
+      rig.kafka.applies = taken;
       apply(MoveWorkflow.propose(rig.context(), rig.check(), request, Set.of()));
     }
     assertThat(rig.cluster.state(ORDERS).reassignment().asOptional())
@@ -466,5 +468,25 @@ final class MoveWorkflowTest {
     assertThat(gauge.measure(rig.check().health(), List.of(), 0))
         .extracting(MoveProgress::total, MoveProgress::fraction)
         .containsExactly(1, 0.0);
+  }
+
+  @Test
+  void a_move_follows_a_cancellation_whose_reply_was_lost_once_that_is_seen()
+      throws InterruptedException {
+    MoveWorkflow move = replaceWaitingMove(Reassignment.Completion.ADDED);
+    rig.kafka.answer = Answer.lost("");
+    apply(move);
+    assertThat(rig.kafka.sent).containsExactly("cancel orders-0");
+    assertThat(sent()).containsExactly(List.of(1, 2));
+  }
+
+  @Test
+  void no_move_follows_a_cancellation_that_was_accepted_and_is_not_seen()
+      throws InterruptedException {
+    MoveWorkflow move = replaceWaitingMove(Reassignment.Completion.ADDED);
+    rig.kafka.applies = false;
+    assertThat(apply(move)).singleElement().asString().startsWith("UNVERIFIED");
+    assertThat(rig.kafka.sent).containsExactly("cancel orders-0");
+    assertThat(sent()).isEmpty();
   }
 }

@@ -13,7 +13,6 @@ import dev.kafkarecovery.workflow.OffsetsWorkflow.Uncertain;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import java.util.Optional;
 import java.util.OptionalInt;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -156,7 +155,7 @@ final class OffsetsWorkflowTest {
   void a_refused_rewind_fails_and_stays_a_finding() throws InterruptedException {
     committedBefore(150, OptionalInt.empty());
     rig.elect();
-    rig.kafka.refusal = Optional.of("UNKNOWN_MEMBER_ID");
+    rig.kafka.refuse("UNKNOWN_MEMBER_ID");
     assertThat(apply(rig.offsets(Uncertain.SKIP)))
         .singleElement()
         .asString()

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicClient.Failure;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -70,8 +71,8 @@ final class LeaderBatches extends AbstractIterator<RecordBatch> {
     for (RecordBatch batch : MemoryRecords.readableRecords(fetched.batches()).batches()) {
       if (batch.lastOffset() >= fetched.highWatermark() && mustBeCommitted.test(batch)) {
         throw new Failure(
+            Answer.Status.NOT_TAKEN,
             Errors.NOT_ENOUGH_REPLICAS_AFTER_APPEND.name(),
-            /* retriable= */ true,
             "restored records at offset %d are not replicated yet".formatted(batch.baseOffset()));
       }
     }

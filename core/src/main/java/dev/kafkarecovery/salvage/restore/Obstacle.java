@@ -32,7 +32,7 @@ public record Obstacle(Cause cause, String detail) {
 
   static Obstacle of(Failure failure) {
     Cause cause =
-        switch (failure.error()) {
+        switch (failure.answer().error()) {
           case "NOT_ENOUGH_REPLICAS", "NOT_ENOUGH_REPLICAS_AFTER_APPEND" -> Cause.BELOW_MIN_ISR;
           case "TOPIC_AUTHORIZATION_FAILED", "CLUSTER_AUTHORIZATION_FAILED" -> Cause.PERMISSION;
           case "MESSAGE_TOO_LARGE", "RECORD_LIST_TOO_LARGE" -> Cause.TOO_LARGE;

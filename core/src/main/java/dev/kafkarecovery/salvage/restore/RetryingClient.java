@@ -1,5 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicClient.Failure;
 import dev.kafkarecovery.salvage.SalvageException;
@@ -50,7 +51,7 @@ public final class RetryingClient {
       try {
         return attempt.with(client);
       } catch (Failure failure) {
-        if (!failure.retriable() || deadline.passed()) {
+        if (failure.answer().status() == Answer.Status.REFUSED || deadline.passed()) {
           throw new Obstacle.Met(Obstacle.of(failure));
         }
       } catch (InterruptedException e) {

@@ -6,13 +6,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What the controller answered about one partition of a request that changes it. Never a proof of
- * what happened.
+ * What a broker or the controller answered about one part of a request that changes the cluster.
+ * Never a proof of what happened.
  *
  * @param error Kafka's name of the error; {@code NONE} for success
  * @param message what the other side or the network said; may be empty
  */
-public record ControllerAnswer(Status status, String error, String message) {
+public record Answer(Status status, String error, String message) {
   /** What follows from an answer. */
   public enum Status {
     DONE,
@@ -32,7 +32,17 @@ public record ControllerAnswer(Status status, String error, String message) {
   private static final Pattern REFUSED_BROKER =
       Pattern.compile("includes broker (\\d{1,9}), but (?:(no such broker)|.*cordoned)");
 
-  public static final ControllerAnswer DONE = new ControllerAnswer(Status.DONE, "NONE", "");
+  public static final Answer DONE = new Answer(Status.DONE, "NONE", "");
+
+  /** The request may have arrived, and no reply did. */
+  public static Answer lost(String why) {
+    return new Answer(Status.UNKNOWN, "NO_ANSWER", why);
+  }
+
+  /** Whether the change was, or may yet be, made. */
+  public boolean taken() {
+    return status == Status.DONE || status == Status.NOT_NEEDED || status == Status.UNKNOWN;
+  }
 
   /** Such as {@code NOT_CONTROLLER: ...}. */
   public String text() {
