@@ -5,7 +5,6 @@ import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
-import dev.kafkarecovery.repair.ReplicaMove;
 import dev.kafkarecovery.text.TextTable.Align;
 import dev.kafkarecovery.workflow.MoveProgress;
 import java.util.ArrayList;
@@ -138,7 +137,7 @@ public final class RepairText {
     long lowered =
         report.repairs().stream()
             .map(RepairHistory.Entry::result)
-            .filter(ReplicaMove::lowered)
+            .filter(RepairResult::loweredFactor)
             .count();
     if (lowered > 0) {
       facts.add(

@@ -24,8 +24,6 @@ import java.util.function.BiConsumer;
 
 /** Finds the commits that belong to a history that the leader lacks (docs/repair.md, "Offsets"). */
 public final class CommitAudit {
-  /** How the result of a rewind begins if the group committed again first. */
-  public static final String MOVED_ON = "the group moved on";
 
   /** A group without members is taken not to have run so soon after the election. */
   private static final Duration EARLY = Duration.ofSeconds(60);
@@ -186,9 +184,9 @@ public final class CommitAudit {
                       new RepairEvent.Reported(
                           Rewind.planned(
                                   group.name(), partition.id(), commit.offset(), commit.offset())
-                              .skipped(
-                                  "%s through the election without leader epochs, and may skip offsets from %d"
-                                      .formatted(MOVED_ON, from)))));
+                              .overtaken(
+                                  "through the election without leader epochs, and may skip offsets from %d"
+                                      .formatted(from)))));
     }
   }
 
@@ -236,10 +234,9 @@ public final class CommitAudit {
           && (history.diverged(partition) || history.elections(partition).isEmpty())) {
         evidence.add(
             new RepairEvent.Reported(
-                planned.skipped(
-                    "%s to offset %d before it was rewound, and may have skipped offsets %d-%d"
+                planned.overtaken(
+                    "to offset %d before it was rewound, and may have skipped offsets %d-%d"
                         .formatted(
-                            MOVED_ON,
                             commit.offset(),
                             seen.rewindTo(),
                             Math.min(seen.offset(), commit.offset()) - 1))));

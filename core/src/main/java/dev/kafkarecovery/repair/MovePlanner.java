@@ -249,8 +249,7 @@ public final class MovePlanner {
   }
 
   private void skip(PartitionHealth partition, String why) {
-    skipped.add(
-        RepairResult.planned(RepairResult.Action.MOVE, partition.id().toString(), "").skipped(why));
+    skipped.add(ReplicaMove.planned(partition.id(), List.of(), List.of()).skipped(why));
   }
 
   private void reserve(int broker, long bytes) {

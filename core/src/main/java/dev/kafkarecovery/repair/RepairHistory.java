@@ -48,12 +48,12 @@ public final class RepairHistory {
   private final Map<CommitKey, GroupCommit> kept = new HashMap<>();
   private final Set<String> abandoned = new HashSet<>();
 
-  private final Set<String> earlierMoves = new HashSet<>();
+  private final Set<TopicPartition> earlierMoves = new HashSet<>();
   private final Set<String> accepted = new HashSet<>();
   private final Map<SettingKey, Setting> settings = new LinkedHashMap<>();
-  private final Map<String, Moving> moves = new HashMap<>();
-  private final Map<RepairResult, Entry> results = new LinkedHashMap<>();
-  private final Map<String, RepairEvent.Swapping> swaps = new HashMap<>();
+  private final Map<TopicPartition, Moving> moves = new HashMap<>();
+  private final Map<RepairChange, Entry> results = new LinkedHashMap<>();
+  private final Map<TopicPartition, RepairEvent.Swapping> swaps = new HashMap<>();
   private Optional<LastCheck> lastCheck = Optional.empty();
 
   public void take(RepairEvent event, Instant at, String by) {
@@ -93,8 +93,8 @@ public final class RepairHistory {
     } else if (event instanceof RepairEvent.SettingClosed one) {
       settings.remove(one.key());
     } else if (event instanceof Moving one) {
-      moves.put(one.id().toString(), one);
-      earlierMoves.remove(one.id().toString());
+      moves.put(one.id(), one);
+      earlierMoves.remove(one.id());
 
       report(
           ReplicaMove.planned(one.id(), one.from(), one.to())
@@ -102,9 +102,9 @@ public final class RepairHistory {
           at,
           by);
     } else if (event instanceof RepairEvent.MoveClosed one) {
-      moves.remove(one.id().toString());
+      moves.remove(one.id());
     } else if (event instanceof RepairEvent.Swapping one) {
-      swaps.put(one.id().toString(), one);
+      swaps.put(one.id(), one);
     } else if (event instanceof RepairEvent.Reported one) {
       report(one.result(), at, by);
     } else if (event instanceof RepairEvent.Checked one) {
@@ -115,20 +115,19 @@ public final class RepairHistory {
   private void report(RepairResult result, Instant at, String by) {
     // A change that was sent and is now found in place was done by the run that sent it.
     results.merge(
-        result.as(RepairResult.Status.PLANNED, ""),
+        result.what(),
         new Entry(at, by, result),
         (old, next) ->
             result.status() == RepairResult.Status.NOT_NEEDED && old.result().sent()
                 ? new Entry(old.at(), old.by(), result.done())
                 : next);
-    if (result.action() == RepairResult.Action.MOVE && result.success()) {
-      moves.remove(result.subject());
-
-    } else if (result.action() == RepairResult.Action.ADVANCE
+    if (result.what() instanceof RepairChange.Move move && result.success()) {
+      moves.remove(move.id());
+    } else if (result.what() instanceof RepairChange.Advance advance
         && result.status() != RepairResult.Status.UNVERIFIED) {
-      swaps.remove(result.subject());
-    } else if (result.action() == RepairResult.Action.ABANDON) {
-      abandoned.add(result.subject());
+      swaps.remove(advance.id());
+    } else if (result.what() instanceof RepairChange.Abandon abandon) {
+      abandoned.add(abandon.transactionalId());
     }
   }
 
@@ -213,7 +212,7 @@ public final class RepairHistory {
 
   /** The reassignment that this tool began, if it was not seen to complete. */
   public Optional<Moving> move(TopicPartition id) {
-    return moves.isEmpty() ? Optional.empty() : Optional.ofNullable(moves.get(id.toString()));
+    return moves.isEmpty() ? Optional.empty() : Optional.ofNullable(moves.get(id));
   }
 
   /**
@@ -222,7 +221,7 @@ public final class RepairHistory {
    */
   public Optional<Moving> partlySent(PartitionHealth partition) {
     return move(partition.id())
-        .filter(move -> !earlierMoves.contains(move.id().toString()))
+        .filter(move -> !earlierMoves.contains(move.id()))
         .filter(move -> ReplicaMove.partlySent(partition, move.from(), move.to()))
         .filter(
             move ->
@@ -256,13 +255,13 @@ public final class RepairHistory {
   public Optional<RepairEvent.Swapping> swap(PartitionHealth partition) {
     return swaps.isEmpty()
         ? Optional.empty()
-        : Optional.ofNullable(swaps.get(partition.id().toString()))
+        : Optional.ofNullable(swaps.get(partition.id()))
             .filter(one -> List.of(one.before(), one.swapped()).contains(partition.replicas()));
   }
 
   /** Whether the last attempt at this change failed. */
-  public boolean failed(RepairResult planned) {
-    Entry last = results.get(planned);
+  public boolean failed(RepairChange change) {
+    Entry last = results.get(change);
     return last != null && last.result().status() == RepairResult.Status.FAILED;
   }
 

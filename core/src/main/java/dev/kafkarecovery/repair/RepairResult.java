@@ -1,16 +1,15 @@
 package dev.kafkarecovery.repair;
 
-import java.util.Objects;
+import com.fasterxml.jackson.annotation.JsonCreator;
+import com.fasterxml.jackson.annotation.JsonValue;
 
 /**
  * What became of one change.
  *
- * @param subject such as a partition, a setting or a group
- * @param change such as {@code 3,4,1 -> 1,2}
+ * @param movedOn whether a group committed again before it could be rewound
  * @param detail the cause and the next step, unless it succeeded
  */
-public record RepairResult(
-    Action action, String subject, String change, Status status, String detail) {
+public record RepairResult(RepairChange what, Status status, String detail, boolean movedOn) {
   /** The kind of change. */
   public enum Action {
     MOVE,
@@ -38,12 +37,46 @@ public record RepairResult(
     UNVERIFIED
   }
 
+  public static RepairResult planned(RepairChange what) {
+    return new RepairResult(what, Status.PLANNED, "", /* movedOn= */ false);
+  }
+
   public static RepairResult planned(Action action, String subject, String change) {
-    return new RepairResult(action, subject, change, Status.PLANNED, "");
+    return planned(new RepairChange.Described(action, subject, change));
+  }
+
+  @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
+  static RepairResult decode(RepairCodec.Stored stored) {
+    return RepairCodec.decode(stored);
+  }
+
+  @JsonValue
+  RepairCodec.Stored encode() {
+    return RepairCodec.encode(this);
+  }
+
+  public Action action() {
+    return what.action();
+  }
+
+  /** For people: such as a partition, a setting or a group. */
+  public String subject() {
+    return RepairCodec.subject(what);
+  }
+
+  /** For people: such as {@code 3,4,1 -> 1,2}. */
+  public String change() {
+    return RepairCodec.change(what);
   }
 
   public RepairResult as(Status outcome, String why) {
-    return new RepairResult(action, subject, change, outcome, why);
+    return new RepairResult(what, outcome, why, /* movedOn= */ false);
+  }
+
+  /** A rewind that is too late; {@code how} continues the clause that says so. */
+  RepairResult overtaken(String how) {
+    return new RepairResult(
+        what, Status.SKIPPED, RepairCodec.MOVED_ON + " " + how, /* movedOn= */ true);
   }
 
   public RepairResult done() {
@@ -62,19 +95,10 @@ public record RepairResult(
     return status == Status.DONE || status == Status.UNVERIFIED;
   }
 
-  /** Written out because results are map keys, and the generated methods are slow with C1. */
-  @Override
-  public boolean equals(Object other) {
-    return other instanceof RepairResult that
-        && action == that.action
-        && status == that.status
-        && subject.equals(that.subject)
-        && change.equals(that.change)
-        && detail.equals(that.detail);
-  }
-
-  @Override
-  public int hashCode() {
-    return Objects.hash(action, subject, change, status, detail);
+  /** Whether it is a completed move to fewer replicas. */
+  public boolean loweredFactor() {
+    return success()
+        && what instanceof RepairChange.Move move
+        && move.to().size() < move.from().size();
   }
 }

@@ -9,7 +9,6 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.stream.Collectors;
 
 /**
  * New replicas for a partition.
@@ -144,20 +143,6 @@ public record ReplicaMove(
   }
 
   static RepairResult planned(TopicPartition id, List<Integer> from, List<Integer> to) {
-    return RepairResult.planned(
-        RepairResult.Action.MOVE, id.toString(), list(from) + " -> " + list(to));
-  }
-
-  /** Whether a result is that of a completed move to fewer replicas. */
-  public static boolean lowered(RepairResult result) {
-    String[] sides = result.change().split(" -> ", -1);
-    return result.action() == RepairResult.Action.MOVE
-        && result.success()
-        && sides.length == 2
-        && sides[1].split(",", -1).length < sides[0].split(",", -1).length;
-  }
-
-  private static String list(List<Integer> brokers) {
-    return brokers.stream().map(String::valueOf).collect(Collectors.joining(","));
+    return RepairResult.planned(new RepairChange.Move(id, from, to));
   }
 }

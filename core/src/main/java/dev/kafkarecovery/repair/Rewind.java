@@ -7,8 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * A committed offset past the point where the histories diverge.
@@ -24,7 +22,6 @@ public record Rewind(
     long to,
     boolean certain,
     boolean estimated) {
-  private static final Pattern SUBJECT = Pattern.compile("(?s)group (.*) on (\\S+)-\\d+");
 
   /** The offsets that the group would skip. */
   public long distance() {
@@ -34,19 +31,12 @@ public record Rewind(
   /** The groups of the completed rewinds among these results, by topic. */
   public static Map<String, Set<String>> groupsByTopic(List<RepairHistory.Entry> results) {
     Map<String, Set<String>> groups = new HashMap<>();
-    results.stream()
-        .map(RepairHistory.Entry::result)
-        .filter(
-            one ->
-                one.action() == RepairResult.Action.REWIND
-                    && one.status() == RepairResult.Status.DONE)
-        .map(one -> SUBJECT.matcher(one.subject()))
-        .filter(Matcher::matches)
-        .forEach(
-            subject ->
-                groups
-                    .computeIfAbsent(subject.group(2), any -> new TreeSet<>())
-                    .add(subject.group(1)));
+    for (RepairHistory.Entry entry : results) {
+      if (entry.result().status() == RepairResult.Status.DONE
+          && entry.result().what() instanceof RepairChange.Reset reset) {
+        groups.computeIfAbsent(reset.id().topic(), any -> new TreeSet<>()).add(reset.group());
+      }
+    }
     return groups;
   }
 
@@ -55,7 +45,6 @@ public record Rewind(
   }
 
   static RepairResult planned(String group, TopicPartition id, long from, long to) {
-    return RepairResult.planned(
-        RepairResult.Action.REWIND, "group %s on %s".formatted(group, id), from + " -> " + to);
+    return RepairResult.planned(new RepairChange.Reset(group, id, from, to));
   }
 }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.workflow;
 
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairResult;
 import java.util.List;
 import java.util.Optional;
@@ -11,7 +12,7 @@ public record AbandonWorkflow(RecoveryContext context, List<String> transactiona
   @Override
   public List<RepairResult> changes() {
     return transactionalIds.stream()
-        .map(id -> RepairResult.planned(RepairResult.Action.ABANDON, id, "no longer used"))
+        .map(id -> RepairResult.planned(new RepairChange.Abandon(id)))
         .toList();
   }
 

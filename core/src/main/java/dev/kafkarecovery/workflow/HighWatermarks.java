@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairEvent.Swapping;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
@@ -35,8 +36,7 @@ public final class HighWatermarks {
   }
 
   static RepairResult planned(TopicPartition id) {
-    return RepairResult.planned(
-        RepairResult.Action.ADVANCE, id.toString(), "advance the high watermark");
+    return RepairResult.planned(new RepairChange.Advance(id));
   }
 
   /**
@@ -52,7 +52,7 @@ public final class HighWatermarks {
 
   /** The same unless an attempt has failed. */
   public static boolean worthTrying(PartitionHealth partition, RepairHistory history) {
-    return stuck(partition) && !history.failed(planned(partition.id()));
+    return stuck(partition) && !history.failed(new RepairChange.Advance(partition.id()));
   }
 
   void advance(Set<TopicPartition> ids) throws InterruptedException {

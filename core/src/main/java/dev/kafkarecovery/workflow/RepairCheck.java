@@ -157,7 +157,7 @@ public final class RepairCheck {
                 commits.evidence().stream()
                     .filter(RepairEvent.Reported.class::isInstance)
                     .map(event -> ((RepairEvent.Reported) event).result()))
-            .filter(result -> result.detail().startsWith(CommitAudit.MOVED_ON))
+            .filter(RepairResult::movedOn)
             .toList();
     Findings found =
         new Findings(

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.Reassignments;
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
@@ -35,7 +36,7 @@ final class RepairRun {
 
   private final RecoveryContext context;
   private final Change change;
-  private final Map<RepairResult, RepairResult> results = new LinkedHashMap<>();
+  private final Map<RepairChange, RepairResult> results = new LinkedHashMap<>();
 
   private RepairRun(RecoveryContext context, Change change) {
     this.context = context;
@@ -91,7 +92,7 @@ final class RepairRun {
 
   /** Takes a result without journalling it. */
   void remember(RepairResult result) {
-    results.put(result.as(Status.PLANNED, ""), result);
+    results.put(result.what(), result);
   }
 
   /** Journals changes that are about to be sent, with what is needed to undo them. */
