@@ -1,13 +1,32 @@
 package dev.kafkarecovery;
 
+import static com.tngtech.archunit.core.domain.JavaCall.Predicates.target;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.name;
+import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
+import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noMethods;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.repair.BlockingTransaction;
+import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.NextStep;
+import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.repair.RepairRequest;
+import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.text.Sanitizer;
+import dev.kafkarecovery.workflow.Consent;
+import dev.kafkarecovery.workflow.Operation;
+import dev.kafkarecovery.workflow.RecoveryContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,22 +35,90 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Holds the directions of docs/architecture.md in the console. */
 final class ConsoleArchitectureTest {
   private static final JavaClasses CONSOLE =
       new ClassFileImporter().importPath(Path.of("target", "classes"));
 
-  @Test
-  void packages_know_only_those_below_them() {
+  @ParameterizedTest
+  @CsvSource({
+    "text, terminal ui review presenter screen jsonv1 cli",
+    "terminal, ui review presenter screen jsonv1 cli",
+    "ui, review presenter screen jsonv1 cli cluster plan repair workflow",
+    "review, presenter screen jsonv1 cli",
+    "presenter, screen jsonv1 cli",
+    "screen, jsonv1 cli",
+    "jsonv1, cli"
+  })
+  void packages_know_only_those_below_them(String name, String above) {
     forbid(
-        "dev.kafkarecovery.text..",
-        "dev.kafkarecovery.terminal..",
-        "dev.kafkarecovery.screen..",
-        "dev.kafkarecovery.cli..");
-    forbid("dev.kafkarecovery.terminal..", "dev.kafkarecovery.screen..", "dev.kafkarecovery.cli..");
-    forbid("dev.kafkarecovery.screen..", "dev.kafkarecovery.cli..");
-    forbid("dev.kafkarecovery.jsonv1..", "dev.kafkarecovery.screen..", "dev.kafkarecovery.cli..");
+        "dev.kafkarecovery." + name + "..",
+        Stream.of(above.split(" ", -1))
+            .map(one -> "dev.kafkarecovery." + one + "..")
+            .toArray(String[]::new));
+  }
+
+  @Test
+  void text_holds_words_and_decides_nothing() {
+    noMethods()
+        .that()
+        .areDeclaredInClassesThat()
+        .resideInAPackage("..text..")
+        .and()
+        .arePublic()
+        .and()
+        .doNotHaveName("equals")
+        .and()
+        .areNotDeclaredIn(Sanitizer.class)
+        .should()
+        .haveRawReturnType(boolean.class)
+        .check(CONSOLE);
+    noClasses()
+        .that()
+        .resideInAPackage("..text..")
+        .should()
+        .callConstructorWhere(
+            target(
+                owner(
+                    assignableTo(RepairRequest.class)
+                        .or(belongToAnyOf(NextStep.class, Consent.class)))))
+        .orShould()
+        .callMethodWhere(
+            target(
+                    owner(
+                        belongToAnyOf(
+                            Findings.class,
+                            PartitionHealth.class,
+                            BlockingTransaction.class,
+                            Rewind.class,
+                            RepairHistory.class)))
+                .and(
+                    target(
+                        nameMatching(
+                            "belowMinIsr|satisfies|watermarkStuck|unwritable|partlySent|move|failed|lowerMinIsr"))))
+        .orShould()
+        .dependOnClassesThat()
+        .belongToAnyOf(RecoveryContext.class, RecoveryPlanner.class, Consent.class)
+        .check(CONSOLE);
+  }
+
+  @Test
+  void each_front_end_has_one_runner_and_both_share_one_context_factory() {
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*\\.(OperationRunner|Operations)")
+        .should()
+        .callMethodWhere(target(owner(assignableTo(Operation.class))).and(target(name("apply"))))
+        .check(CONSOLE);
+    noClasses()
+        .that()
+        .haveNameNotMatching(".*\\.Contexts")
+        .should()
+        .callConstructorWhere(target(owner(belongToAnyOf(RecoveryContext.class))))
+        .check(CONSOLE);
   }
 
   @Test
@@ -48,11 +135,13 @@ final class ConsoleArchitectureTest {
         .should()
         .dependOnClassesThat()
         .haveNameMatching(
-            ".*\\.(PlanExecutor|EmptyReplicas|AssignmentOrder|Journal|FileJournal|Salvager|BestEffortSaver|ClusterRepairs|Reassignments)")
+            ".*\\.(PlanExecutor|EmptyReplicas|AssignmentOrder|Journal|FileJournal|Salvager|BestEffortSaver|ClusterRepairs|Reassignments|Change)")
         .orShould()
         .callMethod(Cluster.class, "assign", Map.class)
         .orShould()
         .callMethod(Cluster.class, "electUnclean", Set.class)
+        .orShould()
+        .callMethod(Cluster.class, "cancel", Set.class)
         .orShould()
         .callMethod(JournalStore.class, "get")
         .check(CONSOLE);

@@ -4,6 +4,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyP
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideOutsideOfPackage;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
@@ -60,10 +61,10 @@ final class ArchitectureTest {
         "com.fasterxml.jackson..",
         "..files..",
         "..legacy..",
-        "..salvage..",
+        "dev.kafkarecovery.salvage..",
         "..history..",
-        "..repair..");
-    onlyIn("org.apache.kafka..", "..kafka..", "..salvage..", "..disk..");
+        "dev.kafkarecovery.repair..");
+    onlyIn("org.apache.kafka..", "..kafka..", "dev.kafkarecovery.salvage..", "..disk..");
   }
 
   @Test
@@ -105,6 +106,18 @@ final class ArchitectureTest {
         .callMethod(Deadline.class, "after", Duration.class)
         .orShould()
         .accessField(Ticker.class, "SYSTEM")
+        .check(CORE);
+  }
+
+  @Test
+  void workflows_share_one_package_and_have_no_cycles() {
+    slices().matching("dev.kafkarecovery.workflow.(*)..").should().beFreeOfCycles().check(CORE);
+    noClasses()
+        .that()
+        .resideInAPackage("dev.kafkarecovery.workflow")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("dev.kafkarecovery.workflow.*")
         .check(CORE);
   }
 }

@@ -1,6 +1,8 @@
 package dev.kafkarecovery.cli;
 
+import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** Whether a command may change the cluster, and whether it asks first: a picocli mixin. */
@@ -46,17 +48,15 @@ class ChangeOptions {
     }
   }
 
-  /** Refuses to change a cluster that the configuration makes read-only by its ID. */
-  void checkMayChangeCluster(Environment environment, String clusterId) {
-    Optional<String> key = new ConfigFile(environment.variables()).readOnly(clusterId);
-    if (key.isPresent() && !dryRun) {
-      throw new UsageException(
-          "this cluster is read-only (%s); --dry-run shows what would be done"
-              .formatted(key.get()));
-    }
+  /** The contexts of a command with these options. */
+  Contexts contexts(Environment environment, @Nullable Path journal) {
+    return Contexts.of(
+        environment,
+        journal,
+        Optional.of("This run is read-only.").filter(any -> dryRun || readOnly));
   }
 
-  boolean readOnly() {
-    return readOnly;
+  OperationRunner runner(Environment environment, Output output) {
+    return new OperationRunner(environment, output, yes, dryRun);
   }
 }

@@ -4,14 +4,15 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.disk.BrokerDisks;
-import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.text.CollectText;
 import dev.kafkarecovery.text.SalvageText;
-import dev.kafkarecovery.workflow.CollectProposal;
-import dev.kafkarecovery.workflow.CollectWorkflow;
+import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.salvage.CollectProposal;
+import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
+import dev.kafkarecovery.workflow.salvage.DiskComparison;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +31,9 @@ final class CollectRun {
       description = "Record it in this journal, for the incident report.")
   private @Nullable Path journal;
 
+  @Option(names = "--dry-run", description = "Show what would be saved; write nothing.")
+  private boolean dryRun;
+
   /** Does it; gives the exit status. */
   int call(Environment environment, Path directory) throws InterruptedException {
     Output output = new Output(environment, Output.Format.table);
@@ -42,35 +46,72 @@ final class CollectRun {
     }
     try (Cluster cluster = connection.open(environment, disks)) {
       ClusterSnapshot snapshot =
-          cluster.snapshot(Targets.of(disks.partitions()), CollectWorkflow.LOOK);
-      IncidentLog log = new IncidentLog(Journals.store(journal, environment), snapshot.clusterId());
-      CollectWorkflow workflow =
-          new CollectWorkflow(
-              new RecoveryContext(
-                  cluster, log, Optional.empty(), Optional.empty(), ExecutionSettings.DEFAULT));
-      CollectProposal proposal = workflow.propose(snapshot, brokers);
+          cluster.snapshot(Targets.of(disks.partitions()), DiskComparison.LOOK);
+      RecoveryContext context =
+          Contexts.of(environment, journal, Optional.empty())
+              .neverReadOnly()
+              .open(cluster, snapshot.clusterId());
+      CollectProposal proposal = new DiskComparison(context).compare(snapshot, brokers);
       if (!proposal.running().isEmpty()) {
         throw new UsageException(CollectText.live(proposal));
       }
       CollectText.doubts(proposal).forEach(output::error);
-      CollectWorkflow.Collected collected =
-          workflow.apply(proposal, directory, environment.stop()::requested);
+      OperationRunner runner = new OperationRunner(environment, output, /* yes= */ false, dryRun);
+      var unused =
+          runner.run(
+              new CollectWorkflow(context, proposal, directory),
+              new Presenter(context.log(), connection, disks, proposal, directory, output));
+      return runner.status();
+    }
+  }
+
+  private record Presenter(
+      IncidentLog log,
+      ConnectionOptions connection,
+      BrokerDisks disks,
+      CollectProposal proposal,
+      Path directory,
+      Output output)
+      implements OperationRunner.Presenter<CollectWorkflow.Progress, CollectWorkflow.Collected> {
+    @Override
+    public String action() {
+      return CollectText.action(proposal);
+    }
+
+    @Override
+    public Optional<String> gauge(CollectWorkflow.Progress latest) {
+      return Optional.of("Saved %s so far ...".formatted(Words.size(latest.bytes())));
+    }
+
+    @Override
+    public void predicted(CollectWorkflow.Collected collected) {
+      if (!proposal.unsaved().isEmpty()) {
+        output.lines(CollectText.table(proposal));
+      }
+      CollectText.problems(collected).forEach(output::error);
+      output.line(
+          "Dry run: %s that no salvage directory of this incident holds would be saved."
+              .formatted(Words.count(proposal.unsaved().size(), "log")));
+    }
+
+    @Override
+    public void applied(CollectWorkflow.Collected collected) {
       log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
       CollectText.problems(collected).forEach(output::error);
       output.line(CollectText.contents(directory, SalvageText.size(Salvage.read(directory))));
       if (proposal.alone() > 0) {
         output.line(CollectText.withoutLiveReplica(proposal.alone()));
       }
-      if (!collected.complete()) {
-        output.error(CollectText.incomplete(brokers));
-        return ExitStatus.FAILED;
+      if (collected.complete()) {
+        disks
+            .contents()
+            .forEach(
+                (broker, disk) ->
+                    output.line(CollectText.verdict(collected.after(), broker, disk)));
+        output.line(CollectText.complete(proposal.brokers(), proposal.offloaded()));
+      } else {
+        output.error(CollectText.incomplete(proposal.brokers()));
       }
-      disks
-          .contents()
-          .forEach(
-              (broker, disk) -> output.line(CollectText.verdict(collected.after(), broker, disk)));
-      output.line(CollectText.complete(brokers, proposal.offloaded()));
-      return ExitStatus.FINE;
     }
   }
 }

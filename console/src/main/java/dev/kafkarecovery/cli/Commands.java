@@ -11,6 +11,7 @@ import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.ShellWord;
+import dev.kafkarecovery.workflow.NotStartedException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -186,17 +187,20 @@ public final class Commands {
     if (verbose) {
       failure.printStackTrace(environment.err());
     }
-    boolean unusable =
-        failure instanceof ClusterException cluster
-            && cluster.kind() == ClusterException.Kind.CONFIGURATION;
-    if (failure instanceof UsageException
-        || failure instanceof FileException
-        || failure instanceof SalvageException
-        || unusable) {
+    Throwable cause = failure instanceof NotStartedException ? failure.getCause() : failure;
+    if (cause instanceof UsageException
+        || cause instanceof FileException
+        || cause instanceof SalvageException
+        || (cause instanceof ClusterException cluster
+            && cluster.kind() == ClusterException.Kind.CONFIGURATION)) {
+      // Status 2 promises that nothing was sent.
+      if (environment.stop().anyChange()) {
+        return failed(explained(failure, config), environment);
+      }
       say(environment, explained(failure, config));
       return ExitStatus.USAGE;
     }
-    if (failure instanceof ClusterException || failure instanceof UncheckedIOException) {
+    if (cause instanceof ClusterException || cause instanceof UncheckedIOException) {
       return failed(oneLine(failure), environment);
     }
     String hint = verbose ? "" : "; --verbose shows the stack trace";

@@ -12,6 +12,7 @@ import dev.kafkarecovery.terminal.Theme;
 import dev.kafkarecovery.terminal.ThemeFile;
 import dev.kafkarecovery.terminal.Traits;
 import dev.kafkarecovery.terminal.Tty;
+import dev.kafkarecovery.workflow.SalvageTarget;
 import java.io.BufferedReader;
 import java.io.InputStreamReader;
 import java.io.PrintStream;
@@ -136,6 +137,19 @@ public final class ConsoleCommand implements Callable<Integer> {
     Theme colours = theme(theme, "--theme");
     ConsoleSettings settings = settings();
     BrokerDisks disks = connection.disksIncludingRunning();
+    Optional<String> refusal =
+        saved.isPresent()
+            ? Optional.of("This is a saved snapshot: nothing can be elected.")
+            : Optional.of("The console was started with --read-only.").filter(any -> readOnly);
+    Contexts contexts =
+        Contexts.of(environment, journal, refusal)
+            .savingTo(
+                id ->
+                    salvage(id)
+                        .map(
+                            directory ->
+                                new SalvageTarget(
+                                    directory, /* folderPerRun= */ true, election.withoutSalvage)));
     Optional<Cluster> cluster =
         saved.isPresent() ? Optional.empty() : Optional.of(connection.open(environment, disks));
     try {
@@ -145,16 +159,10 @@ public final class ConsoleCommand implements Callable<Integer> {
               saved,
               saved.isPresent() ? "" + snapshotFile : connection.address(),
               connection.clusterName(),
-              saved.isPresent()
-                  ? Optional.of("This is a saved snapshot: nothing can be elected.")
-                  : readOnly
-                      ? Optional.of("The console was started with --read-only.")
-                      : Optional.empty(),
+              refusal,
               lostBrokers.ids(),
               disks,
-              Journals.store(journal, environment),
-              this::salvage,
-              clusterId -> Journals.leftUndone(journal, clusterId, connection, environment),
+              contexts::open,
               saved.isPresent()
                   ? listener -> Optional.empty()
                   : new ConfiguredSources(
@@ -199,13 +207,10 @@ public final class ConsoleCommand implements Callable<Integer> {
     return new ConsoleSettings(
         legacy.refresh(),
         legacy.logTimeLimit(),
-        election.withoutSalvage,
         legacy.dumpFolder,
         id ->
             new ConsoleSettings.Profile(
-                names.getOrDefault(id, id),
-                Optional.ofNullable(themes.get(id)),
-                config.readOnly(id).map(key -> "This cluster is read-only: " + key)));
+                names.getOrDefault(id, id), Optional.ofNullable(themes.get(id))));
   }
 
   private Optional<Path> salvage(String clusterId) {

@@ -12,10 +12,10 @@ import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.workflow.BrokerWait;
-import dev.kafkarecovery.workflow.ElectionWorkflow;
-import dev.kafkarecovery.workflow.Proposal;
 import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.election.BrokerWait;
+import dev.kafkarecovery.workflow.election.ElectionWorkflow;
+import dev.kafkarecovery.workflow.election.Proposal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -114,10 +114,10 @@ public final class ElectLeadersCommand implements Callable<Integer> {
     RecoveryPlan plan = what.plan();
     Output output = new Output(environment, options.format());
     JsonReport report = new JsonReport("kafka-elect-leaders", options);
-    ProposalRunner runner = new ProposalRunner(environment, options, output, report);
+    ElectionOutput elections = new ElectionOutput(environment, options, output, report);
     if (plan.elections().isEmpty()) {
       output.line("The plan is empty: nothing to do.");
-      return runner.finish();
+      return elections.finish();
     }
     try (Cluster cluster = connection.open(environment);
         WaitingNotice waiting = new WaitingNotice(cluster, environment)) {
@@ -131,7 +131,7 @@ public final class ElectLeadersCommand implements Callable<Integer> {
             "%s is a plan for cluster %s, but this is %s"
                 .formatted(what.file, plan.clusterId().get(), snapshot.clusterId()));
       }
-      RecoveryContext context = options.context(environment, cluster, snapshot);
+      RecoveryContext context = elections.context(cluster, snapshot);
       List<Decision> decisions =
           new RecoveryPlanner(plan.declaredLost(), Map.of()).decide(snapshot);
       report.seen(snapshot, decisions, Map.of());
@@ -139,9 +139,10 @@ public final class ElectLeadersCommand implements Callable<Integer> {
       GapText.sentences(snapshot).forEach(output::error);
       Journals.leftUndone(options.journal(), snapshot.clusterId(), connection, environment)
           .forEach(output::error);
-      ElectionWorkflow workflow = new ElectionWorkflow(context, BrokerWait.NONE);
-      Proposal proposal =
-          workflow.propose(plan, snapshot, decisions, options.maxLoss()).withClients(context);
+      ElectionWorkflow workflow =
+          ElectionWorkflow.propose(
+              context, plan, snapshot, decisions, options.maxLoss(), BrokerWait.NONE);
+      Proposal proposal = workflow.withClients();
       if (!proposal.plan().elections().isEmpty()) {
         output.title(
             "%s on %s%s"
@@ -151,10 +152,10 @@ public final class ElectLeadersCommand implements Callable<Integer> {
                     plan.created().map(at -> ", planned " + Words.moment(at)).orElse("")));
         output.table(new ProposalText(proposal).table());
       }
-      runner.warn(LostBrokerText.warnings(plan.declaredLost(), snapshot));
-      runner.run(workflow, proposal, BrokerWait.NONE);
-      runner.conclude(context, connection);
+      elections.warn(LostBrokerText.warnings(plan.declaredLost(), snapshot));
+      elections.run(workflow, BrokerWait.NONE);
+      elections.conclude(context, connection);
     }
-    return runner.finish();
+    return elections.finish();
   }
 }

@@ -2,17 +2,16 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.NextStep;
 import dev.kafkarecovery.text.FindingText;
+import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.text.TextTable;
 import dev.kafkarecovery.text.TextTable.Align;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -44,7 +43,7 @@ record FindingsOutput(Findings findings, String connection) {
   }
 
   private List<FindingText> texts() {
-    return findings.rows().stream().map(row -> new FindingText(row, findings)).toList();
+    return NextStep.of(findings).stream().map(step -> new FindingText(step, findings)).toList();
   }
 
   List<Row> rows() {
@@ -57,8 +56,8 @@ record FindingsOutput(Findings findings, String connection) {
                     text.finding().count(),
                     FindingText.problem(text.finding()),
                     text.effect(),
-                    text.next(),
-                    text.command(connection),
+                    words(text.step()).label(),
+                    words(text.step()).unattendedCommand(connection),
                     text.finding().subjects(),
                     text.details()))
         .toList();
@@ -74,7 +73,9 @@ record FindingsOutput(Findings findings, String connection) {
               .column("EFFECT", Align.LEFT)
               .column("NEXT STEP", Align.LEFT);
       texts.forEach(
-          text -> table.row(FindingText.problem(text.finding()), text.effect(), text.next()));
+          text ->
+              table.row(
+                  FindingText.problem(text.finding()), text.effect(), words(text.step()).label()));
       output.line("");
       output.table(table);
       output.line("");
@@ -116,43 +117,13 @@ record FindingsOutput(Findings findings, String connection) {
         .toList();
   }
 
-  /** Offline partitions may have no replica to elect, and must not hide the step after them. */
   private List<String> next(List<FindingText> texts) {
-    if (findings.noController()) {
-      return List.of(
-          "Next: restore the controller (for KRaft, see docs/lost-quorum.md), then check again.");
-    }
-    List<String> lines = new ArrayList<>();
-    for (FindingText text :
-        texts.stream().sorted(Comparator.comparing(FindingText::waits)).toList()) {
-      Optional<String> command = text.command(connection);
-      if (command.isEmpty()) {
-        continue;
-      }
-      Finding.Kind kind = text.finding().kind();
-      if (kind == Finding.Kind.OPEN_TRANSACTIONS && !text.fenceable().isEmpty()) {
-        lines.add(
-            "Only if their producers are gone: "
-                + command.get()
-                + text.fenceable().stream()
-                    .map(id -> " --fence=" + Words.shell(id))
-                    .collect(Collectors.joining()));
-        continue;
-      }
-      if (kind == Finding.Kind.STUCK_TRANSACTIONAL_IDS) {
-        lines.add("Once their applications have new IDs: " + command.get());
-        continue;
-      }
-      lines.add(
-          (command.get().contains(" --lost-brokers ")
-                  ? "Next, if %s will not come back: "
-                      .formatted(Words.brokers(findings.downBrokers()))
-                  : "Next: ")
-              + command.get());
-      if (kind != Finding.Kind.OFFLINE) {
-        break;
-      }
-    }
-    return lines;
+    return NextStep.first(texts.stream().map(FindingText::step).toList()).stream()
+        .map(step -> words(step).line(connection))
+        .toList();
+  }
+
+  private StepText words(NextStep step) {
+    return new StepText(step, findings);
   }
 }

@@ -3,7 +3,6 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.files.UnfinishedRun;
-import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.text.OrderText;
 import dev.kafkarecovery.text.ReportText;
@@ -60,23 +59,6 @@ final class Journals {
       output.error(ReportText.notWritten(e));
     }
     return text;
-  }
-
-  /** Adds what a salvage command did to the journal and the report. */
-  static void record(
-      List<? extends IncidentEvent> events,
-      IncidentLog log,
-      ConnectionOptions connection,
-      Output output) {
-    if (events.isEmpty()) {
-      return;
-    }
-    try {
-      log.record(events);
-      log.report().ifPresent(report -> writeReport(log, report, connection, output));
-    } catch (FileException e) {
-      output.error(ReportText.notRecorded(e));
-    }
   }
 
   static Path stateFolder(Environment environment) {

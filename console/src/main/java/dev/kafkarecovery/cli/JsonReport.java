@@ -19,6 +19,7 @@ import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.workflow.election.Proposal;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -92,7 +93,7 @@ final class JsonReport {
       int designatedLeader,
       OptionalInt leader,
       String sentence) {
-    static Result of(ElectionResult result) {
+    static Result of(ElectionResult result, String sentence) {
       return new Result(
           result.id().topic(),
           result.id().partition(),
@@ -100,7 +101,7 @@ final class JsonReport {
           result.code(),
           result.election().leader(),
           result.leader(),
-          ResultText.clause(result));
+          sentence);
     }
   }
 
@@ -195,8 +196,11 @@ final class JsonReport {
   }
 
   /** From now on the results of these are unknown, until {@link #result} has them. */
-  synchronized void sending(List<PlannedElection> elections) {
-    versionOne.ifPresent(old -> old.sending(elections));
+  synchronized void sending(Proposal proposal) {
+    List<PlannedElection> elections = proposal.plan().elections();
+    versionOne
+        .filter(any -> proposal.newReplicas().isEmpty())
+        .ifPresent(old -> old.sending(elections));
     for (PlannedElection one : elections) {
       results.put(
           one.id(),
@@ -212,9 +216,20 @@ final class JsonReport {
     }
   }
 
-  synchronized void result(ElectionResult result) {
-    results.put(result.id(), () -> Result.of(result));
-    versionOne.ifPresent(old -> old.result(result));
+  /** Version 1 has only elections among existing replicas as results. */
+  synchronized void result(ElectionResult result, Proposal proposal, Supplier<String> line) {
+    boolean existing = proposal.newReplicas().isEmpty();
+    results.put(
+        result.id(),
+        () ->
+            Result.of(
+                result,
+                existing ? ResultText.clause(result) : ResultText.clause(result, proposal)));
+    if (existing) {
+      versionOne.ifPresent(old -> old.result(result));
+    } else if (!result.code().outcome().success()) {
+      warn(line.get());
+    }
   }
 
   synchronized void orders(List<OrderResult> left) {

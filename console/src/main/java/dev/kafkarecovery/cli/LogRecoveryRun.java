@@ -116,6 +116,6 @@ record LogRecoveryRun(
   }
 
   private static int status(ClusterSnapshot snapshot) {
-    return GapText.unseenPartitions(snapshot).isEmpty() ? ExitStatus.FINE : ExitStatus.FAILED;
+    return snapshot.mayHidePartitions() ? ExitStatus.FAILED : ExitStatus.FINE;
   }
 }

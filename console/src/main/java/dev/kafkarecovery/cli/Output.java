@@ -133,7 +133,10 @@ final class Output {
 
   /** Asks a question whose answer is yes or no. */
   boolean agreed(String question) {
-    String answer = ask(question + " [y/N]");
+    return isYes(ask(question + " [y/N]"));
+  }
+
+  static boolean isYes(String answer) {
     return answer.equalsIgnoreCase("y") || answer.equalsIgnoreCase("yes");
   }
 

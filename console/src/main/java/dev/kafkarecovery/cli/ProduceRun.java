@@ -1,41 +1,33 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
-import dev.kafkarecovery.cluster.ClusterException;
-import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.disk.BrokerDisks;
-import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.restore.Obstacle;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
+import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
-import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.SalvageText;
-import dev.kafkarecovery.workflow.CollectWorkflow;
 import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
-import dev.kafkarecovery.workflow.RestoreProgress;
-import dev.kafkarecovery.workflow.RestoreProposal;
-import dev.kafkarecovery.workflow.RestoreWorkflow;
+import dev.kafkarecovery.workflow.salvage.RestorePlanner;
+import dev.kafkarecovery.workflow.salvage.RestoreProgress;
+import dev.kafkarecovery.workflow.salvage.RestoreProposal;
+import dev.kafkarecovery.workflow.salvage.RestoreWorkflow;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Set;
-import java.util.concurrent.Executors;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Produces saved records: a picocli mixin with the options of it. */
 final class ProduceRun {
-  private static final long PROGRESS_SECONDS = 5;
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
@@ -112,21 +104,17 @@ final class ProduceRun {
     connection.properties();
     RestoreOptions options = options(broker, legacy.resumeAfter(salvage));
     try (Cluster cluster = connection.open(environment, new BrokerDisks(List.of()))) {
-      String clusterId = clusterId(cluster);
-      change.checkMayChangeCluster(environment, clusterId);
-      IncidentLog log = new IncidentLog(Journals.store(journal, environment), clusterId);
-      RestoreWorkflow workflow =
-          new RestoreWorkflow(
-              new RecoveryContext(
-                  cluster, log, Optional.empty(), Optional.empty(), ExecutionSettings.DEFAULT));
-      RestoreProposal proposal = review(workflow, salvage, options, output);
+      OperationRunner runner = change.runner(environment, output);
+      RecoveryContext context =
+          runner.admit(change.contexts(environment, journal).connect(cluster));
+      RestoreProposal proposal = review(context, salvage, options, output);
       if (proposal.needsNewTimestamps()
           && !change.yes()
           && !change.dryRun()
           && output.agreed("Use new timestamps there, with the original in a header?")) {
         proposal =
             review(
-                workflow, salvage, options.withTimestamps(RestoreOptions.Timestamps.RENEW), output);
+                context, salvage, options.withTimestamps(RestoreOptions.Timestamps.RENEW), output);
       }
       boolean open = proposal.obstacles().isEmpty();
       if (legacy.plain) {
@@ -135,22 +123,14 @@ final class ProduceRun {
                 ? "--plain adds no headers: a second run repeats these records, and in a compacted topic they replace newer values."
                 : "Nothing was sent: --plain cannot resume around a partition that is not writable.");
       }
-      if (change.dryRun() || (legacy.plain && !open)) {
-        return open ? ExitStatus.FINE : ExitStatus.FAILED;
-      }
-      if (proposal.records() > 0 && !change.yes() && !output.agreed("Produce them?")) {
-        output.error(RunText.NOT_CONFIRMED);
+      if (legacy.plain && !open) {
         return ExitStatus.FAILED;
       }
-      return apply(workflow, proposal, log, environment.stop(), output);
-    }
-  }
-
-  private static String clusterId(Cluster cluster) throws InterruptedException {
-    try {
-      return cluster.snapshot(Targets.of(Set.of()), CollectWorkflow.LOOK).clusterId();
-    } catch (ClusterException e) {
-      throw new UsageException("the target topics cannot be read: " + e.getMessage(), e);
+      var unused =
+          runner.run(
+              new RestoreWorkflow(context, proposal),
+              new Presenter(proposal, context.log(), environment.stop(), output));
+      return runner.status();
     }
   }
 
@@ -199,11 +179,11 @@ final class ProduceRun {
   }
 
   private RestoreProposal review(
-      RestoreWorkflow workflow, Salvage salvage, RestoreOptions options, Output output)
+      RecoveryContext context, Salvage salvage, RestoreOptions options, Output output)
       throws InterruptedException {
     output.error("Comparing %s with the topics ...".formatted(SalvageText.size(salvage)));
     // Until something is sent, a signal ends the process.
-    RestoreProposal proposal = workflow.propose(salvage, options, () -> false);
+    RestoreProposal proposal = new RestorePlanner(context).propose(salvage, options, () -> false);
     for (Obstacle obstacle : proposal.obstacles().values()) {
       if (obstacle.cause() == Obstacle.Cause.NO_TOPIC) {
         throw new UsageException(obstacle.detail() + "; create it, or choose others with --topic");
@@ -224,39 +204,62 @@ final class ProduceRun {
     return RestoreText.advice(cause, connection.asTyped());
   }
 
-  private int apply(
-      RestoreWorkflow workflow,
-      RestoreProposal proposal,
-      IncidentLog log,
-      StopSignal stop,
-      Output output)
-      throws InterruptedException {
-    RestoreProgress progress = new RestoreProgress();
-    stop.lastWords(
-        (reason, status) -> {
-          if (stop.requested() || progress.acknowledged() > 0) {
-            report(proposal, progress, /* whole= */ false, output);
-          }
-        });
-    stop.sending();
-    ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
-    try {
-      var unused =
-          timer.scheduleAtFixedRate(
-              () -> output.error(RestoreText.progress(progress, proposal.records()) + " ..."),
-              PROGRESS_SECONDS,
-              PROGRESS_SECONDS,
-              TimeUnit.SECONDS);
-      workflow.apply(proposal, progress, stop::requested);
-    } finally {
-      timer.shutdownNow();
+  private final class Presenter
+      implements OperationRunner.Presenter<RestoreProgress, RestoreProgress> {
+    private final RestoreProposal proposal;
+    private final IncidentLog log;
+    private final StopSignal stop;
+    private final Output output;
+    private volatile RestoreProgress latest = RestoreProgress.NONE;
+
+    Presenter(RestoreProposal proposal, IncidentLog log, StopSignal stop, Output output) {
+      this.proposal = proposal;
+      this.log = log;
+      this.stop = stop;
+      this.output = output;
     }
-    log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
-    boolean whole = progress.obstacles().isEmpty();
-    if (proposal.records() > 0) {
-      report(proposal, progress, whole, output);
+
+    @Override
+    public String action() {
+      return new RestoreReview(proposal).action();
     }
-    return stop.status().orElse(whole ? ExitStatus.FINE : ExitStatus.FAILED);
+
+    @Override
+    public boolean takesYes() {
+      return true;
+    }
+
+    @Override
+    public void starting() {
+      stop.lastWords(
+          (reason, status) -> {
+            if (stop.requested() || latest.acknowledged() > 0) {
+              report(proposal, latest, /* whole= */ false, output);
+            }
+          });
+    }
+
+    @Override
+    public void progress(RestoreProgress progress) {
+      latest = progress;
+    }
+
+    @Override
+    public Optional<String> gauge(RestoreProgress progress) {
+      return Optional.of(RestoreText.progress(progress, proposal.records()) + " ...");
+    }
+
+    /** The review has said it all. */
+    @Override
+    public void predicted(RestoreProgress outcome) {}
+
+    @Override
+    public void applied(RestoreProgress outcome) {
+      log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
+      if (proposal.records() > 0) {
+        report(proposal, outcome, outcome.complete(), output);
+      }
+    }
   }
 
   /** Says what was produced, and how to continue. */

@@ -1,30 +1,19 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.history.IncidentEvent;
-import dev.kafkarecovery.repair.Findings;
-import dev.kafkarecovery.repair.MovePlanner;
 import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.RepairRequest;
 import dev.kafkarecovery.text.RateText;
-import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.workflow.AbandonWorkflow;
-import dev.kafkarecovery.workflow.MinIsrWorkflow;
-import dev.kafkarecovery.workflow.MoveWorkflow;
-import dev.kafkarecovery.workflow.OffsetsWorkflow;
-import dev.kafkarecovery.workflow.SettingsWorkflow;
-import dev.kafkarecovery.workflow.TransactionsWorkflow;
+import dev.kafkarecovery.workflow.repair.MoveWorkflow;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -94,7 +83,7 @@ public final class RepairCommand implements Callable<Integer> {
         "Exits with 0 only if nothing blocks them and nothing is unknown."
       },
       customSynopsis = "bin/kafka-repair check" + OPTIONS)
-  int check(@Mixin RepairRunner run) throws InterruptedException {
+  int check(@Mixin RepairTool run) throws InterruptedException {
     return run.check(environment);
   }
 
@@ -130,7 +119,7 @@ public final class RepairCommand implements Callable<Integer> {
               paramLabel = "<dir>",
               description = "Where records from --log-dirs are saved first.")
           @Nullable Path salvage,
-      @Mixin RepairRunner run)
+      @Mixin RepairTool run)
       throws InterruptedException {
     OptionalLong rate = throttle == null ? OptionalLong.empty() : RateText.parse(throttle);
     if (throttle != null && rate.isEmpty()) {
@@ -145,15 +134,10 @@ public final class RepairCommand implements Callable<Integer> {
     return run.repair(
         environment,
         Optional.of("moving replicas").filter(any -> export == null),
-        Optional.of(directory),
-        found -> !found.health().cluster().gaps().isEmpty(),
-        (context, found, disks, output) -> {
-          MoveWorkflow move =
-              MoveWorkflow.propose(
-                  context,
-                  found,
-                  new MovePlanner.Request(lost.ids(), internalOnly, lower, rate),
-                  unsaved ? Set.of() : disks.partitions());
+        Optional.of(directory).filter(any -> !unsaved),
+        new RepairRequest.Move(lost.ids(), internalOnly, lower, rate),
+        (repair, found, output) -> {
+          MoveWorkflow move = (MoveWorkflow) repair;
           if (lost.ids().isEmpty() && move.changes().isEmpty() && !found.downBrokers().isEmpty()) {
             throw new UsageException(
                 "--lost-brokers is required: name those that will not come back (down: %s)"
@@ -163,7 +147,6 @@ public final class RepairCommand implements Callable<Integer> {
             move.export(export);
             output.line("Written: " + export);
           }
-          return RepairReview.of(move);
         });
   }
 
@@ -187,31 +170,30 @@ public final class RepairCommand implements Callable<Integer> {
               names = "--advance-only",
               description = "Lower nothing; only advance high watermarks that are behind.")
           boolean advanceOnly,
-      @Mixin RepairRunner run)
+      @Mixin RepairTool run)
       throws InterruptedException {
     if (restore && advanceOnly) {
       throw new UsageException(
           "--restore and --advance-only cannot be combined: run them one after the other");
     }
-    Predicate<String> chosen = topic -> topics == null || topics.contains(topic);
+    Set<String> chosen = given(topics);
     return run.repair(
         environment,
         Optional.of(advanceOnly ? "advancing high watermarks" : "changing min.insync.replicas"),
         Optional.empty(),
-        RepairCommand::incomplete,
-        (context, found, disks, output) -> {
-          refuseUnknown(
-              topics,
-              topic -> !topic.isEmpty() && !found.health().topic(topic).isEmpty(),
-              "--topic: '%s' does not exist, or DESCRIBE permission on it is missing");
-          return restore
-              ? RepairReview.of(
-                  new SettingsWorkflow(
-                      context, found, key -> key.isMinIsr() && chosen.test(key.name())))
-              : RepairReview.of(
-                  advanceOnly
-                      ? MinIsrWorkflow.advanceOnly(context, found, chosen)
-                      : new MinIsrWorkflow(context, found, chosen));
+        restore
+            ? new RepairRequest.RestoreMinIsr(chosen)
+            : advanceOnly
+                ? new RepairRequest.Advance(chosen)
+                : new RepairRequest.LowerMinIsr(chosen),
+        (repair, found, output) -> {
+          for (String topic : chosen) {
+            if (topic.isEmpty() || found.health().topic(topic).isEmpty()) {
+              throw new UsageException(
+                  "--topic: '%s' does not exist, or DESCRIBE permission on it is missing"
+                      .formatted(topic));
+            }
+          }
         });
   }
 
@@ -231,38 +213,28 @@ public final class RepairCommand implements Callable<Integer> {
               description =
                   "For commits that fit both histories: risk repeating records, or skipping them.")
           @Nullable Choice uncertain,
-      @Mixin RepairRunner run)
+      @Mixin RepairTool run)
       throws InterruptedException {
-    Predicate<String> chosen = group -> groups == null || groups.contains(group);
-    OffsetsWorkflow.Uncertain choice =
+
+    RepairRequest.Uncertain choice =
         uncertain == null
-            ? OffsetsWorkflow.Uncertain.SKIP
+            ? RepairRequest.Uncertain.SKIP
             : uncertain == Choice.keep
-                ? OffsetsWorkflow.Uncertain.KEEP
-                : OffsetsWorkflow.Uncertain.REWIND;
+                ? RepairRequest.Uncertain.KEEP
+                : RepairRequest.Uncertain.REWIND;
     return run.repair(
         environment,
         Optional.of("rewinding groups"),
         Optional.empty(),
-        found -> incomplete(found) || unavailable(found, ClusterHealth.OFFSETS),
-        (context, found, disks, output) -> {
-          warnUnmatched(
-              groups,
-              group ->
-                  found.unchecked().containsKey(group)
-                      || found.rewinds().stream().anyMatch(one -> one.group().equals(group)),
-              "No commit of group '%s' was found to need a rewind.",
-              output);
-          return RepairReview.of(
-              new OffsetsWorkflow(
-                  context,
-                  found,
-                  found.rewinds().stream().filter(one -> chosen.test(one.group())).toList(),
-                  found.unchecked().keySet().stream()
-                      .filter(chosen)
-                      .collect(Collectors.toCollection(TreeSet::new)),
-                  choice));
-        });
+        new RepairRequest.Offsets(given(groups), choice),
+        (repair, found, output) ->
+            warnUnmatched(
+                groups,
+                group ->
+                    found.unchecked().containsKey(group)
+                        || found.rewinds().stream().anyMatch(one -> one.group().equals(group)),
+                "No commit of group '%s' was found to need a rewind.",
+                output));
   }
 
   @Command(
@@ -281,7 +253,7 @@ public final class RepairCommand implements Callable<Integer> {
               paramLabel = "<transactional-id>",
               description = "Only record that this stuck ID is no longer used. Can be repeated.")
           @Nullable Set<String> abandon,
-      @Mixin RepairRunner run)
+      @Mixin RepairTool run)
       throws InterruptedException {
     if (fence != null && abandon != null) {
       throw new UsageException(
@@ -291,22 +263,16 @@ public final class RepairCommand implements Callable<Integer> {
         environment,
         Optional.of("aborting transactions"),
         Optional.empty(),
-        RepairCommand::incomplete,
-        (context, found, disks, output) -> {
-          if (abandon != null) {
-            warnUnmatched(abandon, found.stuck()::contains, "'%s' is not listed as stuck.", output);
-            return RepairReview.of(
-                new AbandonWorkflow(
-                    context, found.stuck().stream().filter(abandon::contains).toList()));
-          }
+        abandon == null
+            ? new RepairRequest.Transactions(given(fence))
+            : new RepairRequest.Abandon(abandon),
+        (repair, found, output) -> {
+          warnUnmatched(abandon, found.stuck()::contains, "'%s' is not listed as stuck.", output);
           warnUnmatched(
               fence,
               id -> found.transactions().stream().anyMatch(one -> one.name().equals(id)),
               "'%s' has no transaction from before the election, and is not fenced.",
               output);
-          return RepairReview.of(
-              new TransactionsWorkflow(
-                  context, found, found.transactions(), fence == null ? Set.of() : fence));
         });
   }
 
@@ -314,40 +280,19 @@ public final class RepairCommand implements Callable<Integer> {
       name = "report",
       description = "Prints the incident report, with the repairs and a new check.",
       customSynopsis = "bin/kafka-repair report" + OPTIONS)
-  int report(@Mixin RepairRunner run) throws InterruptedException {
+  int report(@Mixin RepairTool run) throws InterruptedException {
     return run.report(environment);
   }
 
-  private static boolean incomplete(Findings found) {
-    return !found.unknown().isEmpty() || !found.health().cluster().gaps().isEmpty();
-  }
-
-  private static boolean unavailable(Findings found, String topic) {
-    return found.health().topic(topic).stream()
-        .anyMatch(
-            one ->
-                one.offline()
-                    || one.belowMinIsr()
-                    || one.service() == PartitionHealth.Service.STALLED
-                    || found.coordinators().contains(one.id()));
-  }
-
-  private static void refuseUnknown(
-      @Nullable Set<String> names, Predicate<String> known, String message) {
-    for (String name : names == null ? Set.<String>of() : names) {
-      if (!known.test(name)) {
-        throw new UsageException(message.replace("%s", name));
-      }
-    }
+  private static Set<String> given(@Nullable Set<String> names) {
+    return names == null ? Set.of() : names;
   }
 
   /** Not an error, so that a command can be repeated after it has succeeded. */
   private static void warnUnmatched(
       @Nullable Set<String> names, Predicate<String> matched, String message, Output output) {
-    if (names != null) {
-      names.stream()
-          .filter(matched.negate())
-          .forEach(name -> output.error(message.replace("%s", name)));
-    }
+    given(names).stream()
+        .filter(matched.negate())
+        .forEach(name -> output.error(message.replace("%s", name)));
   }
 }

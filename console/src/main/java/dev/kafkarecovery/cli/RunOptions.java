@@ -2,9 +2,6 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.execute.ExecutionSettings;
-import dev.kafkarecovery.files.JournalStore;
-import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.SalvageTarget;
 import java.nio.file.Path;
@@ -75,27 +72,13 @@ final class RunOptions extends ChangeOptions {
             .map(
                 directory ->
                     new SalvageTarget(directory, /* folderPerRun= */ false, legacy.withoutSalvage));
-    return context(environment, cluster, seen, Journals.store(journal, environment), salvage);
-  }
-
-  /**
-   * @throws UsageException if the configuration makes this cluster read-only
-   */
-  RecoveryContext context(
-      Environment environment,
-      Cluster cluster,
-      ClusterSnapshot seen,
-      JournalStore journals,
-      Optional<SalvageTarget> salvage) {
-    checkMayChangeCluster(environment, seen.clusterId());
-    IncidentLog log = new IncidentLog(journals, seen.clusterId());
-    log.observe(seen);
-    return new RecoveryContext(
-        cluster,
-        log,
-        Optional.of("this is a dry run").filter(any -> dryRun()),
-        salvage,
-        ExecutionSettings.DEFAULT.withRetries(attempts));
+    RecoveryContext context =
+        contexts(environment, journal)
+            .savingTo(id -> salvage)
+            .withRetries(attempts)
+            .open(cluster, seen.clusterId());
+    context.log().observe(seen);
+    return context;
   }
 
   @Override

@@ -8,8 +8,9 @@ import java.util.function.ObjIntConsumer;
 
 /**
  * Ends a run in good order when the process is told to stop. While nothing was sent, it leaves at
- * once. While elections run, the first signal keeps new ones from starting and lets those in flight
- * be verified and reported; a second one, or too long a wait, says what is known and leaves.
+ * once. While an operation runs, the first signal keeps new requests from starting and lets those
+ * in flight be verified and reported; a second one, or too long a wait, says what is known and
+ * leaves.
  */
 public final class StopSignal {
   private static final int SIGNAL_STATUS = 128;
@@ -19,6 +20,7 @@ public final class StopSignal {
   private final IntConsumer leave;
   private ObjIntConsumer<String> lastWords = (reason, exitStatus) -> {};
   private boolean sending;
+  private boolean changed;
   private String sent = "nothing was sent";
   private int status;
 
@@ -30,7 +32,7 @@ public final class StopSignal {
     this.leave = leave;
   }
 
-  /** True once no new election may start. */
+  /** True once no new request may start. */
   public synchronized boolean requested() {
     return status != 0;
   }
@@ -61,6 +63,15 @@ public final class StopSignal {
   public synchronized void sending() {
     sending = true;
     sent = "nothing more is sent";
+  }
+
+  /** Requests may have been sent. */
+  synchronized void changed() {
+    changed = true;
+  }
+
+  synchronized boolean anyChange() {
+    return changed;
   }
 
   /** What was sent is over: until the next {@link #sending} a signal ends the process at once. */

@@ -26,11 +26,11 @@ import dev.kafkarecovery.text.RecoveryText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.WarningText;
 import dev.kafkarecovery.workflow.Ahead;
-import dev.kafkarecovery.workflow.BrokerWait;
-import dev.kafkarecovery.workflow.ElectionWorkflow;
-import dev.kafkarecovery.workflow.EmptyReplicasWorkflow;
-import dev.kafkarecovery.workflow.Proposal;
 import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.election.BrokerWait;
+import dev.kafkarecovery.workflow.election.ElectionWorkflow;
+import dev.kafkarecovery.workflow.election.EmptyReplicasWorkflow;
+import dev.kafkarecovery.workflow.election.Proposal;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -197,14 +197,14 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
             : new Output(environment, options.format());
     Optional.ofNullable(wait).flatMap(WaitLimit::notice).ifPresent(output::error);
     JsonReport report = new JsonReport(NAME, options);
-    ProposalRunner runner = new ProposalRunner(environment, options, output, report);
+    ElectionOutput elections = new ElectionOutput(environment, options, output, report);
     Duration timeLimit = Duration.ofMillis(durationMs);
     if (showMetadataLogs) {
       if (!new MetadataLogsRun(connection.disksIncludingRunning(), timeLimit, output, report)
           .show()) {
-        runner.failed();
+        elections.failed();
       }
-      return runner.finish();
+      return elections.finish();
     }
     if (restoreOrder != null) {
       try (Cluster cluster = connection.open(environment)) {
@@ -214,14 +214,14 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     Targets targets = target == null ? Targets.ALL_OFFLINE : target.targets();
     if (targets.listed().filter(Set::isEmpty).isPresent()) {
       output.line(StatusText.EMPTY_LIST);
-      return runner.finish();
+      return elections.finish();
     }
     if (snapshotFile != null) {
       ClusterSnapshot saved =
           SnapshotFile.read(snapshotFile)
               .only(one -> targets.listed().map(ids -> ids.contains(one.id())).orElse(true));
-      report(saved, targets, decide(saved, Map.of()), Map.of(), output, report, runner);
-      return runner.finish();
+      report(saved, targets, decide(saved, Map.of()), Map.of(), output, report, elections);
+      return elections.finish();
     }
     BrokerDisks disks =
         automated || createEmpty || planFile != null
@@ -243,7 +243,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       }
       connection.progress().select(ConfigFile.of(command), snapshot.clusterId());
       checkWaitHasSource();
-      return run(cluster, snapshot, targets, output, report, runner);
+      return run(cluster, snapshot, targets, output, report, elections);
     }
   }
 
@@ -253,7 +253,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       Targets targets,
       Output output,
       JsonReport report,
-      ProposalRunner runner)
+      ElectionOutput elections)
       throws InterruptedException {
     Duration timeLimit = Duration.ofMillis(durationMs);
     SourceWarnings warnings = new SourceWarnings(output);
@@ -267,12 +267,12 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
             : logRecovery.once(snapshot);
       }
       RecoveryContext context =
-          automated || createEmpty ? options.context(environment, cluster, snapshot) : null;
+          automated || createEmpty ? elections.context(cluster, snapshot) : null;
       Map<Integer, BrokerRecovery> recovery = logRecovery.estimate(snapshot);
       List<Decision> decisions = decide(snapshot, recovery);
       Runnable print =
           () -> {
-            report(snapshot, targets, decisions, recovery, output, report, runner);
+            report(snapshot, targets, decisions, recovery, output, report, elections);
             warnings.start(recovery);
           };
       if (context == null) {
@@ -282,10 +282,10 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
             wait == null || watch == null
                 ? BrokerWait.NONE
                 : new BrokerWait(awaited(decisions, recovery), wait.duration(), watch::latest);
-        change(context, snapshot, decisions, held, print, output, runner);
+        change(context, snapshot, decisions, held, print, output, elections);
       }
     }
-    return runner.finish();
+    return elections.finish();
   }
 
   private List<Decision> decide(ClusterSnapshot snapshot, Map<Integer, BrokerRecovery> recovery) {
@@ -304,7 +304,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       Map<Integer, BrokerRecovery> recovery,
       Output output,
       JsonReport report,
-      ProposalRunner runner) {
+      ElectionOutput elections) {
     report.seen(snapshot, decisions, recovery);
     output.line(PartitionReport.heading(snapshot, targets, decisions));
     output.lines(PartitionReport.brokers(snapshot, decisions, recovery));
@@ -313,7 +313,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
         && snapshot.brokers().stream()
             .anyMatch(
                 one ->
-                    RecoveryText.needsSource(one, Optional.empty())
+                    one.needsProgressSource(Optional.empty())
                         && !lostBrokers.ids().contains(one.id()))) {
       output.line(RecoveryText.NEEDS_SOURCE);
     }
@@ -335,10 +335,10 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     GapText.sentences(snapshot, details).forEach(output::error);
     Journals.leftUndone(options.journal(), snapshot.clusterId(), connection, environment)
         .forEach(output::error);
-    if (!GapText.unseenPartitions(snapshot).isEmpty()) {
-      runner.failed();
+    if (snapshot.mayHidePartitions()) {
+      elections.failed();
     }
-    missing(snapshot, targets, output, report, runner);
+    missing(snapshot, targets, output, report, elections);
     Set<TopicPartition> awaited = awaited(decisions, recovery);
     boolean needsLeaders = automated || planFile != null;
     for (Decision decision : decisions) {
@@ -347,14 +347,14 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
           && decision.leader().isEmpty()
           && !(createEmpty && decision.allLost())
           && !awaited.contains(decision.id())) {
-        runner.failed();
+        elections.failed();
         output.error(StatusText.notElectable(decision, recovery));
       }
     }
-    runner.warn(LostBrokerText.warnings(lostBrokers.ids(), snapshot));
+    elections.warn(LostBrokerText.warnings(lostBrokers.ids(), snapshot));
     report.heldBack(awaited);
     if (!automated && !createEmpty) {
-      runner.warn(WarningText.sentences(plan(snapshot, decisions).elections(), snapshot));
+      elections.warn(WarningText.sentences(plan(snapshot, decisions).elections(), snapshot));
     }
     if (saveSnapshot != null && !options.dryRun()) {
       SnapshotFile.write(saveSnapshot, snapshot, overwrite);
@@ -364,7 +364,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       RecoveryPlan plan = plan(snapshot, decisions);
       Predicate<PlannedElection> within =
           one -> options.maxLoss().stream().allMatch(one.loss()::atMost);
-      runner.leaveOut(plan.elections().stream().filter(within.negate()).toList());
+      elections.leaveOut(plan.elections().stream().filter(within.negate()).toList());
       writePlan(plan.with(plan.elections().stream().filter(within).toList()), output, report);
     }
   }
@@ -375,11 +375,11 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       Targets targets,
       Output output,
       JsonReport report,
-      ProposalRunner runner) {
+      ElectionOutput elections) {
     Set<TopicPartition> missing = new TreeSet<>(targets.listed().orElse(Set.of()));
     snapshot.partitions().forEach(one -> missing.remove(one.id()));
     for (TopicPartition id : missing) {
-      runner.failed();
+      elections.failed();
       String sentence = StatusText.missing(id, snapshotFile == null);
       report.missing(id, sentence);
       output.error(sentence);
@@ -413,38 +413,46 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       BrokerWait held,
       Runnable printSnapshot,
       Output output,
-      ProposalRunner runner)
+      ElectionOutput elections)
       throws InterruptedException {
     if (automated) {
-      ElectionWorkflow elections = new ElectionWorkflow(context, held);
-      Ahead<Proposal> proposed =
+      Ahead<ElectionWorkflow> proposed =
           new Ahead<>(
               "propose",
-              () ->
-                  elections
-                      .propose(plan(snapshot, decisions), snapshot, decisions, options.maxLoss())
-                      .withClients(context));
+              () -> {
+                ElectionWorkflow made =
+                    ElectionWorkflow.propose(
+                        context,
+                        plan(snapshot, decisions),
+                        snapshot,
+                        decisions,
+                        options.maxLoss(),
+                        held);
+                var unused = made.withClients();
+                return made;
+              });
       printSnapshot.run();
-      Proposal proposal = proposed.get();
+      ElectionWorkflow workflow = proposed.get();
+      Proposal proposal = workflow.proposal();
       if (!proposal.plan().elections().isEmpty() && (options.dryRun() || !options.yes())) {
         output.table(new ProposalText(proposal).table());
       }
-      runner.run(elections, proposal, held);
+      elections.run(workflow, held);
     } else {
       printSnapshot.run();
     }
     if (createEmpty && !environment.stop().requested()) {
-      EmptyReplicasWorkflow empty = new EmptyReplicasWorkflow(context);
-      Proposal proposal =
-          empty.propose(snapshot, decisions, lostBrokers.ids(), Map.of()).withClients(context);
+      EmptyReplicasWorkflow empty =
+          EmptyReplicasWorkflow.propose(context, snapshot, decisions, lostBrokers.ids(), Map.of());
+      Proposal proposal = empty.withClients();
       if (proposal.partitions().isEmpty()) {
         output.line(StatusText.NOTHING_TO_RECREATE);
       } else {
         output.table(new ProposalText(proposal).table());
       }
-      runner.run(empty, proposal, BrokerWait.NONE);
+      elections.run(empty, BrokerWait.NONE);
     }
-    runner.conclude(context, connection);
+    elections.conclude(context, connection);
   }
 
   private boolean planToStandardOutput() {

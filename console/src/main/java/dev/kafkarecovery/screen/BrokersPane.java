@@ -4,12 +4,14 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.plan.BrokerOutlook;
+import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
-import dev.kafkarecovery.text.BrokerOutlook;
 import dev.kafkarecovery.text.RecoveryText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.ui.Frame;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -125,7 +127,10 @@ final class BrokersPane {
 
   private boolean hintFits(Broker broker, int width) {
     String outlook =
-        incident.outlook(broker.id()).map(one -> one.text(/* starting= */ false)).orElse("");
+        incident
+            .outlook(broker.id())
+            .map(one -> RecoveryText.outlook(one, /* starting= */ false))
+            .orElse("");
     return !warns(broker)
         && ID_WIDTH + STATE_WIDTH + NEEDS_SOURCE.length() + Text.width(outlook) < width;
   }
@@ -141,7 +146,8 @@ final class BrokersPane {
     Role role = coming ? Role.WAITING : Role.OFFLINE;
     canvas.put(0, y, Text.left("" + broker.id(), ID_WIDTH), Role.STRONG);
     int x = canvas.put(ID_WIDTH, y, Text.left(state, STATE_WIDTH), role);
-    String outlook = incident.outlook(broker.id()).map(one -> one.text(coming)).orElse("");
+    String outlook =
+        incident.outlook(broker.id()).map(one -> RecoveryText.outlook(one, coming)).orElse("");
     if (warns(broker)) {
       canvas.putRight(canvas.width(), y, outlook, Role.LOSS);
       return;

@@ -3,7 +3,6 @@ package dev.kafkarecovery.screen;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.disk.BrokerDisks;
-import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.terminal.Depth;
 import dev.kafkarecovery.terminal.Display;
 import dev.kafkarecovery.terminal.Job;
@@ -13,16 +12,16 @@ import dev.kafkarecovery.terminal.Theme;
 import dev.kafkarecovery.terminal.Traits;
 import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.Sanitizer;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.workflow.RecoveryContext;
 import java.io.FileDescriptor;
 import java.io.FileInputStream;
 import java.io.FileOutputStream;
 import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -30,8 +29,7 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import java.util.stream.Stream;
 
 /** Runs the console on the terminal of this process, and gives it back whatever happens. */
@@ -51,9 +49,7 @@ public final class ConsoleProgram {
    * @param readOnly why nothing can be elected; empty if it can
    * @param lostBrokers who will not come back with their data, as far as that is known at the start
    * @param disks of stopped brokers; more can be added
-   * @param salvage where records of the cluster with this id are saved before elections remove
-   *     them; empty for nowhere
-   * @param leftUndone what earlier runs on the cluster with this id left undone, as sentences
+   * @param contexts opens the context of a cluster with this ID
    * @param progress begins to ask brokers about their log recovery, if anybody is named to ask
    */
   public record Setup(
@@ -64,9 +60,7 @@ public final class ConsoleProgram {
       Optional<String> readOnly,
       Set<Integer> lostBrokers,
       BrokerDisks disks,
-      JournalStore journals,
-      Function<String, Optional<Path>> salvage,
-      Function<String, List<String>> leftUndone,
+      BiFunction<Cluster, String, RecoveryContext> contexts,
       ProgressSources progress,
       Traits traits,
       Theme theme,
@@ -89,17 +83,17 @@ public final class ConsoleProgram {
               thread.setDaemon(true);
               return thread;
             });
-    app = new App(setup.clock(), setup.traits().ascii(), this::interrupt, this::electing);
-    session = new Session(app, setup, background);
+    app = new App(setup.clock(), setup.traits().ascii());
+    session =
+        new Session(
+            app,
+            setup,
+            task -> {
+              if (!background.isShutdown()) {
+                background.execute(task);
+              }
+            });
     app.open(new MainScreen(app, session));
-  }
-
-  private boolean electing() {
-    return session.changes().running();
-  }
-
-  private void interrupt() {
-    session.interrupt();
   }
 
   /**
@@ -158,7 +152,7 @@ public final class ConsoleProgram {
       leave.run();
       System.setErr(err);
     }
-    return status == 0 && session.changes().failed() ? 1 : status;
+    return status == 0 && session.incomplete() ? 1 : status;
   }
 
   /**
@@ -195,42 +189,32 @@ public final class ConsoleProgram {
             .orElse(setup.theme()));
     session.trouble(Optional.empty());
     if (session.incident().snapshot().isEmpty()) {
-      String clusterId = look.snapshot().clusterId();
+
       for (String warning : LostBrokerText.warnings(setup.lostBrokers(), look.snapshot())) {
         session.incident().event(warning);
         app.say(warning);
       }
-      background.execute(
-          () -> {
-            // Old journals may be long.
-            List<String> leftUndone = setup.leftUndone().apply(clusterId);
-            app.post(
-                () -> {
-                  leftUndone.forEach(session.incident()::event);
-                  leftUndone.stream().findFirst().ifPresent(app::say);
-                });
-          });
     }
     session.see(look);
   }
 
   /** Gives the terminal back, sees to the elections in flight, and prints the report. */
   private void leave(Display display, PrintStream shell) {
-    session.changes().stop();
+    session.operations().stop();
     onTerminal(display::close);
-    if (session.changes().running()) {
+    if (session.operations().running()) {
       onTerminal(() -> shell.println("Stopping; changes in flight are being verified ..."));
     }
-    awaitElections(VERIFY);
+    awaitOperations(VERIFY);
     background.shutdownNow();
     // What was interrupted writes down how far it came.
-    awaitElections(Duration.ofSeconds(1));
-    if (session.changes().any()) {
+    awaitOperations(Duration.ofSeconds(1));
+    if (session.operations().any()) {
       boolean ascii = setup.traits().ascii();
       onTerminal(
           () ->
               Stream.concat(
-                      session.changes().report().stream(), session.repairs().summary().stream())
+                      session.elections().report().stream(), session.checks().summary().stream())
                   .forEach(line -> shell.println(Sanitizer.printable(line, ascii))));
     }
     session.progress().close();
@@ -245,10 +229,11 @@ public final class ConsoleProgram {
     }
   }
 
-  private void awaitElections(Duration limit) {
-    long end = System.nanoTime() + limit.toNanos();
-    while (session.changes().running() && System.nanoTime() < end) {
-      LockSupport.parkNanos(20_000_000);
+  private void awaitOperations(Duration limit) {
+    try {
+      session.jobs().deliverWhile(session.operations()::running, limit);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
     }
   }
 

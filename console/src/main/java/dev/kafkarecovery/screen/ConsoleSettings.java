@@ -11,14 +11,12 @@ import java.util.function.Function;
  *
  * @param refresh the pause between two snapshots
  * @param logTimeLimit how long a broker may take to describe its logs
- * @param electWithoutSalvage elect even where records could not be saved
  * @param snapshotFolder the folder that is offered for saved snapshots
  * @param profiles what is configured for a cluster ID
  */
 public record ConsoleSettings(
     Duration refresh,
     Duration logTimeLimit,
-    boolean electWithoutSalvage,
     Path snapshotFolder,
     Function<String, Profile> profiles) {
   /** The time limit is enough for a healthy broker, and a sick one does not hold up the rest. */
@@ -26,14 +24,9 @@ public record ConsoleSettings(
       new ConsoleSettings(
           Duration.ofSeconds(2),
           Duration.ofSeconds(4),
-          /* electWithoutSalvage= */ false,
           Path.of(""),
-          id -> new Profile(id, Optional.empty(), Optional.empty()));
+          id -> new Profile(id, Optional.empty()));
 
-  /**
-   * What applies once the cluster's ID is known.
-   *
-   * @param readOnly why nothing can be elected; empty if it can
-   */
-  public record Profile(String name, Optional<Theme> theme, Optional<String> readOnly) {}
+  /** What applies once the cluster's ID is known. */
+  public record Profile(String name, Optional<Theme> theme) {}
 }

@@ -1,11 +1,16 @@
 package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.RecoveryText;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.Frame;
+import dev.kafkarecovery.ui.TextScreen;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;

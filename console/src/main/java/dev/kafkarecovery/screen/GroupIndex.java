@@ -2,6 +2,7 @@ package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.text.SituationText;
 import java.util.ArrayList;
 import java.util.HashMap;

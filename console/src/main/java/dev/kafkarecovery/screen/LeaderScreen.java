@@ -7,6 +7,7 @@ import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.Preconditions;
+import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
@@ -15,6 +16,10 @@ import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.Frame;
+import dev.kafkarecovery.ui.Screen;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -62,7 +67,7 @@ final class LeaderScreen extends Screen {
   }
 
   @Override
-  List<Binding> bindings() {
+  public List<Binding> bindings() {
     return List.of(
         Binding.of(Key.Kind.ENTER, "choose", "choose this broker", this::choose),
         Binding.move(Key.Kind.DOWN, () -> move(1)).or(Key.of('j')),
@@ -108,7 +113,7 @@ final class LeaderScreen extends Screen {
   }
 
   @Override
-  void draw(Canvas canvas) {
+  public void draw(Canvas canvas) {
     boolean one = decisions.size() == 1;
     String title =
         one

@@ -1,10 +1,16 @@
 package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.Frame;
+import dev.kafkarecovery.ui.PromptScreen;
+import dev.kafkarecovery.ui.Screen;
 import java.util.List;
 import java.util.Optional;
 
@@ -41,7 +47,7 @@ final class LostBrokersScreen extends Screen {
   }
 
   @Override
-  List<Binding> bindings() {
+  public List<Binding> bindings() {
     return List.of(
         Binding.of(' ', "toggle lost", "declare it lost, or undo that", this::toggle),
         Binding.of('d', "read its disk", "read its log directory, mounted here", this::disk)
@@ -100,7 +106,7 @@ final class LostBrokersScreen extends Screen {
   }
 
   @Override
-  void draw(Canvas canvas) {
+  public void draw(Canvas canvas) {
     List<String> meaning = Text.wrap(MEANING, Math.min(WIDTH, canvas.width()) - 4);
     Canvas inside =
         Frame.dialog(

@@ -3,6 +3,7 @@ package dev.kafkarecovery.screen;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.screen.PartitionTable.Row;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Ground;
@@ -13,6 +14,14 @@ import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.SituationText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.Frame;
+import dev.kafkarecovery.ui.HelpScreen;
+import dev.kafkarecovery.ui.LineInput;
+import dev.kafkarecovery.ui.PromptScreen;
+import dev.kafkarecovery.ui.Screen;
+import dev.kafkarecovery.ui.TextScreen;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -43,12 +52,12 @@ final class MainScreen extends Screen {
   }
 
   @Override
-  boolean full() {
+  public boolean full() {
     return true;
   }
 
   @Override
-  List<Binding> bindings() {
+  public List<Binding> bindings() {
     if (filter.isPresent()) {
       return List.of(
           Binding.of(Key.Kind.ENTER, "keep filter", "keep it", () -> filter = Optional.empty()),
@@ -86,6 +95,7 @@ final class MainScreen extends Screen {
                     : table.anyAllLost() ? "create empty replicas" : "elect",
                 "review the selected elections, then elect",
                 this::review)
+            .changing()
             .unless(this::notElectable));
     bindings.add(
         Binding.of(
@@ -94,7 +104,7 @@ final class MainScreen extends Screen {
             "filter the partitions",
             () -> filter = Optional.of(new LineInput(table.filter()))));
     if (incident.snapshot().isPresent() && incident.decisions().isEmpty()) {
-      bindings.replaceAll(one -> one.disabled().get().isPresent() ? one.labelled("") : one);
+      bindings.replaceAll(one -> app.disabled(one).isPresent() ? one.labelled("") : one);
     }
     whole.step().ifPresent(step -> whole.bindStep(app, step, bindings));
     bindings.add(session.repairs().lowerMinIsr(whole.step()));
@@ -115,7 +125,7 @@ final class MainScreen extends Screen {
                 'i',
                 "",
                 "import leaders and notes from a plan file",
-                () -> session.files().importPlan(table))
+                () -> session.files().importPlan(table::select))
             .unless(this::noSnapshot));
     bindings.add(
         Binding.of(
@@ -179,9 +189,7 @@ final class MainScreen extends Screen {
   }
 
   private Optional<String> notElectable() {
-    return session
-        .readOnly()
-        .or(this::nothingHere)
+    return nothingHere()
         .or(
             () ->
                 table.electable() == 0 && !table.anyAllLost()
@@ -198,9 +206,9 @@ final class MainScreen extends Screen {
 
   private void review() {
     if (table.electable() == 0) {
-      session.changes().reviewEmptyReplicas(table.targets());
+      session.elections().reviewEmptyReplicas(table.targets());
     } else {
-      session.changes().reviewElections(table.targets());
+      session.elections().review(table.targets());
     }
   }
 
@@ -234,10 +242,10 @@ final class MainScreen extends Screen {
     session.trouble().ifPresent(lines::add);
     incident.snapshot().map(GapText::sentences).ifPresent(lines::addAll);
     lines.addAll(incident.events());
-    if (!lines.isEmpty() && !session.changes().report().isEmpty()) {
+    if (!lines.isEmpty() && !session.elections().report().isEmpty()) {
       lines.add("");
     }
-    lines.addAll(session.changes().report());
+    lines.addAll(session.elections().report());
     if (lines.isEmpty()) {
       lines.add(
           noSnapshot().orElse("No events since the console started, and all brokers responded."));
@@ -246,7 +254,7 @@ final class MainScreen extends Screen {
   }
 
   @Override
-  boolean type(Key key) {
+  public boolean type(Key key) {
     boolean taken = filter.map(line -> line.type(key)).orElse(false);
     if (taken) {
       table.filter(filter.orElseThrow().text());
@@ -255,7 +263,7 @@ final class MainScreen extends Screen {
   }
 
   @Override
-  void paste(String text) {
+  public void paste(String text) {
     filter.ifPresent(
         line -> {
           line.append(text);
@@ -264,7 +272,7 @@ final class MainScreen extends Screen {
   }
 
   @Override
-  void draw(Canvas canvas) {
+  public void draw(Canvas canvas) {
     // Nothing moves under an open dialog.
     if (changesDrawn != incident.changes() && app.top() == this) {
       changesDrawn = incident.changes();
@@ -309,10 +317,11 @@ final class MainScreen extends Screen {
     Optional<ClusterSnapshot> snapshot = incident.snapshot();
     int offline = incident.decisions().size();
     // None of them is good news only where all are seen.
-    boolean unsure = offline == 0 && !snapshot.map(GapText::unseenPartitions).orElse("").isEmpty();
+    boolean unsure =
+        offline == 0 && snapshot.filter(ClusterSnapshot::mayHidePartitions).isPresent();
     String count =
         snapshot.isEmpty() ? "" : Words.number(offline) + (unsure ? " SEEN OFFLINE" : " OFFLINE");
-    long blocked = session.repairs().notWritable();
+    long blocked = session.checks().notWritable();
     if (offline == 0 && blocked > 0) {
       count = Words.number(blocked) + " NOT WRITABLE";
     }
@@ -333,7 +342,11 @@ final class MainScreen extends Screen {
       }
     }
     state = Text.cut(state, canvas.width() - x - 2);
-    canvas.putRight(canvas.width() - 1, 0, state, state.startsWith("●") ? Role.DONE : Role.WAITING);
+    canvas.putRight(
+        canvas.width() - 1,
+        0,
+        state,
+        session.whole(app.clock().instant(), OLD) ? Role.DONE : Role.WAITING);
   }
 
   private void drawConnecting(Canvas canvas) {

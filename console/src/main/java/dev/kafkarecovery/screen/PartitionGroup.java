@@ -2,6 +2,8 @@ package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.presenter.Incident;
+import dev.kafkarecovery.presenter.LedAgain;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;

@@ -2,9 +2,14 @@ package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.Frame;
+import dev.kafkarecovery.ui.Screen;
 import java.util.List;
 import java.util.Optional;
 
@@ -21,12 +26,12 @@ final class PartitionScreen extends Screen {
   }
 
   @Override
-  boolean full() {
+  public boolean full() {
     return true;
   }
 
   @Override
-  List<Binding> bindings() {
+  public List<Binding> bindings() {
     return List.of(
         Binding.of(Key.Kind.ESCAPE, "back", "go back", () -> app.close(this))
             .or(Key.of(Key.Kind.ENTER), Key.of('q')),
@@ -45,7 +50,7 @@ final class PartitionScreen extends Screen {
   }
 
   @Override
-  void draw(Canvas canvas) {
+  public void draw(Canvas canvas) {
     Optional<Decision> decision = incident.shown(id);
     if (decision.isEmpty()) {
       Frame.draw(canvas, Role.BORDER_ACTIVE, id.toString(), "no longer offline");

@@ -3,6 +3,8 @@ package dev.kafkarecovery.screen;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.presenter.Incident;
+import dev.kafkarecovery.presenter.LedAgain;
 import dev.kafkarecovery.text.Words;
 import java.time.Duration;
 import java.util.Collection;

@@ -3,28 +3,30 @@ package dev.kafkarecovery.screen;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.progress.InvalidOptionException;
 import dev.kafkarecovery.progress.RecoveryWatch;
-import dev.kafkarecovery.text.RecoveryText;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.Jobs;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 
 /** Keeps the incident's log recovery up to date, also when the sources change. */
 final class ProgressMonitor {
   private final App app;
   private final Incident incident;
   private final ProgressSources sources;
-  private final Executor background;
+  private final Jobs jobs;
   private volatile Optional<RecoveryWatch> watch = Optional.empty();
   private List<Broker> absent = List.of();
   private boolean selected;
 
-  ProgressMonitor(App app, Incident incident, ProgressSources sources, Executor background) {
+  ProgressMonitor(App app, Incident incident, ProgressSources sources, Jobs jobs) {
     this.app = app;
     this.incident = incident;
     this.sources = sources;
-    this.background = background;
+    this.jobs = jobs;
     restart();
   }
 
@@ -65,7 +67,7 @@ final class ProgressMonitor {
     Optional<BrokerRecovery> known = Optional.ofNullable(incident.recovery().get(broker.id()));
     return sources.editor().isPresent()
         && (watch.isEmpty() || known.isPresent())
-        && RecoveryText.needsSource(broker, known);
+        && broker.needsProgressSource(known);
   }
 
   Binding binding() {
@@ -79,7 +81,7 @@ final class ProgressMonitor {
                         app,
                         incident.snapshot().orElseThrow(),
                         sources.editor().orElseThrow(),
-                        background,
+                        jobs,
                         this::restart)))
         .unless(
             () ->

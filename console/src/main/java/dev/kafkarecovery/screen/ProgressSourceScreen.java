@@ -7,20 +7,26 @@ import dev.kafkarecovery.progress.InvalidOptionException;
 import dev.kafkarecovery.progress.RecoverySource;
 import dev.kafkarecovery.progress.SourceAddresses;
 import dev.kafkarecovery.progress.SourceTrial;
-import dev.kafkarecovery.screen.TextScreen.Line;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.SourceText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.Frame;
+import dev.kafkarecovery.ui.Jobs;
+import dev.kafkarecovery.ui.LineInput;
+import dev.kafkarecovery.ui.Screen;
+import dev.kafkarecovery.ui.TextScreen.Line;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Executor;
 
 /** Asks for a source of log recovery progress, tests it, and offers to save it. */
 final class ProgressSourceScreen extends Screen {
@@ -29,7 +35,7 @@ final class ProgressSourceScreen extends Screen {
   private final App app;
   private final String clusterId;
   private final ProgressSources.Editor sources;
-  private final Executor background;
+  private final Jobs jobs;
   private final Runnable changed;
 
   /** Those that are down come first. The others show whether a common port is right. */
@@ -48,12 +54,12 @@ final class ProgressSourceScreen extends Screen {
       App app,
       ClusterSnapshot snapshot,
       ProgressSources.Editor sources,
-      Executor background,
+      Jobs jobs,
       Runnable changed) {
     this.app = app;
     this.clusterId = snapshot.clusterId();
     this.sources = sources;
-    this.background = background;
+    this.jobs = jobs;
     this.changed = changed;
     brokers = snapshot.brokers().stream().sorted(Comparator.comparing(Broker::live)).toList();
     boolean ownHosts =
@@ -71,7 +77,7 @@ final class ProgressSourceScreen extends Screen {
   }
 
   @Override
-  List<Binding> bindings() {
+  public List<Binding> bindings() {
     Binding cancel = Binding.of(Key.Kind.ESCAPE, "cancel", "go back", () -> app.close(this));
     if (working.isPresent()) {
       return List.of(
@@ -115,14 +121,12 @@ final class ProgressSourceScreen extends Screen {
                   "Testing. A busy broker may need up to %s ..."
                       .formatted(Words.duration(SourceTrial.LIMIT)),
                   Role.WAITING));
-      background.execute(
-          () -> {
-            try {
-              List<SourceTrial> trials = SourceTrial.run(candidates, brokers);
-              app.post(() -> tested(trials));
-            } catch (InterruptedException e) {
-              Thread.currentThread().interrupt();
-            }
+      jobs.start(
+          () -> SourceTrial.run(candidates, brokers),
+          this::tested,
+          failure -> {
+            testing = false;
+            fail(DecisionText.capital(RunText.cause(failure)));
           });
     } catch (InvalidOptionException e) {
       fail(DecisionText.capital(String.valueOf(e.getMessage()).replaceFirst("^--\\S+: ", "")));
@@ -164,19 +168,19 @@ final class ProgressSourceScreen extends Screen {
   }
 
   @Override
-  boolean type(Key key) {
+  public boolean type(Key key) {
     return editable() && input.type(key);
   }
 
   @Override
-  void paste(String text) {
+  public void paste(String text) {
     if (editable()) {
       input.append(text);
     }
   }
 
   @Override
-  void draw(Canvas canvas) {
+  public void draw(Canvas canvas) {
     List<Line> text = new ArrayList<>();
     if (working.isPresent()) {
       text.add(new Line(SourceText.offerToSave(sources.file()), Role.STRONG));

@@ -1,10 +1,14 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
-import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.LineInput;
+import dev.kafkarecovery.ui.TextScreen;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -100,14 +104,13 @@ final class RecoveryTable {
   int draw(Canvas canvas, Optional<LineInput> filter, boolean live) {
     int width = canvas.width();
     TextScreen.Line verdict =
-        session.repairs().verdict(session.steps().stream().anyMatch(row -> row.role() != Role.DIM));
-    boolean allSeen =
         session
-            .incident()
-            .snapshot()
-            .map(GapText::unseenPartitions)
-            .filter(String::isEmpty)
-            .isPresent();
+            .checks()
+            .verdict(
+                session.operations().running()
+                    || session.steps().stream().anyMatch(row -> row.role() != Role.DIM));
+    boolean allSeen =
+        session.incident().snapshot().filter(seen -> !seen.mayHidePartitions()).isPresent();
     List<String> closing =
         live && allSeen && !offline && partitions.filter().isEmpty()
             ? Text.wrap(verdict.text(), width - 4)
@@ -121,7 +124,7 @@ final class RecoveryTable {
             ? 0
             : Math.min(
                 above, pane.draw(canvas.part(0, 0, width, above), filter, live, step().isEmpty()));
-    for (String done : session.repairs().done()) {
+    for (String done : session.checks().done()) {
       if (y + wanted + 2 < canvas.height()) {
         canvas.put(3, y++, done, Role.DONE);
       }

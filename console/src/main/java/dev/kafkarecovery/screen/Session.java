@@ -2,19 +2,38 @@ package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
-import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.presenter.Checks;
+import dev.kafkarecovery.presenter.CollectStep;
+import dev.kafkarecovery.presenter.Connection;
+import dev.kafkarecovery.presenter.Desk;
+import dev.kafkarecovery.presenter.Elections;
+import dev.kafkarecovery.presenter.FilePrompts;
+import dev.kafkarecovery.presenter.Incident;
+import dev.kafkarecovery.presenter.Operations;
+import dev.kafkarecovery.presenter.OrderStep;
+import dev.kafkarecovery.presenter.Repairs;
+import dev.kafkarecovery.presenter.ReportKeeper;
+import dev.kafkarecovery.presenter.RestoreStep;
+import dev.kafkarecovery.presenter.StepRow;
+import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Jobs;
+import dev.kafkarecovery.ui.QuestionScreen;
+import dev.kafkarecovery.ui.Screen;
+import dev.kafkarecovery.ui.TextScreen;
+import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
+import dev.kafkarecovery.workflow.repair.Repair;
 import java.io.File;
 import java.io.UncheckedIOException;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -25,40 +44,81 @@ final class Session {
 
   private final App app;
   private final ConsoleProgram.Setup setup;
-  private final Executor background;
   private final Incident incident = new Incident();
-  private final Changes changes;
+  private final Jobs jobs;
+  private final Connection connection;
+  private final Checks checks;
+  private final ReportKeeper reports;
+  private final Operations operations;
   private final FilePrompts files;
+  private final Elections elections;
   private final Repairs repairs;
   private final CollectStep collect;
   private final RestoreStep restore;
+  private final OrderStep orders;
   private final ProgressMonitor progress;
-
   private Optional<String> trouble = Optional.empty();
   private Optional<Screen> leaving = Optional.empty();
 
   /**
-   * @param background runs what waits for a cluster
+   * @param threads run what waits for a cluster
    */
-  Session(App app, ConsoleProgram.Setup setup, Executor background) {
+  Session(App app, ConsoleProgram.Setup setup, Executor threads) {
     this.app = app;
     this.setup = setup;
-    this.background = background;
-    changes = new Changes(app, this, setup, background);
-    repairs = new Repairs(app, this, setup.disks(), background);
-    collect = new CollectStep(app, this, setup.disks(), background);
-    restore = new RestoreStep(app, this, background);
+    jobs = new Jobs(app, threads, this::failed);
+    connection =
+        new Connection(
+            setup.cluster().map(live -> id -> setup.contexts().apply(live, id)),
+            id ->
+                setup.name().isEmpty()
+                    ? setup.settings().profiles().apply(id).name()
+                    : setup.name(),
+            setup.readOnly());
+    Desk desk = new Desk(app, jobs, incident, connection);
+    checks = new Checks(desk);
+    reports = new ReportKeeper(desk);
+    operations = new Operations(desk, checks, reports);
     files = new FilePrompts(app, incident, setup.settings().snapshotFolder());
-    progress = new ProgressMonitor(app, incident, setup.progress(), background);
+    elections = new Elections(desk, operations, reports, files, () -> !steps().isEmpty());
+    repairs = new Repairs(desk, checks, operations, files, setup.disks());
+    collect = new CollectStep(desk, checks, operations, setup.disks());
+    restore = new RestoreStep(desk, checks, operations, collect::open);
+    orders = new OrderStep(desk, operations);
+    progress = new ProgressMonitor(app, incident, setup.progress(), jobs);
     setup.lostBrokers().forEach(incident::toggleLost);
+    app.ownedBy(new App.Owner(() -> leave(130), operations::running, connection::readOnly));
+  }
+
+  private void failed(RuntimeException failure) {
+    String sentence = DecisionText.capital(RunText.cause(failure));
+    incident.event(sentence);
+    app.say(sentence);
   }
 
   Incident incident() {
     return incident;
   }
 
-  Changes changes() {
-    return changes;
+  Jobs jobs() {
+    return jobs;
+  }
+
+  Checks checks() {
+    return checks;
+  }
+
+  Operations operations() {
+    return operations;
+  }
+
+  Elections elections() {
+    return elections;
+  }
+
+  /** Whether the exit status has to tell of something that was begun here and is not done. */
+  boolean incomplete() {
+    return operations.failed() || elections.failed();
   }
 
   ProgressMonitor progress() {
@@ -71,20 +131,13 @@ final class Session {
 
   /** The steps that follow the elections. */
   List<StepRow> steps() {
-    return Stream.of(
-            collect.rows(),
-            repairs.rows().stream().filter(row -> !row.key().equals(RestoreStep.KEY)).toList(),
-            restore.rows())
+    return Stream.of(collect.rows(), repairs.rows(), restore.rows(), orders.rows())
         .flatMap(List::stream)
         .toList();
   }
 
   CollectStep collect() {
     return collect;
-  }
-
-  Stream<SalvageRun> salvageRuns() {
-    return Stream.of(collect.run(), restore.run());
   }
 
   FilePrompts files() {
@@ -102,12 +155,20 @@ final class Session {
     surprises.forEach(
         sentence -> incident.event(Words.moment(look.snapshot().takenAt()) + "  " + sentence));
     surprises.stream().findFirst().ifPresent(app::say);
-    changes.see(look.snapshot(), returned);
+    boolean first = connection.see(look.snapshot().clusterId());
     progress.see(look.snapshot());
-    if (setup.cluster().isPresent()) {
-      collect.see(look.snapshot());
-      restore.see();
+    if (setup.cluster().isEmpty()) {
+      return;
     }
+    if (first) {
+      checks.connect();
+      orders.connect();
+    }
+    if (!reports.witness(look.snapshot(), returned, first, checks::refresh)
+        && !elections.running()) {
+      checks.refresh();
+    }
+    collect.see(look.snapshot());
   }
 
   String address() {
@@ -115,17 +176,7 @@ final class Session {
   }
 
   String clusterName() {
-    return setup.name().isEmpty()
-        ? profile().map(ConsoleSettings.Profile::name).orElse("")
-        : setup.name();
-  }
-
-  Optional<String> readOnly() {
-    return setup.readOnly().or(() -> profile().flatMap(ConsoleSettings.Profile::readOnly));
-  }
-
-  private Optional<ConsoleSettings.Profile> profile() {
-    return incident.snapshot().map(ClusterSnapshot::clusterId).map(setup.settings().profiles());
+    return connection.name();
   }
 
   /** What keeps the cluster from being seen; empty if it is seen. */
@@ -153,10 +204,16 @@ final class Session {
             .isPresent();
   }
 
-  /** For the title: whether what is shown is true now, and all there is. */
+  /** Whether what is shown is true now, and all there is. */
+  boolean whole(Instant now, Duration old) {
+    return live(now, old)
+        && incident.snapshot().filter(ClusterSnapshot::mayHidePartitions).isEmpty();
+  }
+
+  /** The same in words, for the title. */
   String state(Instant now, Duration old) {
     boolean saved = setup.cluster().isEmpty();
-    String mode = !saved && readOnly().isPresent() ? "read-only  " : "";
+    String mode = !saved && connection.readOnly().isPresent() ? "read-only  " : "";
     if (incident.snapshot().isEmpty()) {
       return mode + "connecting";
     }
@@ -164,18 +221,13 @@ final class Session {
     String unseen = GapText.unseenPartitions(seen);
     if (live(now, old)) {
       return mode
-          + (unseen.isEmpty() ? "● live  %sZ".formatted(Words.time(now, now)) : "▲ " + unseen);
+          + (whole(now, old) ? "● live  %sZ".formatted(Words.time(now, now)) : "▲ " + unseen);
     }
     String when =
         saved
             ? "saved " + Words.moment(seen.takenAt())
             : "▲ seen %s ago".formatted(Words.duration(Duration.between(seen.takenAt(), now)));
     return mode + when + (unseen.isEmpty() ? "" : ", " + unseen);
-  }
-
-  void reviewInstead(Screen before, Collection<TopicPartition> partitions) {
-    app.close(before);
-    changes.reviewElections(partitions);
   }
 
   /** Why no disks can be added; empty if they can. */
@@ -188,7 +240,7 @@ final class Session {
   /** Reads log directories of stopped brokers from now on. They are separated by commas. */
   void addDisks(String typed) {
     String clusterId = incident.snapshot().orElseThrow().clusterId();
-    background.execute(
+    jobs.start(
         () -> {
           boolean one = new File(Words.withHome(typed)).exists();
           List<String> added = new ArrayList<>();
@@ -206,27 +258,17 @@ final class Session {
           String counted =
               "Now counted: %s."
                   .formatted(added.isEmpty() ? "no new directory" : String.join(", ", added));
-          app.post(
-              () -> {
-                if (problems.isEmpty()) {
-                  app.say(counted);
-                } else {
-                  app.open(
-                      TextScreen.of(
-                          app,
-                          "Log directories not added",
-                          Stream.concat(problems.stream(), Stream.of("", counted)).toList()));
-                }
-              });
+          return problems.isEmpty()
+              ? List.of(counted)
+              : Stream.concat(problems.stream(), Stream.of("", counted)).toList();
+        },
+        lines -> {
+          if (lines.size() == 1) {
+            app.say(lines.get(0));
+          } else {
+            app.open(TextScreen.of(app, "Log directories not added", lines));
+          }
         });
-  }
-
-  /** What can still be elected. */
-  List<TopicPartition> electable() {
-    return incident.decisions().stream()
-        .filter(one -> incident.leader(one).isPresent())
-        .map(Decision::id)
-        .toList();
   }
 
   /** Leaves, after a question if something would be lost by it. */
@@ -234,20 +276,16 @@ final class Session {
     leave(0);
   }
 
-  /** Leaves as after Ctrl-C. */
-  void interrupt() {
-    leave(130);
-  }
-
   private void leave(int status) {
     Optional<String> question =
-        changes.electing()
+        elections.running()
             ? Optional.of(
                 "Elections are running. If you quit, no new ones start, and those"
                     + " already sent are verified first. Quit?")
-            : changes.running()
+            : operations.running()
                 ? Optional.of(
-                    repairs.running()
+                    operations.running(Repair.class)
+                            || operations.running(OrderRestoreWorkflow.class)
                         ? "A repair is running. If you quit, nothing new is sent. Kafka continues the copies under way. The remaining moves and temporary settings wait until you come back. Quit?"
                         : "Records are being saved or restored. If you quit, that stops, and you can continue later. Quit?")
                 : incident.hasUnsavedChoices()

@@ -1,8 +1,10 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.ui.Frame;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;

@@ -6,6 +6,8 @@ import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.presenter.Incident;
+import dev.kafkarecovery.presenter.LedAgain;
 import dev.kafkarecovery.screen.PartitionTable.Row;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.DecisionText;

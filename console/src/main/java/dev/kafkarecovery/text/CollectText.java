@@ -5,8 +5,8 @@ import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.text.TextTable.Align;
-import dev.kafkarecovery.workflow.CollectProposal;
-import dev.kafkarecovery.workflow.CollectWorkflow;
+import dev.kafkarecovery.workflow.salvage.CollectProposal;
+import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -121,6 +121,10 @@ public final class CollectText {
             Words.count(proposal.unsaved().size(), "unsaved log"),
             Words.brokers(
                 proposal.unsaved().stream().map(CollectProposal.Tail::broker).distinct().toList()));
+  }
+
+  public static String action(CollectProposal proposal) {
+    return "Collect " + unsaved(proposal);
   }
 
   public static String plan(Path directory) {

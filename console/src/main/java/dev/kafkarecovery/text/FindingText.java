@@ -1,19 +1,15 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Finding.Kind;
 import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.NextStep;
 import dev.kafkarecovery.repair.Rewind;
-import dev.kafkarecovery.workflow.HighWatermarks;
-import dev.kafkarecovery.workflow.TransactionsWorkflow;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
@@ -22,12 +18,9 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** A finding in words, the same in the tools and in the console. */
-public record FindingText(Finding finding, Findings all) {
+public record FindingText(NextStep step, Findings all) {
   public static final String UNFINISHED =
       "Nothing blocks applications, but the recovery is not finished.";
-
-  private static final String REPLICAS = "replicas";
-  private static final String ADVANCE = "min-isr --advance-only";
 
   /** {@code 53 partitions below min ISR}. */
   public static String problem(Finding finding) {
@@ -79,15 +72,17 @@ public record FindingText(Finding finding, Findings all) {
             "No election is journalled here, so commits without a leader epoch were only compared with the log end.");
   }
 
+  public Finding finding() {
+    return step.finding();
+  }
+
   public String effect() {
-    return switch (finding.kind()) {
+    return switch (finding().kind()) {
       case NO_CONTROLLER -> "no failover, no repairs";
       case OFFLINE -> "reads and writes fail";
       case INTERNAL_BELOW_MIN_ISR, COORDINATOR_UNAVAILABLE -> {
-        boolean groups =
-            finding.subjects().stream().anyMatch(id -> id.startsWith(ClusterHealth.OFFSETS));
-        boolean transactions =
-            finding.subjects().stream().anyMatch(id -> id.startsWith(ClusterHealth.TRANSACTIONS));
+        boolean groups = concerns(ClusterHealth.OFFSETS);
+        boolean transactions = concerns(ClusterHealth.TRANSACTIONS);
         yield groups && transactions
             ? "groups, transactions fail"
             : groups
@@ -97,14 +92,12 @@ public record FindingText(Finding finding, Findings all) {
       case GROUPS_WILL_SKIP, GROUPS_UNCERTAIN ->
           "%s skip %s"
               .formatted(
-                  finding.kind() == Kind.GROUPS_WILL_SKIP ? "will" : "may",
+                  finding().kind() == Kind.GROUPS_WILL_SKIP ? "will" : "may",
                   Words.count(rewinds().stream().mapToLong(Rewind::distance).sum(), "offset"));
       case GROUPS_UNCHECKED, UNKNOWN -> "unknown";
       case BELOW_MIN_ISR -> "acks=all writes fail";
       case HIGH_WATERMARK_BEHIND ->
-          finding.subjects().stream().anyMatch(id -> id.startsWith(ClusterHealth.OFFSETS))
-              ? "some groups not checked"
-              : "last records unreadable";
+          concerns(ClusterHealth.OFFSETS) ? "some groups not checked" : "last records unreadable";
       case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS -> "read_committed is blocked";
       case STUCK_TRANSACTIONAL_IDS -> "producers cannot start";
       case REPLICAS_OFFLINE -> "no copy on " + Words.brokers(all.downBrokers());
@@ -122,70 +115,11 @@ public record FindingText(Finding finding, Findings all) {
     };
   }
 
-  public String next() {
-    return switch (finding.kind()) {
-      case NO_CONTROLLER -> "restore it first";
-      case OFFLINE -> "elect leaders";
-      case INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR, REPLICAS_OFFLINE ->
-          moving()
-              ? "continue the move"
-              : catchingUp()
-                  ? "wait for followers"
-                  : tooFewReplicas() ? "lower min ISR" : "move replicas";
-      case COORDINATOR_UNAVAILABLE -> "wait while they load";
-      case GROUPS_WILL_SKIP ->
-          !active().isEmpty()
-              ? "stop them, then rewind"
-              : waits() ? "rewind, after the move" : "rewind offsets";
-      case GROUPS_UNCERTAIN -> "rewind or keep";
-      case GROUPS_UNCHECKED -> "check by hand, accept";
-      case HIGH_WATERMARK_BEHIND ->
-          waits() ? "wait for a write" : advances() ? "advance" : "move replicas";
-      case HANGING_TRANSACTIONS -> waits() ? "abort, after the move" : "abort";
-      case OPEN_TRANSACTIONS ->
-          fenceable().isEmpty()
-              ? "see details"
-              : waits() ? "end, after the move" : "wait, or fence";
-      case STUCK_TRANSACTIONAL_IDS -> "use new IDs";
-      case REPLICAS_OUT_OF_SYNC -> "wait for followers";
-      case REPLICAS_SWAPPED -> "swap back";
-      case NOT_RESTORED -> "restore";
-      case TEMPORARY_SETTINGS ->
-          all.partitions(Kind.REPLICAS_OFFLINE).isEmpty()
-              ? "restore settings"
-              : "undone by the move";
-      case UNKNOWN -> "see details";
-      case GROUPS_SET_BACK, GROUPS_MOVED_ON -> "tell their owners";
-    };
-  }
-
-  /** Whether nothing can be done about it before an earlier step, or before time has passed. */
-  public boolean waits() {
-    return switch (finding.kind()) {
-      case INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR -> catchingUp() && !moving();
-      case GROUPS_WILL_SKIP ->
-          rewinds().stream()
-              .allMatch(
-                  one ->
-                      all.health()
-                          .coordinator(ClusterHealth.OFFSETS, one.group())
-                          .filter(PartitionHealth::belowMinIsr)
-                          .isPresent());
-      case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS ->
-          transactions().stream()
-              .allMatch(one -> TransactionsWorkflow.unwritable(one, all.health()).isPresent());
-      case COORDINATOR_UNAVAILABLE, REPLICAS_OUT_OF_SYNC -> true;
-      case HIGH_WATERMARK_BEHIND ->
-          moving() || (!advances() && partitions().stream().allMatch(one -> one.down().isEmpty()));
-      default -> false;
-    };
-  }
-
   /** What it means, then who is affected. */
   public List<String> details() {
     List<String> lines =
         new ArrayList<>(List.of(explanation() + hiddenCommits() + followerAdvice()));
-    switch (finding.kind()) {
+    switch (finding().kind()) {
       case GROUPS_WILL_SKIP, GROUPS_UNCERTAIN ->
           rewinds()
               .forEach(
@@ -219,7 +153,7 @@ public record FindingText(Finding finding, Findings all) {
       case GROUPS_MOVED_ON ->
           all.movedOn().forEach(one -> lines.add(one.subject() + ": " + one.detail()));
       case COORDINATOR_UNAVAILABLE, NOT_RESTORED, STUCK_TRANSACTIONAL_IDS, TEMPORARY_SETTINGS ->
-          lines.addAll(finding.subjects());
+          lines.addAll(finding().subjects());
       default ->
           partitions().stream()
               .collect(
@@ -240,7 +174,7 @@ public record FindingText(Finding finding, Findings all) {
   }
 
   private String hiddenCommits() {
-    return Set.of(Kind.INTERNAL_BELOW_MIN_ISR, Kind.GROUPS_WILL_SKIP).contains(finding.kind())
+    return Set.of(Kind.INTERNAL_BELOW_MIN_ISR, Kind.GROUPS_WILL_SKIP).contains(finding().kind())
             && all.health().topic(ClusterHealth.OFFSETS).stream()
                 .anyMatch(PartitionHealth::mayHideRecords)
         ? " More groups may need a rewind: some commits cannot be read until __consumer_offsets is repaired."
@@ -250,7 +184,7 @@ public record FindingText(Finding finding, Findings all) {
   private String followerAdvice() {
     Set<Integer> brokers = new TreeSet<>();
     if (Set.of(Kind.INTERNAL_BELOW_MIN_ISR, Kind.BELOW_MIN_ISR, Kind.REPLICAS_OUT_OF_SYNC)
-        .contains(finding.kind())) {
+        .contains(finding().kind())) {
       partitions().forEach(one -> brokers.addAll(one.outOfSync()));
     }
     return brokers.isEmpty()
@@ -260,20 +194,18 @@ public record FindingText(Finding finding, Findings all) {
   }
 
   private String explanation() {
-    if (Set.of(Kind.INTERNAL_BELOW_MIN_ISR, Kind.BELOW_MIN_ISR, Kind.REPLICAS_OFFLINE)
-            .contains(finding.kind())
-        && moving()) {
+    if (step.action() == NextStep.Action.CONTINUE_MOVE) {
       return "A move has begun. If no console or kafka-repair is running it any more, continue it: Kafka does not send its remaining steps or remove its throttle.";
     }
 
-    return switch (finding.kind()) {
+    return switch (finding().kind()) {
       case NO_CONTROLLER -> "The other findings may rest on stale metadata.";
       case OFFLINE ->
           "Groups and transactions that use these partitions can be checked once they have leaders.";
       case INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR ->
-          catchingUp()
+          step.action() == NextStep.Action.AWAIT_FOLLOWERS
               ? "Enough replicas are live, but not in sync yet. If catching up takes too long, lower min ISR meanwhile."
-              : tooFewReplicas()
+              : step.action() == NextStep.Action.LOWER_MIN_ISR
                   ? "min.insync.replicas is higher than the replica count, which Kafka before 3.7 does not allow for."
                   : "Too few replicas are live. Start the brokers that are down, or move their replicas if they are lost. If copying takes too long, lower min ISR meanwhile.";
       case COORDINATOR_UNAVAILABLE ->
@@ -314,100 +246,6 @@ public record FindingText(Finding finding, Findings all) {
     };
   }
 
-  /**
-   * The command for the next step.
-   *
-   * @param connection the options that reach this cluster
-   */
-  public Optional<String> command(String connection) {
-    String repair =
-        switch (finding.kind()) {
-          case INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR, REPLICAS_OFFLINE ->
-              moving() ? REPLICAS : catchingUp() ? "check" : tooFewReplicas() ? "min-isr" : move();
-          case GROUPS_WILL_SKIP -> "offsets";
-          case GROUPS_UNCERTAIN -> "offsets --uncertain rewind";
-          case GROUPS_UNCHECKED ->
-              "offsets --uncertain keep"
-                  + finding.subjects().stream()
-                      .map(group -> " --group=" + Words.shell(group))
-                      .collect(Collectors.joining());
-          case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS -> "transactions";
-          case TEMPORARY_SETTINGS -> lowered() ? "min-isr --restore" : REPLICAS;
-          case STUCK_TRANSACTIONAL_IDS ->
-              "transactions"
-                  + finding.subjects().stream()
-                      .map(id -> " --abandon=" + Words.shell(id))
-                      .collect(Collectors.joining());
-          case HIGH_WATERMARK_BEHIND -> waits() ? "check" : advances() ? ADVANCE : move();
-          case REPLICAS_SWAPPED -> ADVANCE;
-          case COORDINATOR_UNAVAILABLE, REPLICAS_OUT_OF_SYNC, UNKNOWN -> "check";
-          case NO_CONTROLLER, OFFLINE, NOT_RESTORED, GROUPS_SET_BACK, GROUPS_MOVED_ON -> "";
-        };
-    String command =
-        switch (finding.kind()) {
-          case OFFLINE ->
-              "bin/kafka-unclean-recovery.sh --all-offline-partitions --show-replica-info";
-          case NOT_RESTORED ->
-              "bin/kafka-salvage produce %s --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions"
-                  .formatted(Words.path(Path.of(finding.subjects().get(0))));
-          default -> repair.isEmpty() ? "" : "bin/kafka-repair " + repair;
-        };
-    return command.isEmpty() ? Optional.empty() : Optional.of(command + " " + connection);
-  }
-
-  private String move() {
-    long live = all.health().cluster().brokers().stream().filter(Broker::live).count();
-    return "replicas --lost-brokers "
-        + all.downBrokers().stream().map(String::valueOf).collect(Collectors.joining(","))
-        + (finding.kind() == Kind.INTERNAL_BELOW_MIN_ISR ? " --internal-only" : "")
-        + (partitions().stream().anyMatch(one -> one.target().size() > live)
-            ? " --lower-replication-factor"
-            : "");
-  }
-
-  /** The transactional IDs of this finding that are ended only if the operator names them. */
-  public List<String> fenceable() {
-    return transactions().stream()
-        .filter(BlockingTransaction::mayBeLive)
-        .map(BlockingTransaction::name)
-        .distinct()
-        .toList();
-  }
-
-  /** Whether this tool's reassignments cover all its partitions. */
-  public boolean moving() {
-    List<Integer> live =
-        all.health().cluster().brokers().stream().filter(Broker::live).map(Broker::id).toList();
-    return partitions().stream()
-        .allMatch(
-            one ->
-                (one.reassignment().inFlight()
-                        && all.history().move(one.id()).isPresent()
-                        && Collections.disjoint(one.target(), one.down()))
-                    || all.history()
-                        .partlySent(one)
-                        .filter(move -> live.containsAll(move.to()))
-                        .isPresent());
-  }
-
-  /** Whether a high watermark of this finding can be advanced without a move. */
-  public boolean advances() {
-    return partitions().stream().anyMatch(one -> HighWatermarks.worthTrying(one, all.history()));
-  }
-
-  public boolean tooFewReplicas() {
-    return !catchingUp() && partitions().stream().allMatch(one -> one.down().isEmpty());
-  }
-
-  private boolean catchingUp() {
-    return finding.kind() != Kind.REPLICAS_OFFLINE
-        && partitions().stream()
-            .allMatch(
-                one ->
-                    (one.capped() && one.down().isEmpty())
-                        || one.replicas().size() - one.down().size() >= one.minIsr().orElse(1));
-  }
-
   private String timeout(BlockingTransaction one) {
     Instant now = all.health().cluster().takenAt();
     return one.open()
@@ -419,6 +257,13 @@ public record FindingText(Finding finding, Findings all) {
                     + Words.time(Instant.ofEpochMilli(known.startedMs() + known.timeoutMs()), now)
                     + "Z")
         .orElse("");
+  }
+
+  private boolean concerns(String topic) {
+    return (finding().kind() == Kind.COORDINATOR_UNAVAILABLE
+            ? all.coordinators().stream()
+            : partitions().stream().map(PartitionHealth::id))
+        .anyMatch(id -> id.topic().equals(topic));
   }
 
   private boolean lowered() {
@@ -436,14 +281,14 @@ public record FindingText(Finding finding, Findings all) {
   }
 
   private List<PartitionHealth> partitions() {
-    return all.partitions(finding.kind());
+    return all.partitions(finding().kind());
   }
 
   private List<Rewind> rewinds() {
-    return all.rewinds(finding.kind() == Kind.GROUPS_WILL_SKIP);
+    return all.rewinds(finding().kind() == Kind.GROUPS_WILL_SKIP);
   }
 
   private List<BlockingTransaction> transactions() {
-    return all.transactions(finding.kind() == Kind.HANGING_TRANSACTIONS);
+    return all.transactions(finding().kind() == Kind.HANGING_TRANSACTIONS);
   }
 }

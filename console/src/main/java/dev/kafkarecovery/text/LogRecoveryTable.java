@@ -67,7 +67,7 @@ public final class LogRecoveryTable {
               .map(BrokerRecovery::detail)
               .or(() -> row.broker().unreachable().map(Broker.Unreachable::detail))
               .orElse(
-                  RecoveryText.needsSource(row.broker(), row.recovery())
+                  row.broker().needsProgressSource(row.recovery())
                       ? "progress needs --jmx, --metrics-url or --addon"
                       : ""));
     }

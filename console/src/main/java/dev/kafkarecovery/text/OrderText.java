@@ -20,11 +20,19 @@ public final class OrderText {
             Words.path(journal));
   }
 
-  public static String question(long count) {
-    return "Restore the replica order of %s?".formatted(Words.count(count, "partition"));
+  public static String action(long count) {
+    return "Restore the replica order of %s".formatted(Words.count(count, "partition"));
   }
 
-  public static String restorable(OrderResult result) {
-    return "%s: its replica order can be restored to %s".formatted(result.id(), result.before());
+  /** What would become of an order. */
+  public static String preview(OrderResult result) {
+    return result.code() == OrderResult.Code.RESTORED
+        ? "%s: its replica order can be restored to %s".formatted(result.id(), result.before())
+        : ResultText.order(result);
+  }
+
+  public static String origin(Path journal) {
+    return "The run that wrote %s changed these orders for its elections. If it is still running, leave them to it."
+        .formatted(Words.place(journal));
   }
 }

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Decision.Kind;
@@ -166,7 +167,9 @@ public final class PartitionReport {
       Optional<BrokerRecovery> known = Optional.ofNullable(recovery.get(broker.id()));
       boolean starting = known.filter(BrokerRecovery::comingBack).isPresent();
       String outlook =
-          Optional.ofNullable(outlooks.get(broker.id())).map(one -> one.text(starting)).orElse("");
+          Optional.ofNullable(outlooks.get(broker.id()))
+              .map(one -> RecoveryText.outlook(one, starting))
+              .orElse("");
       lines.add(
           "broker %d: %s%s%s"
               .formatted(

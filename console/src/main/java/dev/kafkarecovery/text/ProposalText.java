@@ -1,6 +1,5 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.history.Outage;
@@ -8,7 +7,7 @@ import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.text.TextTable.Align;
-import dev.kafkarecovery.workflow.Proposal;
+import dev.kafkarecovery.workflow.election.Proposal;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -136,17 +135,11 @@ public final class ProposalText {
     if (!proposal.clients().orElseThrow().complete()) {
       sentences.add(
           "Some consumer groups or transactions could not be checked, so more may be affected. "
-              + (offsetsFirstHelps()
+              + (!proposal.offsetsFirst().isEmpty()
                   ? "To see more, elect __consumer_offsets first."
                   : "They are checked again after the election."));
     }
     return sentences;
-  }
-
-  private boolean offsetsFirstHelps() {
-    return elections.stream().anyMatch(one -> !one.id().internal())
-        && proposal.snapshot().partitions().stream()
-            .anyMatch(one -> one.offline() && one.id().topic().equals(ClusterHealth.OFFSETS));
   }
 
   /** The elections that are not sent because the cluster no longer allows them. */
@@ -214,15 +207,6 @@ public final class ProposalText {
   /** The action in a word or two, for key labels and prompts. */
   public String verb() {
     return proposal.newReplicas().isEmpty() ? "elect" : "recreate empty";
-  }
-
-  public String question(String confirmation) {
-    return "%s? %s To continue, type  %s  and press enter:"
-        .formatted(action(), stake(), confirmation);
-  }
-
-  public String reminder(String confirmation) {
-    return "Type  %s  to %s, or esc to cancel.".formatted(confirmation, verb());
   }
 
   public String dryRun(int ready) {

@@ -3,6 +3,7 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.plan.BrokerOutlook;
 import java.util.Optional;
 
 /** How far a broker is on its way back. */
@@ -49,7 +50,7 @@ public final class RecoveryText {
                               .filter(known -> known.state() == BrokerRecovery.State.SERVING)
                               .isPresent()
                           ? "up, but fenced"
-                          : needsSource(broker, recovery) ? "down or starting" : "down";
+                          : broker.needsProgressSource(recovery) ? "down or starting" : "down";
                   case NOT_REGISTERED -> "not registered";
                   case NOT_LIVE -> "down or gone";
                 });
@@ -64,13 +65,6 @@ public final class RecoveryText {
         .orElseGet(() -> recovery.timeLeft().why().map(why -> why.detail()).orElse(""));
   }
 
-  /** Whether the broker may be recovering its logs, and no source is set up to show it. */
-  public static boolean needsSource(Broker broker, Optional<BrokerRecovery> recovery) {
-    return !broker.live()
-        && broker.state() != Broker.State.NOT_REGISTERED
-        && recovery.map(known -> known.timeLeft().isUnknown(Reason.NOT_REQUESTED)).orElse(true);
-  }
-
   /** Why the broker's source shows no progress; empty if it does, or was not asked. */
   public static Optional<String> problem(BrokerRecovery recovery) {
     boolean unknown = recovery.sourceFailed() || recovery.timeLeft().isUnknown(Reason.UNREACHABLE);
@@ -79,5 +73,33 @@ public final class RecoveryText {
             "Log recovery of broker %d is unknown: %s"
                 .formatted(recovery.broker(), recovery.detail()))
         : Optional.empty();
+  }
+
+  /**
+   * What starting a broker would do, for its row; empty if there is nothing to say.
+   *
+   * @param starting whether it was started already
+   */
+  public static String outlook(BrokerOutlook outlook, boolean starting) {
+    if (outlook.keepDown()) {
+      return "%s: would lose records of %s"
+          .formatted(
+              starting ? "STOP IT" : "KEEP IT DOWN",
+              outlook.lostLogs() == 0
+                  ? "other partitions"
+                  : Words.count(outlook.lostLogs(), "partition"));
+    }
+    if (!outlook.stopFirst().isEmpty()) {
+      return "stop %s before you start it".formatted(Words.brokers(outlook.stopFirst()));
+    }
+    if (outlook.notSupplied() > 0) {
+      return "%s not found: supply its other log dirs"
+          .formatted(Words.count(outlook.notSupplied(), "log"));
+    }
+    return outlook.bringsBack() == 0
+        ? ""
+        : "brings back "
+            + Words.count(outlook.bringsBack(), "partition")
+            + (outlook.unverified() && !starting ? " if its data is intact" : "");
   }
 }

@@ -6,13 +6,13 @@ import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.MovePlanner;
 import dev.kafkarecovery.repair.ReplicaMove;
 import dev.kafkarecovery.repair.Rewind;
-import dev.kafkarecovery.workflow.AbandonWorkflow;
-import dev.kafkarecovery.workflow.MinIsrWorkflow;
-import dev.kafkarecovery.workflow.MoveWorkflow;
-import dev.kafkarecovery.workflow.OffsetsWorkflow;
-import dev.kafkarecovery.workflow.Repair;
-import dev.kafkarecovery.workflow.SettingsWorkflow;
-import dev.kafkarecovery.workflow.TransactionsWorkflow;
+import dev.kafkarecovery.workflow.repair.AbandonWorkflow;
+import dev.kafkarecovery.workflow.repair.MinIsrWorkflow;
+import dev.kafkarecovery.workflow.repair.MoveWorkflow;
+import dev.kafkarecovery.workflow.repair.OffsetsWorkflow;
+import dev.kafkarecovery.workflow.repair.Repair;
+import dev.kafkarecovery.workflow.repair.SettingsWorkflow;
+import dev.kafkarecovery.workflow.repair.TransactionsWorkflow;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -29,7 +29,25 @@ import java.util.function.Predicate;
  */
 public record RepairReview(
     Repair repair, String action, List<String> warnings, List<String> remarks) {
-  public static RepairReview of(MoveWorkflow move) {
+  public static RepairReview of(Repair repair) {
+    if (repair instanceof MoveWorkflow move) {
+      return of(move);
+    }
+    if (repair instanceof MinIsrWorkflow lower) {
+      return of(lower);
+    }
+    if (repair instanceof SettingsWorkflow restore) {
+      return of(restore);
+    }
+    if (repair instanceof OffsetsWorkflow offsets) {
+      return of(offsets);
+    }
+    return repair instanceof TransactionsWorkflow transactions
+        ? of(transactions)
+        : of((AbandonWorkflow) repair);
+  }
+
+  private static RepairReview of(MoveWorkflow move) {
     MovePlanner.Plan plan = move.plan();
     List<ReplicaMove> moves = plan.moves();
     Findings findings = move.findings();
@@ -179,7 +197,7 @@ public record RepairReview(
             one -> "with the earlier throttle of %s bytes/s still in force".formatted(one.value()));
   }
 
-  public static RepairReview of(MinIsrWorkflow lower) {
+  private static RepairReview of(MinIsrWorkflow lower) {
     List<String> remarks = new ArrayList<>();
     if (lower.advanced() > 0) {
       remarks.add(
@@ -207,7 +225,7 @@ public record RepairReview(
         remarks);
   }
 
-  public static RepairReview of(SettingsWorkflow restore) {
+  private static RepairReview of(SettingsWorkflow restore) {
     return new RepairReview(
         restore,
         "Restore " + Words.count(restore.planned(), "temporary setting"),
@@ -215,7 +233,7 @@ public record RepairReview(
         List.of("A value that somebody else has changed since is left as it is."));
   }
 
-  public static RepairReview of(OffsetsWorkflow offsets) {
+  private static RepairReview of(OffsetsWorkflow offsets) {
     List<Rewind> rewinds = offsets.rewinds();
     List<String> warnings = new ArrayList<>();
     if (offsets.planned() > rewinds.size()) {
@@ -264,7 +282,7 @@ public record RepairReview(
             "Consumers that assign their own partitions do not show as active: stop them too."));
   }
 
-  public static RepairReview of(TransactionsWorkflow transactions) {
+  private static RepairReview of(TransactionsWorkflow transactions) {
     List<String> warnings = new ArrayList<>();
     if (transactions.mayBeLive()) {
       warnings.add(
@@ -281,16 +299,12 @@ public record RepairReview(
             "Consumers can then read on. Left open, these records would become part of their producer's next commit."));
   }
 
-  public static RepairReview of(AbandonWorkflow abandon) {
+  private static RepairReview of(AbandonWorkflow abandon) {
     return new RepairReview(
         abandon,
         "Abandon " + Words.count(abandon.planned(), "transactional ID"),
         List.of(
             "This repairs nothing. Confirm it only after their applications were given a new transactional.id."),
         List.of("The check stops listing them, and the report names them."));
-  }
-
-  public String question(String confirmation) {
-    return "%s? To continue, type  %s  and press enter:".formatted(action, confirmation);
   }
 }

@@ -6,7 +6,7 @@ import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
 import dev.kafkarecovery.text.TextTable.Align;
-import dev.kafkarecovery.workflow.MoveProgress;
+import dev.kafkarecovery.workflow.repair.MoveProgress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
 import dev.kafkarecovery.salvage.restore.PartitionReview;
 import dev.kafkarecovery.text.TextTable.Align;
-import dev.kafkarecovery.workflow.RestoreProposal;
+import dev.kafkarecovery.workflow.salvage.RestoreProposal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
@@ -41,11 +41,6 @@ public record RestoreReview(RestoreProposal proposal) {
     return proposal.records() == 0
         ? "Restore no records"
         : "Restore " + Words.count(proposal.records(), "record");
-  }
-
-  /** What has to be typed; empty if nothing is written. */
-  public Optional<String> consent() {
-    return Optional.of("restore " + proposal.records()).filter(any -> proposal.records() > 0);
   }
 
   public static String label(Fate fate) {
@@ -113,7 +108,7 @@ public record RestoreReview(RestoreProposal proposal) {
     List<PartitionReview.Sample> samples =
         proposal.partitions().stream()
             .flatMap(one -> one.samples().stream())
-            .filter(one -> one.sent() || KEYS.containsKey(one.fate()))
+            .filter(one -> one.sent() || Fate.OPTIONAL.contains(one.fate()))
             .sorted(Comparator.comparingInt(one -> one.position().partition().partition()))
             .limit(PREVIEW_ROWS)
             .toList();

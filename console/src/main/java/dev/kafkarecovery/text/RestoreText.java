@@ -5,8 +5,8 @@ import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.restore.Obstacle;
 import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
 import dev.kafkarecovery.salvage.restore.PartitionReview;
-import dev.kafkarecovery.workflow.RestoreProgress;
-import dev.kafkarecovery.workflow.RestoreProposal;
+import dev.kafkarecovery.workflow.salvage.RestoreProgress;
+import dev.kafkarecovery.workflow.salvage.RestoreProposal;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;
@@ -105,6 +105,32 @@ public final class RestoreText {
           "New timestamps for %s; the header salvage.timestamp keeps the original."
               .formatted(Words.count(renewed, "record")));
     }
+    List<String> recreated =
+        proposal.partitions().stream()
+            .filter(one -> one.records() > 0 && one.task().recreated())
+            .map(one -> one.task().target().topic())
+            .distinct()
+            .toList();
+    if (!recreated.isEmpty()) {
+      lines.add(
+          "%s: the topic was recreated since these records were saved. They keep their partition numbers, which may no longer match their keys."
+              .formatted(Words.few(recreated)));
+    }
+    List<String> renumbered =
+        proposal.partitions().stream()
+            .filter(one -> one.records() > 0)
+            .flatMap(
+                one ->
+                    one.task().sources().stream()
+                        .filter(
+                            source -> source.id().partition() != one.task().target().partition())
+                        .map(source -> source.id() + " to " + one.task().target()))
+            .toList();
+    if (!renumbered.isEmpty()) {
+      lines.add(
+          "The target has fewer partitions, so records go from %s."
+              .formatted(Words.few(renumbered)));
+    }
     List<String> overfull =
         proposal.partitions().stream()
             .filter(PartitionReview::exceedsRetention)
@@ -177,6 +203,8 @@ public final class RestoreText {
   public static String advice(Cause cause, String connection) {
     return switch (cause) {
       case NO_TOPIC -> "Create the topic, or grant DESCRIBE on it.";
+      case NO_PARTITION ->
+          "Add the partitions to the topic, or produce these records to another topic with --to-topic.";
       case NO_LEADER -> "Elect a leader first: bin/kafka-recovery-console " + connection;
       case BELOW_MIN_ISR -> "acks=all writes fail. Next: bin/kafka-repair check " + connection;
       case HANGING_TRANSACTION ->

@@ -13,7 +13,7 @@ import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.PlannedElection.Basis;
 import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.plan.ResultCode.Outcome;
-import dev.kafkarecovery.workflow.Proposal;
+import dev.kafkarecovery.workflow.election.Proposal;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,9 +1,14 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ExecutionListener.Step;
 import dev.kafkarecovery.execute.RecoveryReport;
-import dev.kafkarecovery.workflow.Proposal;
+import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.workflow.NotStartedException;
+import dev.kafkarecovery.workflow.election.Proposal;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 
@@ -23,8 +28,33 @@ public final class RunText {
 
   private RunText() {}
 
-  public static String nothingSent(Exception cause) {
-    return "Nothing was sent: " + cause.getMessage();
+  public static String nothingSent(RuntimeException failure) {
+    return "Nothing was sent: " + cause(failure);
+  }
+
+  /** What an exception that nothing was prepared for says. */
+  private static String unexpected(RuntimeException failure) {
+    return "unexpected failure, %s: %s"
+        .formatted(failure.getClass().getSimpleName(), failure.getMessage());
+  }
+
+  /** The cause of a failure, as a clause. */
+  public static String cause(RuntimeException failure) {
+    return failure instanceof NotStartedException
+            || failure instanceof ClusterException
+            || failure instanceof FileException
+            || failure instanceof SalvageException
+            || failure instanceof UncheckedIOException
+        ? String.valueOf(failure.getMessage())
+        : unexpected(failure);
+  }
+
+  /** For an operation that ended without a result. */
+  public static String brokenOff(RuntimeException failure) {
+    return failure instanceof NotStartedException
+        ? nothingSent(failure)
+        : "It broke off (%s). Part of it may be done: check, then run it again."
+            .formatted(cause(failure));
   }
 
   public static String waiting(Duration limit, int partitions) {

@@ -5,9 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ObjectNode;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaModifier;
+import com.tngtech.archunit.core.importer.ClassFileImporter;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.screen.HeadlessConsole;
+import dev.kafkarecovery.workflow.Operation;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,9 +22,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** The same incident with the same settings, through the tools and through the console. */
 final class ParityTest {
@@ -146,5 +154,65 @@ final class ParityTest {
     assertThat(console.report().findValue("span").get("records").asInt()).isEqualTo(665);
     assertThat(console.tools.files())
         .anyMatch(name -> name.endsWith("broker-4/stranded-0/00000000000000000000.log"));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void each_operation_asks_sends_journals_and_ends_the_same(OperationCase one, @TempDir Path folder)
+      throws IOException {
+    RestoreRig byTool = one.prepare(folder.resolve("a"));
+    RestoreRig byConsole = one.prepare(folder.resolve("b"));
+    int before = changes(byTool.rig).size();
+
+    Rig.Run run = one.inTool(byTool);
+    assertThat(run.status()).as("%s", run).isZero();
+    assertThat(one.inConsole(byConsole).status()).isZero();
+    assertThat(changes(byTool.rig)).hasSizeGreaterThan(before).isEqualTo(changes(byConsole.rig));
+    assertThat(OperationCase.writes(byTool)).isEqualTo(OperationCase.writes(byConsole));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void dry_runs_and_read_only_consoles_send_and_write_nothing(
+      OperationCase one, @TempDir Path folder) throws IOException {
+    RestoreRig incident = one.prepare(folder);
+    List<Object> writes = OperationCase.writes(incident);
+    List<String> files =
+        incident.rig.tools.files().stream().map(incident.rig.tools::sized).toList();
+
+    assertThat(one.inTool(incident, "--dry-run").status()).isZero();
+    assertThat(one.inConsole(incident, "--read-only").status()).isZero();
+    assertThat(OperationCase.writes(incident)).isEqualTo(writes);
+    assertThat(incident.rig.tools.files().stream().map(incident.rig.tools::sized))
+        .containsExactlyInAnyOrderElementsOf(files);
+  }
+
+  @Test
+  void every_operation_has_a_case() {
+    assertThat(
+            new ClassFileImporter()
+                .importPackages(Operation.class.getPackageName()).stream()
+                    .filter(
+                        type ->
+                            type.isAssignableTo(Operation.class)
+                                && type.getModifiers().contains(JavaModifier.FINAL))
+                    .map(JavaClass::getName))
+        .hasSameElementsAs(
+            Stream.of(OperationCase.values()).map(one -> one.operation.getName()).toList());
+  }
+
+  /** What is journalled about changes. The console checks more often, so evidence is left out. */
+  private static List<JsonNode> changes(WorkflowRig rig) throws IOException {
+    if (rig.tools.files().stream()
+        .noneMatch(name -> name.endsWith(".jsonl") && name.startsWith("state"))) {
+      return List.of();
+    }
+    return events(rig).get(0).stream()
+        .filter(
+            event ->
+                !Set.of("checked", "examined", "commit-seen")
+                    .contains(event.path("event").path("type").asText()))
+        .map(event -> (JsonNode) ((ObjectNode) event).without(List.of("user", "host")))
+        .toList();
   }
 }

@@ -20,6 +20,7 @@ import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.screen.ConsoleProgram;
 import dev.kafkarecovery.screen.ConsoleSettings;
 import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.workflow.RecoveryContext;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.io.UncheckedIOException;
@@ -85,12 +86,13 @@ record ReleaseCase(Path release, String line) {
         setup.cluster().isPresent()
             ? setup.cluster().get().snapshot(Targets.ALL_OFFLINE, Duration.ZERO).clusterId()
             : "";
+    RecoveryContext context = setup.contexts().apply(setup.cluster().orElse(null), id);
     ConsoleSettings.Profile profile = setup.settings().profiles().apply(id);
     out.printf(
         "%s %s read-only=%s name=%s own theme=%s lost=%s selected=%x%n",
         setup.settings(),
         setup.traits(),
-        setup.readOnly().or(profile::readOnly).isPresent(),
+        context.readOnly().isPresent(),
         profile.name(),
         profile.theme().isPresent(),
         setup.lostBrokers(),
@@ -98,8 +100,11 @@ record ReleaseCase(Path release, String line) {
     setup
         .snapshot()
         .ifPresent(saved -> out.println("saved partitions=" + saved.partitions().size()));
-    setup.salvage().apply(id).ifPresent(folder -> out.println("salvage=" + folder));
-    try (FileJournal journal = setup.journals().get();
+    context.salvageDirectory().ifPresent(folder -> out.println("salvage=" + folder));
+    context
+        .salvage()
+        .ifPresent(target -> out.println("electWithoutSalvage=" + target.bestEffort()));
+    try (FileJournal journal = context.log().journals().get();
         RecoveryWatch watch = setup.progress().apply(known -> {}).orElse(null)) {
       out.printf("journal=%s progress=%s%n", journal.file(), watch != null);
     }

@@ -19,7 +19,7 @@ import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeTopics;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.files.JournalStore;
-import dev.kafkarecovery.history.Unrestored;
+import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.workflow.IncidentLog;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -34,6 +34,10 @@ final class RestoreRig {
     rig = new WorkflowRig(folder);
     leader = rig.cluster.topicClient();
     leader.create(PAY, pay().alive(1, "0:10").build().topicId(), 10);
+    serveLogs();
+  }
+
+  void serveLogs() {
     rig.cluster.logs(
         (id, broker, offset, bytes) -> logs.readLog(id, "", broker, offset, bytes, Duration.ZERO));
   }

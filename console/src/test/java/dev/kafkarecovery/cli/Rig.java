@@ -31,7 +31,9 @@ final class Rig {
 
   final FakeCluster fake;
   final Map<String, String> variables = new HashMap<>();
-  final StopSignal stop;
+
+  /** That of the run under way, or of the next. */
+  StopSignal stop;
 
   /** What the cluster was opened with last. */
   Properties client = new Properties();
@@ -74,6 +76,10 @@ final class Rig {
     variables.put("LANG", "C.UTF-8");
     variables.put("XDG_STATE_HOME", path("state"));
     variables.put("XDG_CONFIG_HOME", path("config"));
+    renewStop();
+  }
+
+  private void renewStop() {
     stop = new StopSignal(errors, status -> left = OptionalInt.of(status));
   }
 
@@ -106,6 +112,7 @@ final class Rig {
       all.addAll(List.of("--bootstrap-server", "b:9092"));
     }
     int status = Commands.run(command.apply(environment), all.toArray(String[]::new), environment);
+    renewStop();
     return new Run(status, text(out), text(err));
   }
 
@@ -138,6 +145,11 @@ final class Rig {
     } catch (IOException failure) {
       throw new UncheckedIOException(failure);
     }
+  }
+
+  /** A file's name with its size. */
+  String sized(String name) {
+    return name + " " + folder.resolve(name).toFile().length();
   }
 
   /** The names of all files in the folder and below. */

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.screen;
 
 import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
@@ -9,8 +10,10 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Depth;
 import dev.kafkarecovery.terminal.Display;
@@ -19,26 +22,35 @@ import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Size;
 import dev.kafkarecovery.terminal.Theme;
 import dev.kafkarecovery.terminal.Traits;
+import dev.kafkarecovery.time.Backoff;
+import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.workflow.IncidentLog;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.SalvageTarget;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.time.ZoneOffset;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.Queue;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 
 /**
- * The console on a fake cluster, without a terminal: takes keys, gives what is on the screen. All
- * of it runs on the thread of the test, and the clock stands still.
+ * The console on a fake cluster, without a terminal: takes keys, gives what is on the screen. Its
+ * jobs run on threads of their own, and each step waits until they are idle. The screens run on the
+ * test's thread, and the clock stands still.
  */
 class ConsoleRig implements Display {
   /** Ends a turn of the loop of {@link App}. */
@@ -61,14 +73,24 @@ class ConsoleRig implements Display {
 
   final Path journal;
 
-  /** Elections and questions to the cluster wait while this is true. */
-  boolean held;
+  private final ExecutorService threads =
+      Executors.newCachedThreadPool(
+          task -> {
+            Thread thread = new Thread(task, "console-background");
+            thread.setDaemon(true);
+            return thread;
+          });
+
+  /** Jobs that were started while they are {@link #hold held}. */
+  private final List<Runnable> waiting = new ArrayList<>();
+
+  private boolean held;
 
   /** Why the configuration makes the cluster with this ID read-only. */
   Optional<String> readOnlyById = Optional.empty();
 
   private final Watcher watcher;
-  private final Queue<Runnable> background = new ArrayDeque<>();
+
   private Size size = new Size(100, 30);
   private Canvas shown = new Canvas(0, 0, /* ascii= */ false);
   private OptionalInt status = OptionalInt.empty();
@@ -92,32 +114,39 @@ class ConsoleRig implements Display {
             Optional.of(readOnly).filter(why -> !why.isEmpty()),
             Set.of(),
             new BrokerDisks(List.of()),
-            new JournalStore(Optional.of(journal), folder, folder, clock),
-            id -> salvage,
-            id -> List.of(),
+            (opened, id) ->
+                new RecoveryContext(
+                    opened,
+                    new IncidentLog(
+                        new JournalStore(Optional.of(journal), folder, folder, clock), id),
+                    Optional.of(readOnly).filter(why -> !why.isEmpty()).or(() -> readOnlyById),
+                    salvage.map(
+                        directory ->
+                            new SalvageTarget(
+                                directory, /* folderPerRun= */ true, /* bestEffort= */ false)),
+                    ExecutionSettings.DEFAULT),
             listener -> Optional.empty(),
             new Traits(Depth.TRUE_COLOUR, ascii),
             new Theme(Map.of(), Map.of()),
             new ConsoleSettings(
                 Duration.ZERO,
                 Duration.ZERO,
-                /* electWithoutSalvage= */ false,
                 Path.of(""),
-                id -> new ConsoleSettings.Profile(id, Optional.empty(), readOnlyById)),
+                id -> new ConsoleSettings.Profile(id, Optional.empty())),
             clock,
             /* job= */ null);
-    app = new App(clock, ascii, this::interrupt, this::electing);
-    session = new Session(app, setup, background::add);
+    app = new App(clock, ascii);
+    session = new Session(app, setup, this::execute);
     app.open(new MainScreen(app, session));
   }
 
   /** The console as its command set it up, on a fake cluster. */
   ConsoleRig(ConsoleProgram.Setup setup) {
     cluster = (FakeCluster) setup.cluster().orElseThrow();
-    journal = setup.journals().folder();
+    journal = Path.of("");
     watcher = new Watcher(cluster, setup.settings(), this::see, this::fail);
-    app = new App(setup.clock(), /* ascii= */ false, this::interrupt, this::electing);
-    session = new Session(app, setup, background::add);
+    app = new App(setup.clock(), /* ascii= */ false);
+    session = new Session(app, setup, this::execute);
     app.open(new MainScreen(app, session));
   }
 
@@ -128,12 +157,23 @@ class ConsoleRig implements Display {
     return this;
   }
 
-  private boolean electing() {
-    return session.changes().running();
+  private void execute(Runnable job) {
+    if (held) {
+      waiting.add(job);
+    } else {
+      threads.execute(job);
+    }
   }
 
-  private void interrupt() {
-    session.interrupt();
+  /** Jobs that start from now on wait for {@link #release}. */
+  void hold() {
+    held = true;
+  }
+
+  void release() {
+    held = false;
+    waiting.forEach(threads::execute);
+    waiting.clear();
   }
 
   /**
@@ -190,9 +230,8 @@ class ConsoleRig implements Display {
 
   /** Looks at the cluster once more. */
   void look() {
-    watcher.run();
     // Whoever is told of the look ends the run by an interrupt.
-    Thread.interrupted();
+    CompletableFuture.runAsync(watcher, threads).join();
     turn();
   }
 
@@ -284,9 +323,20 @@ class ConsoleRig implements Display {
     return text.chars().mapToObj(letter -> Key.of((char) letter)).toList();
   }
 
-  /** Draws, takes what was typed, and does what waits in the background. */
+  /** Draws, takes what was typed, and goes on until no job runs and no result waits. */
   private void turn(Input... typed) {
     List.of(typed).forEach(app::typed);
+    try {
+      do {
+        loop();
+        awaitJobs();
+      } while (status.isEmpty() && session.jobs().hasNews());
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
+  }
+
+  private void loop() throws InterruptedException {
     app.post(
         () -> {
           throw new Pause();
@@ -294,19 +344,14 @@ class ConsoleRig implements Display {
     try {
       status = OptionalInt.of(app.run(this));
     } catch (Pause pause) {
-      if (!held) {
-        work();
-      }
-    } catch (InterruptedException e) {
-      throw new AssertionError(e);
+      return;
     }
   }
 
-  /** Does what waits in the background. */
-  void work() {
-    while (!background.isEmpty()) {
-      background.remove().run();
-    }
+  private void awaitJobs() throws InterruptedException {
+    Deadline.after(Duration.ofSeconds(30))
+        .poll(new Backoff(1, 4), () -> session.jobs().active() == waiting.size());
+    assertThat(session.jobs().active()).as("jobs that do not end").isEqualTo(waiting.size());
   }
 
   ConsoleRig window(int width, int height) {

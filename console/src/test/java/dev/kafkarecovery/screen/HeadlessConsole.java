@@ -22,7 +22,7 @@ public final class HeadlessConsole {
   }
 
   public int status() {
-    return rig.session.changes().failed() ? 1 : 0;
+    return rig.session.incomplete() ? 1 : 0;
   }
 
   /** Stops reading log recovery progress. */

@@ -12,9 +12,11 @@ import dev.kafkarecovery.files.PlanFile;
 import dev.kafkarecovery.files.SnapshotFile;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.terminal.Key;
+import dev.kafkarecovery.ui.Binding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -216,7 +218,7 @@ class KeysTest {
     ConsoleRig console = show(Scene.ELECTING);
     assertThat(console.text()).contains("The run continues if you go back.");
     console.press("escape");
-    console.held = false;
+    console.release();
     console.text();
     assertThat(console.text()).contains("The run has finished: l shows the report.");
     assertThat(console.press("l").text()).contains("2 of 33 partitions are back online");
@@ -272,17 +274,22 @@ class KeysTest {
   }
 
   @Test
-  void leaving_ends_the_making_of_empty_replicas_and_the_report_tells_it() {
+  void leaving_ends_the_making_of_empty_replicas_and_the_report_tells_it()
+      throws InterruptedException {
     ConsoleRig console = show(Scene.BEGIN_ANEW);
-    console.held = true;
+    console.hold();
     assertThat(console.press("empty 1", "enter", "escape", "q").text()).contains("Quit?");
     console.press("y");
-    console.session.changes().stop();
-    console.work();
+    console.session.operations().stop();
+    console.release();
+    console
+        .session
+        .jobs()
+        .deliverWhile(console.session.operations()::running, Duration.ofSeconds(30));
     assertThat(console.cluster.orders()).isEmpty();
-    assertThat(console.session.changes().report())
+    assertThat(console.session.elections().report())
         .anyMatch(line -> line.contains("still offline, not sent"));
-    assertThat(console.session.changes().failed()).isTrue();
+    assertThat(console.session.incomplete()).isTrue();
   }
 
   @Test
@@ -376,14 +383,14 @@ class KeysTest {
 
   @Test
   void a_cluster_that_is_read_only_by_its_id_gets_no_election(@TempDir Path journals) {
-    ConsoleRig rig = new ConsoleRig(journals, /* live= */ true, "", /* ascii= */ false);
-    rig.cluster.put(Partitions.partition("a", 0).alive(1, "0:5").isr(1));
-    rig.look();
-    rig.readOnlyById = Optional.of("This cluster is read-only.");
-    rig.press("c", "y");
-    assertThat(rig.cluster.elections()).isEmpty();
-    rig.readOnlyById = Optional.empty();
-    rig.press("c", "y");
-    assertThat(rig.cluster.elections()).hasSize(1);
+    for (Optional<String> readOnly :
+        List.of(Optional.of("This cluster is read-only."), Optional.<String>empty())) {
+      ConsoleRig rig = new ConsoleRig(journals, /* live= */ true, "", /* ascii= */ false);
+      rig.readOnlyById = readOnly;
+      rig.cluster.put(Partitions.partition("a", 0).alive(1, "0:5").isr(1));
+      rig.look();
+      rig.press("c", "y");
+      assertThat(rig.cluster.elections()).hasSize(readOnly.isPresent() ? 0 : 1);
+    }
   }
 }

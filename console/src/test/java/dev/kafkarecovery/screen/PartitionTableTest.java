@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.screen.PartitionTable.Row;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -47,7 +47,7 @@ enum Scene {
   ELECTING(
       console -> {
         console.atNight().press("c");
-        console.held = true;
+        console.hold();
         console.press("y");
       }),
   REPORT(Scene::electOneInVain),

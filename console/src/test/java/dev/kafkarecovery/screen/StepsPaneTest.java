@@ -2,6 +2,7 @@ package dev.kafkarecovery.screen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Role;
 import java.util.ArrayList;
 import java.util.List;

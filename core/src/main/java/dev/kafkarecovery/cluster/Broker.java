@@ -73,4 +73,13 @@ public record Broker(
   public Broker with(Unreachable why) {
     return new Broker(id, host, port, rack, state, logDirs, Optional.of(why));
   }
+
+  /** Whether it may be recovering its logs, and no source is set up to show it. */
+  public boolean needsProgressSource(Optional<BrokerRecovery> recovery) {
+    return !live()
+        && state() != State.NOT_REGISTERED
+        && recovery
+            .map(known -> known.timeLeft().isUnknown(Observed.Reason.NOT_REQUESTED))
+            .orElse(true);
+  }
 }

@@ -73,4 +73,9 @@ public record ClusterSnapshot(
     return new ClusterSnapshot(
         clusterId, takenAt, brokers, totalPartitions, others, gaps, quorum, extras);
   }
+
+  /** Whether there may be more offline partitions than are seen. */
+  public boolean mayHidePartitions() {
+    return has(Gap.Kind.CONTROLLER) || bootstrapOnly() || has(Gap.Kind.HIDDEN_TOPICS);
+  }
 }

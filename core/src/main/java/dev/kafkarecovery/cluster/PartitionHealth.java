@@ -59,6 +59,14 @@ public record PartitionHealth(
     return isr.size() >= (capped ? Math.min(minimum, replicas.size()) : minimum);
   }
 
+  /**
+   * Whether its high watermark is behind and can be advanced, once the minimum ISR is met. Before
+   * Kafka 3.7 the minimum does not hold it back.
+   */
+  public boolean watermarkStuck() {
+    return service == Service.STALLED && capped && underReplicated() && !reassignment.inFlight();
+  }
+
   public boolean underReplicated() {
     return isr.size() < replicas.size();
   }

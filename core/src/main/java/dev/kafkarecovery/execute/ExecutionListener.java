@@ -1,7 +1,5 @@
 package dev.kafkarecovery.execute;
 
-import java.nio.file.Path;
-
 /** Told how a run goes, on the thread that runs it. */
 public interface ExecutionListener {
   /** The steps of an election. */
@@ -22,9 +20,6 @@ public interface ExecutionListener {
         @Override
         public void onResult(ElectionResult result) {}
       };
-
-  /** The journal is open. From now on requests may be sent. */
-  default void onJournal(Path file) {}
 
   void onStep(Step step);
 

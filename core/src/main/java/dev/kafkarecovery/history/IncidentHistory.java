@@ -8,6 +8,7 @@ import dev.kafkarecovery.history.IncidentEvent.Offline;
 import dev.kafkarecovery.history.IncidentEvent.Settled;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.salvage.Unrestored;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;

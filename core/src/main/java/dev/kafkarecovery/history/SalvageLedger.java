@@ -5,6 +5,7 @@ import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.Unrestored;
 import java.nio.file.Path;
 import java.util.EnumMap;
 import java.util.HashMap;

@@ -1,11 +1,15 @@
 package dev.kafkarecovery.repair;
 
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * An open transaction at which {@code read_committed} consumers stop.
@@ -136,5 +140,20 @@ public record BlockingTransaction(
         needsFencing() ? RepairResult.Action.FENCE : RepairResult.Action.ABORT,
         "%s on %s".formatted(name(), open.id()),
         "from offset %d; %s".formatted(open.startOffset(), outcome()));
+  }
+
+  /** A partition that cannot take the markers now. A coordinator skips those without a leader. */
+  public Optional<PartitionHealth> unwritable(ClusterHealth health) {
+    Set<TopicPartition> needed = new TreeSet<>(Set.of(open.id()));
+    if (needsFencing()) {
+      needed.addAll(open.coordinated().orElseThrow().partitions());
+      health
+          .coordinator(ClusterHealth.TRANSACTIONS, name())
+          .ifPresent(state -> needed.add(state.id()));
+    }
+    return needed.stream()
+        .flatMap(id -> health.partition(id).stream())
+        .filter(partition -> partition.offline() || partition.belowMinIsr())
+        .findFirst();
   }
 }

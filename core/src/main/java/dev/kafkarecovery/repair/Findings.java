@@ -6,12 +6,14 @@ import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.Finding.Kind;
 import dev.kafkarecovery.repair.Finding.Severity;
-import java.nio.file.Path;
+import dev.kafkarecovery.salvage.Unrestored;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
@@ -22,6 +24,7 @@ import java.util.stream.Stream;
  * @param stuck transactional IDs that can no longer start a transaction
  * @param settings the temporary settings that are, or may be, in force
  * @param notRestored salvaged records by directory
+ * @param leftOut how many more are restored only if the operator chooses them
  * @param setBack groups that lost commits, each with what is known about it
  * @param movedOn groups that committed again before they could be rewound
  * @param unknown what could not be checked, apart from the cluster's gaps
@@ -35,7 +38,8 @@ public record Findings(
     List<BlockingTransaction> transactions,
     List<String> stuck,
     List<RepairEvent.Setting> settings,
-    Map<Path, Long> notRestored,
+    List<Unrestored> notRestored,
+    long leftOut,
     Map<String, String> setBack,
     List<RepairResult> movedOn,
     List<String> unknown) {
@@ -49,7 +53,7 @@ public record Findings(
             new Finding(
                 kind,
                 kind == Kind.NOT_RESTORED
-                    ? notRestored.values().stream().mapToLong(Long::longValue).sum()
+                    ? notRestored.stream().mapToLong(Unrestored::records).sum()
                     : subjects.size(),
                 subjects));
       }
@@ -75,7 +79,7 @@ public record Findings(
       case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS ->
           transactions(kind == Kind.HANGING_TRANSACTIONS).stream().map(BlockingTransaction::name);
       case STUCK_TRANSACTIONAL_IDS -> stuck.stream();
-      case NOT_RESTORED -> notRestored.keySet().stream();
+      case NOT_RESTORED -> notRestored.stream().map(Unrestored::directory);
       case TEMPORARY_SETTINGS -> settings.stream().map(RepairEvent.Setting::key);
       case UNKNOWN ->
           Stream.concat(
@@ -108,6 +112,64 @@ public record Findings(
                       .isPresent();
               default -> false;
             });
+  }
+
+  /** The same with only the commits or transactions of one finding whose group or ID is wanted. */
+  public Findings only(Kind kind, Predicate<String> wanted) {
+    boolean commits = kind == Kind.GROUPS_WILL_SKIP || kind == Kind.GROUPS_UNCERTAIN;
+    boolean open = kind == Kind.HANGING_TRANSACTIONS || kind == Kind.OPEN_TRANSACTIONS;
+    if (!commits && !open && kind != Kind.GROUPS_UNCHECKED) {
+      return this;
+    }
+    return new Findings(
+        health,
+        history,
+        coordinators,
+        rewinds(kind == Kind.GROUPS_WILL_SKIP).stream()
+            .filter(one -> commits && wanted.test(one.group()))
+            .toList(),
+        kind == Kind.GROUPS_UNCHECKED ? unchecked : Map.of(),
+        transactions(kind == Kind.HANGING_TRANSACTIONS).stream()
+            .filter(one -> open && wanted.test(one.name()))
+            .toList(),
+        stuck,
+        settings,
+        notRestored,
+        leftOut,
+        setBack,
+        movedOn,
+        unknown);
+  }
+
+  /** Whether something that this repair is about could not be read, so that it may not be done. */
+  public boolean hideWorkOf(RepairRequest request) {
+    if (!health.cluster().gaps().isEmpty()) {
+      return true;
+    }
+    if (request instanceof RepairRequest.Move) {
+      return false;
+    }
+    return !unknown.isEmpty()
+        || (request instanceof RepairRequest.Offsets
+            && health.topic(ClusterHealth.OFFSETS).stream()
+                .anyMatch(
+                    one ->
+                        one.offline()
+                            || one.belowMinIsr()
+                            || one.service() == PartitionHealth.Service.STALLED
+                            || coordinators.contains(one.id())));
+  }
+
+  /**
+   * Lowers the minimum ISR of all blocked topics, or for that finding only of the internal ones.
+   */
+  public RepairRequest lowerMinIsr(Kind kind) {
+    return new RepairRequest.LowerMinIsr(
+        kind == Kind.INTERNAL_BELOW_MIN_ISR
+            ? partitions(kind).stream()
+                .map(one -> one.id().topic())
+                .collect(Collectors.toCollection(TreeSet::new))
+            : Set.of());
   }
 
   /** That finding then carries all the gaps, since most of them follow from it. */

@@ -21,36 +21,24 @@ import java.util.stream.IntStream;
 
 /** Replaces the replicas on lost brokers, and no others. */
 public final class MovePlanner {
-  /** The reason for leaving out a partition for which there are too few brokers. */
-  public static final String TOO_FEW_BROKERS =
-      "too few live brokers for its replication factor: add a broker, or allow --lower-replication-factor";
-
-  /**
-   * What the operator asks for.
-   *
-   * @param throttle bytes per second for each broker
-   */
-  public record Request(
-      Set<Integer> lost,
-      boolean internalOnly,
-      boolean lowerReplicationFactor,
-      OptionalLong throttle) {}
 
   /**
    * The moves, most urgent first.
    *
    * @param spaceUnknown target brokers that did not report their free space
    * @param fewerRacks how many partitions end up with all replicas in one rack
+   * @param tooFewBrokers whether partitions are skipped that a lower replication factor may allow
    */
   public record Plan(
       List<ReplicaMove> moves,
       List<RepairResult> skipped,
       Set<Integer> spaceUnknown,
-      int fewerRacks) {}
+      int fewerRacks,
+      boolean tooFewBrokers) {}
 
   private final ClusterHealth health;
   private final Map<Integer, DiskUsage> disks;
-  private final Request request;
+  private final RepairRequest.Move request;
   private final List<Integer> targets = new ArrayList<>();
   private final Map<Integer, String> racks = new HashMap<>();
   private final Map<Integer, Integer> load = new HashMap<>();
@@ -59,7 +47,10 @@ public final class MovePlanner {
   private final List<ReplicaMove> moves = new ArrayList<>();
   private final List<RepairResult> skipped = new ArrayList<>();
 
-  private MovePlanner(ClusterHealth health, Map<Integer, DiskUsage> disks, Request request) {
+  private boolean tooFewBrokers;
+
+  private MovePlanner(
+      ClusterHealth health, Map<Integer, DiskUsage> disks, RepairRequest.Move request) {
     this.health = health;
     this.disks = disks;
     this.request = request;
@@ -84,7 +75,10 @@ public final class MovePlanner {
   }
 
   public static Plan plan(
-      ClusterHealth health, Map<Integer, DiskUsage> disks, RepairHistory history, Request request) {
+      ClusterHealth health,
+      Map<Integer, DiskUsage> disks,
+      RepairHistory history,
+      RepairRequest.Move request) {
     MovePlanner planner = new MovePlanner(health, disks, request);
     health.where(one -> !request.internalOnly() || one.id().internal()).stream()
         .sorted(Comparator.comparing(ReplicaMove::urgency))
@@ -96,7 +90,8 @@ public final class MovePlanner {
         planner.moves,
         planner.skipped,
         unmeasured,
-        (int) planner.moves.stream().filter(planner::inOneRack).count());
+        (int) planner.moves.stream().filter(planner::inOneRack).count(),
+        planner.tooFewBrokers);
   }
 
   private boolean inOneRack(ReplicaMove move) {
@@ -212,7 +207,10 @@ public final class MovePlanner {
     free.removeAll(to);
     int factor = Math.min(from.size(), to.size() + free.size());
     if (factor == 0 || (factor < from.size() && !request.lowerReplicationFactor())) {
-      skip(partition, TOO_FEW_BROKERS);
+      tooFewBrokers = true;
+      skip(
+          partition,
+          "too few live brokers for its replication factor: add a broker, or allow --lower-replication-factor");
       return;
     }
     // A broker that is silent or full is no reason to keep fewer replicas.

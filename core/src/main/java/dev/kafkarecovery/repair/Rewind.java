@@ -1,10 +1,13 @@
 package dev.kafkarecovery.repair;
 
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.GroupCommit;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -46,5 +49,10 @@ public record Rewind(
 
   static RepairResult planned(String group, TopicPartition id, long from, long to) {
     return RepairResult.planned(new RepairChange.Reset(group, id, from, to));
+  }
+
+  /** The partition of the group's coordinator, if it refuses commits now. */
+  public Optional<PartitionHealth> unwritable(ClusterHealth health) {
+    return health.coordinator(ClusterHealth.OFFSETS, group).filter(PartitionHealth::belowMinIsr);
   }
 }

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.salvage;
 
+import java.util.Set;
+
 /** What became of a salvaged record. */
 public enum Fate {
   /** Missing from its topic, and still to be restored. */
@@ -27,5 +29,9 @@ public enum Fate {
   /** A newer tombstone of its key may have been cleaned from the compacted topic. */
   POSSIBLY_DELETED,
   /** It belongs to one of Kafka's own topics, which are never restored. */
-  INTERNAL
+  INTERNAL;
+
+  /** The doubtful classes that the console restores only if the operator chooses them. */
+  public static final Set<Fate> OPTIONAL =
+      Set.of(ABANDONED, POSSIBLY_RESENT, OPEN_TRANSACTION, POSSIBLY_DELETED);
 }

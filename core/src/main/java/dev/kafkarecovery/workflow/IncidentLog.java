@@ -55,15 +55,19 @@ public final class IncidentLog {
     parsed = new ParsedJournals(clusterId);
   }
 
-  String clusterId() {
+  public String clusterId() {
     return clusterId;
   }
 
-  JournalStore journals() {
+  public JournalStore journals() {
     return own.map(journals::preferring).orElse(journals);
   }
 
-  Instant now() {
+  IncidentLog preferring(Path journal) {
+    return new IncidentLog(journals.preferring(journal), clusterId);
+  }
+
+  public Instant now() {
     return journals.clock().instant();
   }
 
@@ -87,7 +91,7 @@ public final class IncidentLog {
         (known, seen) -> known.leaderEpoch() == seen.leaderEpoch() ? known : seen);
   }
 
-  List<Offline> sightings(Collection<PartitionState> partitions) {
+  public List<Offline> sightings(Collection<PartitionState> partitions) {
     Instant now = now();
     return partitions.stream()
         .filter(PartitionState::offline)

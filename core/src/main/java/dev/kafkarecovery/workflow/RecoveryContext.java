@@ -3,17 +3,14 @@ package dev.kafkarecovery.workflow;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Dependents;
-import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
-import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.files.JournalFolder;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.IncidentReport;
-import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.Salvager;
 import dev.kafkarecovery.time.Ticker;
 import java.nio.file.Path;
@@ -29,7 +26,7 @@ import java.util.Set;
 
 /**
  * The cluster that a process works on, with its read-only mode, journal and salvage directory.
- * Workflows change the cluster only through {@link #begin}. Thread-safe.
+ * Operations change the cluster only through {@link #begin}. Thread-safe.
  */
 public final class RecoveryContext {
   private final Cluster cluster;
@@ -63,20 +60,20 @@ public final class RecoveryContext {
     this.opened = log.now();
   }
 
-  Cluster cluster() {
+  public Cluster cluster() {
     return cluster;
   }
 
-  Ticker ticker() {
+  public Ticker ticker() {
     return cluster.ticker();
   }
 
-  ExecutionSettings settings() {
+  public ExecutionSettings settings() {
     return settings;
   }
 
   /** Held by a repair from reading assignments until it has changed them. */
-  Object assignmentLock() {
+  public Object assignmentLock() {
     return assignmentLock;
   }
 
@@ -84,7 +81,11 @@ public final class RecoveryContext {
     return log;
   }
 
-  Optional<Path> salvageDirectory() {
+  public Optional<SalvageTarget> salvage() {
+    return salvage;
+  }
+
+  public Optional<Path> salvageDirectory() {
     return salvage.map(SalvageTarget::directory);
   }
 
@@ -93,8 +94,29 @@ public final class RecoveryContext {
     return readOnly.isPresent() ? log.report() : log.catchUp(cluster, settings.readTimeout());
   }
 
-  public boolean readOnly() {
-    return readOnly.isPresent();
+  /** Why nothing may be changed or journalled; empty if it may. */
+  public Optional<String> readOnly() {
+    return readOnly;
+  }
+
+  /**
+   * @throws NotStartedException in read-only mode
+   */
+  public void requireWritable() {
+    if (readOnly.isPresent()) {
+      throw new NotStartedException(
+          new ClusterException(ClusterException.Kind.CONFIGURATION, readOnly.get()));
+    }
+  }
+
+  /** A new run folder in the salvage directory, for records that are saved outside an election. */
+  public Optional<Path> collectFolder() {
+    return salvageDirectory().map(root -> root.resolve(JournalFolder.stamp(log.now()) + "-0"));
+  }
+
+  /** The same cluster, appending to this journal unless the user named another. */
+  public RecoveryContext appendingTo(Path journal) {
+    return new RecoveryContext(cluster, log.preferring(journal), readOnly, salvage, settings);
   }
 
   /** Records new outages, and partitions that got a leader without an election from here. */
@@ -116,32 +138,12 @@ public final class RecoveryContext {
     }
   }
 
-  /** Without the topics whose configuration cannot be read. */
-  Map<String, Integer> minIsr(Set<String> topics) throws InterruptedException {
-    try {
-      return topics.isEmpty() ? Map.of() : cluster.repairs().minIsr(topics, settings.readTimeout());
-    } catch (ClusterException e) {
-      return Map.of();
-    }
-  }
-
-  /** Consumer groups and transactions, as far as the brokers tell. */
-  Dependents clients(List<PartitionState> partitions) throws InterruptedException {
-    try {
-      return partitions.isEmpty()
-          ? Dependents.NONE
-          : cluster.dependents(partitions, settings.readTimeout());
-    } catch (ClusterException e) {
-      return Dependents.UNKNOWN;
-    }
-  }
-
   /**
    * Makes the checks of {@link #begin} and of the salvage, and writes nothing.
    *
    * @return the partitions whose records could not be saved, and why
    */
-  Map<TopicPartition, String> rehearse(List<Removal> removals) throws InterruptedException {
+  public Map<TopicPartition, String> rehearse(List<Removal> removals) throws InterruptedException {
     log.journals().check();
     if (salvage.filter(target -> !target.bestEffort()).isEmpty()) {
       return Map.of();
@@ -154,42 +156,32 @@ public final class RecoveryContext {
   }
 
   /**
-   * Opens the journal and the salvage directory for a change of these partitions.
+   * Opens the journal for a change that may elect these partitions.
    *
-   * @throws FileException if no journal can be opened
-   * @throws SalvageException if the salvage directory cannot be used
+   * @throws NotStartedException in read-only mode, and if no journal can be opened
    */
-  synchronized Change begin(Set<TopicPartition> partitions) {
-    if (readOnly.isPresent()) {
-      throw new ClusterException(ClusterException.Kind.CONFIGURATION, readOnly.get());
-    }
+  public synchronized Change begin(Set<TopicPartition> partitions) {
+    requireWritable();
     if (running > 0 || !Collections.disjoint(elected, partitions)) {
       folder++;
       elected.clear();
     }
-    FileJournal journal = log.journals().get();
-    try {
-      Change change =
-          new Change(
-              this,
-              journal,
-              salvage.map(
-                  target ->
-                      new SalvageTarget(
-                          directory(target), target.folderPerRun(), target.bestEffort())));
-      running++;
-      return change;
-    } catch (RuntimeException e) {
-      journal.close();
-      throw e;
-    }
+    FileJournal journal = NotStartedException.guarding(log.journals());
+    running++;
+    return new Change(
+        this,
+        journal,
+        salvage.map(
+            target ->
+                new SalvageTarget(directory(target), target.folderPerRun(), target.bestEffort())));
   }
 
-  synchronized void ended(Collection<ElectionResult> results) {
+  synchronized void elected(Collection<TopicPartition> partitions) {
+    elected.addAll(partitions);
+  }
+
+  synchronized void ended() {
     running--;
-    results.stream()
-        .filter(result -> result.code().sent())
-        .forEach(result -> elected.add(result.id()));
   }
 
   private synchronized Path directory(SalvageTarget target) {

@@ -1,2 +1,2 @@
-/** Everything between a decision and its result, shared by the tools and the console. */
+/** What every operation shares: its interface, context and journal. */
 package dev.kafkarecovery.workflow;

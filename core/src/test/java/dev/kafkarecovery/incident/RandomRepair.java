@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
-import dev.kafkarecovery.execute.ExecutionListener;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.files.JournalStore;
@@ -16,23 +15,22 @@ import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Findings;
-import dev.kafkarecovery.repair.MovePlanner;
+import dev.kafkarecovery.repair.RepairRequest;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.ReplicaMove;
-import dev.kafkarecovery.workflow.AbandonWorkflow;
-import dev.kafkarecovery.workflow.BrokerWait;
-import dev.kafkarecovery.workflow.ElectionWorkflow;
-import dev.kafkarecovery.workflow.EmptyReplicasWorkflow;
 import dev.kafkarecovery.workflow.IncidentLog;
-import dev.kafkarecovery.workflow.MinIsrWorkflow;
-import dev.kafkarecovery.workflow.MoveWorkflow;
-import dev.kafkarecovery.workflow.OffsetsWorkflow;
-import dev.kafkarecovery.workflow.Proposal;
 import dev.kafkarecovery.workflow.RecoveryContext;
-import dev.kafkarecovery.workflow.Repair;
-import dev.kafkarecovery.workflow.RepairCheck;
-import dev.kafkarecovery.workflow.TransactionsWorkflow;
-import dev.kafkarecovery.workflow.Workflow;
+import dev.kafkarecovery.workflow.election.BrokerWait;
+import dev.kafkarecovery.workflow.election.ElectionWorkflow;
+import dev.kafkarecovery.workflow.election.EmptyReplicasWorkflow;
+import dev.kafkarecovery.workflow.election.LeaderWorkflow;
+import dev.kafkarecovery.workflow.repair.AbandonWorkflow;
+import dev.kafkarecovery.workflow.repair.MinIsrWorkflow;
+import dev.kafkarecovery.workflow.repair.MoveWorkflow;
+import dev.kafkarecovery.workflow.repair.OffsetsWorkflow;
+import dev.kafkarecovery.workflow.repair.Repair;
+import dev.kafkarecovery.workflow.repair.RepairCheck;
+import dev.kafkarecovery.workflow.repair.TransactionsWorkflow;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -110,7 +108,7 @@ final class RandomRepair {
     }
     OptionalLong throttle = random.nextBoolean() ? OptionalLong.of(10 << 20) : OptionalLong.empty();
     var request =
-        new MovePlanner.Request(
+        new RepairRequest.Move(
             lost, /* internalOnly= */ false, /* lowerReplicationFactor= */ true, throttle);
     List<ReplicaMove> reviewed =
         MoveWorkflow.propose(context(cluster), found, request, Set.of()).plan().moves();
@@ -120,7 +118,7 @@ final class RandomRepair {
           apply(
               (context, now) ->
                   new OffsetsWorkflow(
-                      context, now, now.rewinds(), Set.of(), OffsetsWorkflow.Uncertain.REWIND),
+                      context, now, now.rewinds(), Set.of(), RepairRequest.Uncertain.REWIND),
               found);
       found =
           apply(
@@ -173,17 +171,17 @@ final class RandomRepair {
   private void electRemaining() throws InterruptedException {
     ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, LIMIT);
     var decisions = new RecoveryPlanner(lost, Map.of()).decide(snapshot);
-    var election = new ElectionWorkflow(context(cluster), BrokerWait.NONE);
     RecoveryPlan plan = ElectionWorkflow.plan(snapshot, decisions, lost, Map.of(), Map.of());
-    elect(election, election.propose(plan, snapshot, decisions, OptionalLong.empty()));
-    var empty = new EmptyReplicasWorkflow(context(cluster));
-    elect(empty, empty.propose(snapshot, decisions, lost, Map.of()));
+    elect(
+        ElectionWorkflow.propose(
+            context(cluster), plan, snapshot, decisions, OptionalLong.empty(), BrokerWait.NONE));
+    elect(EmptyReplicasWorkflow.propose(context(cluster), snapshot, decisions, lost, Map.of()));
   }
 
-  private void elect(Workflow workflow, Proposal proposal) throws InterruptedException {
+  private void elect(LeaderWorkflow workflow) throws InterruptedException {
     List<String> results = new ArrayList<>();
     workflow
-        .apply(proposal, ExecutionListener.NONE, () -> false)
+        .apply(any -> {}, () -> false)
         .report()
         .results()
         .forEach(one -> results.add(one.id() + " " + one.code()));
@@ -197,7 +195,7 @@ final class RandomRepair {
     }
     List<RepairResult> results;
     try {
-      results = repair.apply(() -> false);
+      results = repair.apply(any -> {}, () -> false).results();
     } catch (FakeRepairs.Killed e) {
       history.say("", repair.getClass().getSimpleName() + " was killed");
       assertThat(killPoints.kills()).as("repeated runs make progress").isLessThan(MOST_KILLS);

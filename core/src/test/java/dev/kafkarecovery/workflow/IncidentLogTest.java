@@ -8,7 +8,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.execute.ExecutionListener;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.files.JournalFolder;
@@ -17,6 +16,8 @@ import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.workflow.election.BrokerWait;
+import dev.kafkarecovery.workflow.election.ElectionWorkflow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -66,15 +67,14 @@ final class IncidentLogTest {
     cluster.put(partition(topic, 0).onDisk(3, "0:130").alive(2, "0:50").alive(1, "0:100").isr(3));
     ClusterSnapshot seen = cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO);
     List<Decision> decisions = RecoveryPlanner.SNAPSHOT_ONLY.decide(seen);
-    ElectionWorkflow workflow = new ElectionWorkflow(context(readOnly), BrokerWait.NONE);
-    workflow.apply(
-        workflow.propose(
+    ElectionWorkflow.propose(
+            context(readOnly),
             ElectionWorkflow.plan(seen, decisions, Set.of(), Map.of(), Map.of()),
             seen,
             decisions,
-            OptionalLong.empty()),
-        ExecutionListener.NONE,
-        () -> false);
+            OptionalLong.empty(),
+            BrokerWait.NONE)
+        .apply(any -> {}, () -> false);
   }
 
   /** Leaves some lines of the only journal, under the name of a process that has ended. */

@@ -11,6 +11,7 @@ public record Obstacle(Cause cause, String detail) {
   /** Each has its own next step. */
   public enum Cause {
     NO_TOPIC,
+    NO_PARTITION,
     NO_LEADER,
     BELOW_MIN_ISR,
     PERMISSION,

@@ -57,6 +57,7 @@ public record RestoreTask(
 
   public OptionalInt leader() {
     return topic
+        .filter(known -> target.partition() < known.partitions().size())
         .map(known -> known.partitions().get(target.partition()).leader())
         .orElse(OptionalInt.empty());
   }
@@ -71,6 +72,11 @@ public record RestoreTask(
                         .allMatch(
                             saved -> saved.range().topicId().equals(topic.orElseThrow().topicId())))
         .findFirst();
+  }
+
+  /** Whether the records go back into a topic of their name that was created anew. */
+  public boolean recreated() {
+    return options.topic().isEmpty() && topic.isPresent() && home().isEmpty();
   }
 
   boolean selects(int broker) {

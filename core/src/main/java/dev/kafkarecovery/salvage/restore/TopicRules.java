@@ -105,6 +105,13 @@ final class TopicRules {
               "missing %s permission on topic %s"
                   .formatted(String.join(" and ", topic.denied()), id.topic())));
     }
+    if (id.partition() >= topic.partitions().size()) {
+      return Optional.of(
+          new Obstacle(
+              Cause.NO_PARTITION,
+              "its topic was recreated, and its last partition is now %d"
+                  .formatted(topic.partitions().size() - 1)));
+    }
     TopicClient.PartitionInfo partition = topic.partitions().get(id.partition());
     if (partition.leader().isEmpty()) {
       return Optional.of(new Obstacle(Cause.NO_LEADER, "it has no leader"));

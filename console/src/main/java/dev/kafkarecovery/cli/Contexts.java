@@ -1,0 +1,74 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.execute.ExecutionSettings;
+import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.workflow.IncidentLog;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.SalvageTarget;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Builds the context of every command and of the console, and decides whether it is read-only.
+ *
+ * @param readOnly why nothing may be changed in the cluster with this ID; empty if it may
+ * @param salvage where the records of the cluster with this ID are saved
+ */
+record Contexts(
+    JournalStore journals,
+    Function<String, Optional<String>> readOnly,
+    Function<String, Optional<SalvageTarget>> salvage,
+    ExecutionSettings settings) {
+  private static final Duration CONNECT = Duration.ofSeconds(30);
+
+  /**
+   * @param journal the file of {@code --journal}; null for the default
+   * @param refusal why the options allow no change. The configuration can forbid it too
+   */
+  static Contexts of(Environment environment, @Nullable Path journal, Optional<String> refusal) {
+    ConfigFile config = new ConfigFile(environment.variables());
+    return new Contexts(
+        Journals.store(journal, environment),
+        id ->
+            refusal.or(
+                () ->
+                    config
+                        .readOnly(id)
+                        .map(key -> "This cluster is read-only (%s).".formatted(key))),
+        id -> Optional.empty(),
+        ExecutionSettings.DEFAULT);
+  }
+
+  /** For a command that never changes the cluster, and is there to write files. */
+  Contexts neverReadOnly() {
+    return new Contexts(journals, id -> Optional.empty(), salvage, settings);
+  }
+
+  Contexts savingTo(Function<String, Optional<SalvageTarget>> target) {
+    return new Contexts(journals, readOnly, target, settings);
+  }
+
+  Contexts withRetries(int retries) {
+    return new Contexts(journals, readOnly, salvage, settings.withRetries(retries));
+  }
+
+  RecoveryContext open(Cluster cluster, String clusterId) {
+    return new RecoveryContext(
+        cluster,
+        new IncidentLog(journals, clusterId),
+        readOnly.apply(clusterId),
+        salvage.apply(clusterId),
+        settings);
+  }
+
+  /** The same after asking the cluster for its ID. */
+  RecoveryContext connect(Cluster cluster) throws InterruptedException {
+    return open(cluster, cluster.snapshot(Targets.of(Set.of()), CONNECT).clusterId());
+  }
+}

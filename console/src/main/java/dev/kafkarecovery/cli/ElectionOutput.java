@@ -1,0 +1,257 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.ElectionResult;
+import dev.kafkarecovery.execute.ExecutionListener;
+import dev.kafkarecovery.execute.RecoveryReport;
+import dev.kafkarecovery.execute.RecoveryReport.Note;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.text.ProposalText;
+import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.workflow.NotStartedException;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.election.Applied;
+import dev.kafkarecovery.workflow.election.BrokerWait;
+import dev.kafkarecovery.workflow.election.ElectionProgress;
+import dev.kafkarecovery.workflow.election.LeaderWorkflow;
+import dev.kafkarecovery.workflow.election.Proposal;
+import dev.kafkarecovery.workflow.repair.RepairCheck;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Prints the reviews and results of a command's elections, and its JSON document. */
+final class ElectionOutput {
+  private final Environment environment;
+  private final RunOptions options;
+  private final Output output;
+  private final JsonReport report;
+
+  /** Result lines wait here, so that they are printed in order. */
+  private final Map<TopicPartition, Runnable> unprinted = new TreeMap<>();
+
+  private final OperationRunner runner;
+  private Optional<Path> journal = Optional.empty();
+
+  ElectionOutput(Environment environment, RunOptions options, Output output, JsonReport report) {
+    this.environment = environment;
+    this.options = options;
+    this.output = output;
+    this.report = report;
+    runner = options.runner(environment, output);
+    environment
+        .stop()
+        .lastWords(
+            (reason, status) -> {
+              printResults();
+              report.problem("cluster", reason);
+              output.document(() -> report.document(status));
+            });
+  }
+
+  void failed() {
+    runner.failed();
+  }
+
+  /** See {@link OperationRunner#admit}. */
+  RecoveryContext context(Cluster cluster, ClusterSnapshot seen) {
+    return runner.admit(options.context(environment, cluster, seen));
+  }
+
+  void warn(List<String> sentences) {
+    sentences.forEach(report::warn);
+    sentences.forEach(output::error);
+  }
+
+  /** Reports elections that {@code --max-loss} leaves out. */
+  void leaveOut(List<PlannedElection> elections) {
+    if (!elections.isEmpty()) {
+      failed();
+    }
+    warn(
+        elections.stream()
+            .map(one -> ResultText.overLimit(one, options.maxLoss().orElseThrow()))
+            .toList());
+  }
+
+  /**
+   * Reviews a proposal and carries it out, unless this is a dry run or the operator declines.
+   *
+   * @param wait what the workflow holds back
+   */
+  void run(LeaderWorkflow workflow, BrokerWait wait) throws InterruptedException {
+    Proposal proposal = workflow.withClients();
+    leaveOut(proposal.overLimit());
+    List<PlannedElection> elections = proposal.plan().elections();
+    if (elections.isEmpty() && proposal.unsent().isEmpty() && wait.partitions().isEmpty()) {
+      return;
+    }
+    ProposalText text = new ProposalText(proposal);
+    text.cost().forEach(options.dryRun() ? output::line : output::error);
+    warn(text.warnings());
+    text.remarks().forEach(output::error);
+    try {
+      var unused = runner.run(workflow, new Presenter(proposal, text, wait));
+    } catch (NotStartedException e) {
+      if (!(e.getCause() instanceof SalvageException)) {
+        throw e;
+      }
+      failed();
+      warn(List.of(RunText.nothingSent(e)));
+    }
+  }
+
+  private final class Presenter implements OperationRunner.Presenter<ElectionProgress, Applied> {
+    private final Proposal proposal;
+    private final ProposalText text;
+    private final BrokerWait wait;
+    private boolean announced;
+
+    Presenter(Proposal proposal, ProposalText text, BrokerWait wait) {
+      this.proposal = proposal;
+      this.text = text;
+      this.wait = wait;
+    }
+
+    @Override
+    public String action() {
+      return text.action();
+    }
+
+    @Override
+    public Optional<String> asking() {
+      text.rejected().forEach(output::error);
+      return Optional.of(text.stake());
+    }
+
+    @Override
+    public void declined() {
+      report.declined(proposal.plan().elections());
+    }
+
+    @Override
+    public void progress(ElectionProgress progress) {
+      if (progress instanceof ElectionProgress.Decided decided) {
+        settle(decided.result(), proposal);
+      } else if (progress instanceof ElectionProgress.Begun begun) {
+        journal = Optional.of(begun.journal());
+        report.journal(begun.journal().toString());
+        report.sending(proposal);
+      } else if (progress instanceof ElectionProgress.Reached reached
+          && reached.step() == ExecutionListener.Step.WAITING) {
+        printResults();
+        if (!announced) {
+          announced = true;
+          output.error(RunText.waiting(wait.limit(), wait.partitions().size()));
+        }
+      }
+    }
+
+    @Override
+    public void predicted(Applied outcome) {
+      List<ElectionResult> results = outcome.report().results();
+      List<PlannedElection> elections = proposal.plan().elections();
+      results.forEach(result -> settle(result, proposal));
+      printResults();
+      stillAwaited(elections.stream().map(PlannedElection::id), RunText::onlyByWaiting);
+      output.line(text.dryRun(elections.size() + proposal.unsent().size() - results.size()));
+    }
+
+    @Override
+    public void applied(Applied outcome) {
+      printResults();
+      RecoveryReport done = outcome.report();
+      stillAwaited(done.results().stream().map(ElectionResult::id), RunText::stillOffline);
+      report.orders(done.orders());
+      done.orders().forEach(order -> output.error(ResultText.order(order)));
+      for (Note note : done.notes()) {
+        report.problem(note.kind().name().toLowerCase(Locale.ROOT), ResultText.note(note));
+        output.error(ResultText.note(note));
+      }
+      output.line(ResultText.totals(done, proposal));
+      outcome.salvaged().ifPresent(directory -> output.line(RunText.salvaged(directory)));
+    }
+
+    /** Fails for the partitions that are waited for and are not among these. */
+    private void stillAwaited(
+        Stream<TopicPartition> covered, Function<TopicPartition, String> sentence) {
+      Set<TopicPartition> left = new TreeSet<>(wait.partitions());
+      covered.forEach(left::remove);
+      if (!left.isEmpty()) {
+        failed();
+        warn(left.stream().map(sentence).toList());
+      }
+    }
+  }
+
+  private synchronized void settle(ElectionResult result, Proposal proposal) {
+    boolean fine = result.code().outcome().success();
+    // Worded when it is printed, so that the other elections are verified first.
+    Supplier<String> line = () -> result.id() + ": " + ResultText.clause(result, proposal);
+    report.result(result, proposal, line);
+    unprinted.put(
+        result.id(), fine ? () -> output.line(line.get()) : () -> output.error(line.get()));
+  }
+
+  private synchronized void printResults() {
+    unprinted.values().forEach(Runnable::run);
+    unprinted.clear();
+  }
+
+  /** After a change: writes the incident report, and says what still blocks applications. */
+  void conclude(RecoveryContext context, ConnectionOptions connection) throws InterruptedException {
+    if (journal.isEmpty()) {
+      return;
+    }
+    output.line("journal: " + journal.get());
+    Optional<FindingsOutput> findings = Optional.empty();
+    try {
+      if (!environment.stop().requested()) {
+        findings =
+            Optional.of(
+                FindingsOutput.of(
+                    new RepairCheck(context).afterChange(), connection, options.journal()));
+      }
+    } catch (ClusterException e) {
+      warn(
+          List.of(
+              "Applications were not checked (%s). Next: bin/kafka-repair check %s"
+                  .formatted(e.getMessage(), connection.asTyped())));
+    }
+    context
+        .report()
+        .ifPresent(
+            incident ->
+                output.line(
+                    Journals.writeReport(context.log(), incident, connection, output).status()));
+    findings.ifPresent(
+        found -> {
+          // The released JSON has no place for findings.
+          if (options.format() == Output.Format.json) {
+            found.sentences().forEach(output::error);
+          } else {
+            found.print(output, /* details= */ false);
+          }
+        });
+  }
+
+  /** Prints the document in JSON mode; gives the exit status. */
+  int finish() {
+    int status = runner.status();
+    output.document(() -> report.document(status));
+    return status;
+  }
+}

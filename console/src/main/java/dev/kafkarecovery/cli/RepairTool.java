@@ -1,0 +1,314 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.repair.RepairRequest;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.text.FindingText;
+import dev.kafkarecovery.text.RepairReview;
+import dev.kafkarecovery.text.RepairText;
+import dev.kafkarecovery.text.ReportText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.SalvageTarget;
+import dev.kafkarecovery.workflow.repair.MoveProgress;
+import dev.kafkarecovery.workflow.repair.MoveWorkflow;
+import dev.kafkarecovery.workflow.repair.Repair;
+import dev.kafkarecovery.workflow.repair.RepairCheck;
+import dev.kafkarecovery.workflow.repair.Repaired;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** What the commands of bin/kafka-repair share: a picocli mixin with their options. */
+final class RepairTool {
+
+  private static final int GAUGE = 20;
+
+  /** What a command does with its proposal before that is shown. */
+  interface Inspection {
+    void of(Repair repair, Findings findings, Output output);
+  }
+
+  /** The document of {@code --output json}. The findings are missing if the check failed. */
+  record Document(
+      int version,
+      String clusterId,
+      int exitStatus,
+      boolean dryRun,
+      Optional<Boolean> applicationsWork,
+      Optional<Boolean> finished,
+      Optional<List<FindingsOutput.Row>> findings,
+      List<RepairResult> changes,
+      List<String> warnings) {}
+
+  @Mixin private final ConnectionOptions connection = new ConnectionOptions();
+  @Mixin private final ChangeOptions change = new ChangeOptions();
+
+  @Option(
+      names = "--journal",
+      paramLabel = "<file>",
+      description = "Append to this journal, and read earlier steps from it.")
+  private @Nullable Path journal;
+
+  @Option(
+      names = "--output",
+      paramLabel = "table|markdown|json",
+      description = "Format of standard output.")
+  private Output.Format format = Output.Format.table;
+
+  private final List<String> warnings = new CopyOnWriteArrayList<>();
+  private volatile String clusterId = "";
+  private volatile Optional<Findings> findings = Optional.empty();
+  private volatile List<RepairResult> changes = List.of();
+
+  boolean dryRun() {
+    return change.dryRun();
+  }
+
+  int check(Environment environment) throws InterruptedException {
+    Output output = output(environment);
+    try (Cluster cluster = connection.open(environment)) {
+      Findings found = new RepairCheck(context(environment, cluster, Optional.empty())).run();
+      output.title(
+          "%s on %s"
+              .formatted(Words.count(found.health().partitions().size(), "partition"), name()));
+      show(found, output, /* details= */ true);
+      return finish(
+          output,
+          environment
+              .stop()
+              .status()
+              .orElse(found.applicationsWork() ? ExitStatus.FINE : ExitStatus.FAILED));
+    }
+  }
+
+  int report(Environment environment) throws InterruptedException {
+    Output output = new Output(environment, format);
+    try (Cluster cluster = connection.open(environment)) {
+      RecoveryContext context = context(environment, cluster, Optional.empty());
+      Findings found = new RepairCheck(context).run();
+      Optional<IncidentReport> report =
+          context
+              .report()
+              .map(
+                  one ->
+                      one.checked(
+                          new RepairHistory.LastCheck(
+                              found.health().cluster().takenAt(), found.rows())));
+      if (report.isEmpty()) {
+        output.error(
+            "No incident of %s is in this user's journals of the last 14 days. Name a journal with --journal."
+                .formatted(name()));
+        return ExitStatus.FAILED;
+      }
+      ReportText text = new ReportText(report.get(), name());
+      switch (format) {
+        case table -> output.lines(text.summary());
+        case markdown ->
+            new Output(environment, Output.Format.table).lines(text.markdown().lines().toList());
+        case json -> output.rawDocument(report.get().json());
+      }
+      if (context.readOnly().isEmpty()) {
+        Journals.writeReport(
+            context.log(),
+            report.get(),
+            connection,
+            format == Output.Format.table ? output : Output.withoutResults(environment));
+      }
+      return ExitStatus.FINE;
+    }
+  }
+
+  /**
+   * Checks, reviews, applies and checks again.
+   *
+   * @param what the change, for messages; empty to stop after the review
+   * @param salvage where the supplied disks are saved before a move; empty to leave them alone
+   */
+  int repair(
+      Environment environment,
+      Optional<String> what,
+      Optional<Path> salvage,
+      RepairRequest request,
+      Inspection inspection)
+      throws InterruptedException {
+    connection.properties();
+    what.ifPresent(words -> change.checkMayChange(environment, words));
+    Output output = output(environment);
+    OperationRunner runner =
+        new OperationRunner(environment, output, change.yes(), dryRun() || what.isEmpty());
+    BrokerDisks disks = connection.disks();
+    try (Cluster cluster = connection.open(environment, disks)) {
+      RecoveryContext context = runner.admit(context(environment, cluster, salvage));
+      if (what.isPresent()) {
+        context.log().journals().check();
+      }
+      RepairCheck check = new RepairCheck(context);
+      Findings found = check.afterChange();
+      Repair repair =
+          Repair.propose(
+              context, found, request, salvage.isPresent() ? disks.partitions() : Set.of());
+      inspection.of(repair, found, output);
+      changes = repair.changes();
+      RepairReview review = RepairReview.of(repair);
+      print(review, output);
+      if (repair.planned() == 0) {
+        boolean done = repair.dryRun().complete() && !found.hideWorkOf(request);
+        output.line(done ? "Nothing to change." : "Nothing can be changed now.");
+        if (!done) {
+          runner.failed();
+        }
+      } else if (runner.run(repair, new Presenter(review, output))) {
+
+        found = check.afterChange();
+        context
+            .report()
+            .ifPresent(report -> Journals.writeReport(context.log(), report, connection, output));
+      }
+      if (found.hideWorkOf(request)) {
+        runner.failed();
+      }
+      show(found, output, /* details= */ false);
+      return finish(output, runner.status());
+    }
+  }
+
+  private void print(RepairReview review, Output output) {
+    boolean any = review.repair().planned() > 0;
+    if (any) {
+      output.title(review.action() + " on " + name());
+      RepairText.planned(changes).forEach(line -> output.line("- " + line));
+      output.line("");
+      output.lines(review.remarks());
+    }
+    if (any || review.repair() instanceof MoveWorkflow) {
+      warnings.addAll(review.warnings());
+      review.warnings().forEach(output::error);
+    }
+    RepairText.problems(changes).forEach(output::error);
+  }
+
+  private final class Presenter implements OperationRunner.Presenter<MoveProgress, Repaired> {
+    private final RepairReview review;
+    private final Output output;
+
+    Presenter(RepairReview review, Output output) {
+      this.review = review;
+      this.output = output;
+    }
+
+    @Override
+    public String action() {
+      return review.action();
+    }
+
+    @Override
+    public void starting() {
+      // What a second signal would print.
+      changes =
+          changes.stream()
+              .map(
+                  one ->
+                      one.status() == RepairResult.Status.PLANNED
+                          ? one.as(RepairResult.Status.UNVERIFIED, "see the journal")
+                          : one)
+              .toList();
+    }
+
+    @Override
+    public Optional<String> gauge(MoveProgress progress) {
+      int filled = (int) (progress.fraction() * GAUGE);
+      return Optional.of(
+          "[%s%s] %3d %%  %s"
+              .formatted(
+                  "#".repeat(filled),
+                  ".".repeat(GAUGE - filled),
+                  (int) (progress.fraction() * 100),
+                  RepairText.progress(progress)));
+    }
+
+    @Override
+    public void predicted(Repaired outcome) {
+      output.line(
+          "%s%s would be made."
+              .formatted(
+                  dryRun() ? "Dry run: " : "Nothing was sent: ",
+                  Words.count(review.repair().planned(), "change")));
+    }
+
+    @Override
+    public void applied(Repaired outcome) {
+      List<String> said = RepairText.problems(review.repair().changes());
+      changes = outcome.results();
+      RepairText.problems(changes).stream()
+          .filter(line -> !said.contains(line))
+          .forEach(output::error);
+      output.lines(RepairText.totals(changes));
+    }
+  }
+
+  private RecoveryContext context(Environment environment, Cluster cluster, Optional<Path> salvage)
+      throws InterruptedException {
+    RecoveryContext context =
+        change
+            .contexts(environment, journal)
+            .savingTo(
+                id ->
+                    salvage.map(
+                        directory ->
+                            new SalvageTarget(
+                                directory, /* folderPerRun= */ true, /* bestEffort= */ false)))
+            .connect(cluster);
+    clusterId = context.log().clusterId();
+    return context;
+  }
+
+  private String name() {
+    return connection.clusterName().isEmpty() ? clusterId : connection.clusterName();
+  }
+
+  private void show(Findings found, Output output, boolean details) {
+    findings = Optional.of(found);
+    FindingText.limit(found).ifPresent(warnings::add);
+    FindingsOutput.of(found, connection, journal).print(output, details);
+  }
+
+  private Output output(Environment environment) {
+    Output output = new Output(environment, format);
+    environment
+        .stop()
+        .lastWords(
+            (reason, status) -> {
+              warnings.add(reason);
+              output.document(() -> document(status));
+            });
+    return output;
+  }
+
+  private int finish(Output output, int status) {
+    output.document(() -> document(status));
+    return status;
+  }
+
+  private Document document(int status) {
+    return new Document(
+        1,
+        clusterId,
+        status,
+        dryRun(),
+        findings.map(Findings::applicationsWork),
+        findings.map(Findings::finished),
+        findings.map(found -> FindingsOutput.of(found, connection, journal).rows()),
+        changes,
+        warnings);
+  }
+}

@@ -1,0 +1,206 @@
+package dev.kafkarecovery.presenter;
+
+import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.repair.Finding.Kind;
+import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.NextStep;
+import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.text.FindingText;
+import dev.kafkarecovery.text.RepairText;
+import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.StepText;
+import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.time.Ticker;
+import dev.kafkarecovery.ui.Jobs;
+import dev.kafkarecovery.ui.TextScreen;
+import dev.kafkarecovery.workflow.repair.RepairCheck;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/** Checks in the background whether applications work, and keeps the last result. */
+public final class Checks {
+  /** A slow check is followed by a pause of this many times its duration. */
+  private static final int REST = 3;
+
+  private static final Duration SLOW = Duration.ofSeconds(1);
+  private static final Duration OLD = Duration.ofMinutes(1);
+
+  /** A next step, worded in the background so that drawing stays fast. */
+  record Step(NextStep next, String problem, String effect, String label, List<String> details) {
+    Kind kind() {
+      return next.finding().kind();
+    }
+  }
+
+  private record Checked(Findings findings, List<Step> steps, List<String> done) {
+    List<Finding> found() {
+      return steps.stream().map(one -> one.next().finding()).toList();
+    }
+
+    long count(Kind kind) {
+      return found().stream().filter(one -> one.kind() == kind).mapToLong(Finding::count).sum();
+    }
+  }
+
+  private final Desk desk;
+  private final List<Runnable> listeners = new ArrayList<>();
+  private Optional<RepairCheck> check = Optional.empty();
+  private Optional<Checked> last = Optional.empty();
+  private Optional<String> trouble = Optional.empty();
+  private Deadline rest = Deadline.after(Duration.ZERO);
+  private boolean checking;
+
+  public Checks(Desk desk) {
+    this.desk = desk;
+  }
+
+  /** Runs after each check that gave findings. */
+  void onChecked(Runnable listener) {
+    listeners.add(listener);
+  }
+
+  /** Begins anew on the present cluster. */
+  public void connect() {
+    check = Optional.of(new RepairCheck(desk.context()));
+    last = Optional.empty();
+  }
+
+  /** Checks again, unless a check is under way or the last one was slow. */
+  public void refresh() {
+    if (rest.passed() && !checking) {
+      checking = true;
+      RepairCheck current = check.orElseThrow();
+      desk.jobs()
+          .start(
+              () -> run(current, /* afterChange= */ false),
+              took -> {
+                checking = false;
+                rest =
+                    Deadline.after(
+                            took.compareTo(SLOW) < 0 ? Duration.ZERO : took.multipliedBy(REST))
+                        .atMost(OLD.dividedBy(4));
+              });
+    }
+  }
+
+  /** The check that follows an operation, for that operation's job. */
+  Jobs.Task<Duration> afterChange() {
+    RepairCheck current = check.orElseThrow();
+    return () -> run(current, /* afterChange= */ true);
+  }
+
+  /** One at a time, so that results arrive in order. Gives the time that it took. */
+  private synchronized Duration run(RepairCheck current, boolean afterChange)
+      throws InterruptedException {
+    long begun = Ticker.SYSTEM.nanoTime();
+    try {
+      Checked checked = worded(afterChange ? current.afterChange() : current.run());
+      desk.jobs()
+          .post(
+              () -> {
+                last = Optional.of(checked);
+                trouble = Optional.empty();
+                listeners.forEach(Runnable::run);
+              });
+    } catch (RuntimeException e) {
+      desk.jobs().post(() -> trouble = Optional.of(RunText.cause(e)));
+    }
+    return Ticker.SYSTEM.since(begun);
+  }
+
+  private static Checked worded(Findings findings) {
+    List<Step> steps = new ArrayList<>();
+    for (NextStep next : NextStep.of(findings)) {
+      FindingText text = new FindingText(next, findings);
+      steps.add(
+          new Step(
+              next,
+              FindingText.problem(next.finding()),
+              text.effect(),
+              new StepText(next, findings).label(),
+              next.action() == NextStep.Action.ELECT ? List.of() : text.details()));
+    }
+    return new Checked(
+        findings,
+        steps,
+        RepairText.totals(
+            findings.history().results().stream()
+                .map(RepairHistory.Entry::result)
+                .filter(RepairResult::success)
+                .toList()));
+  }
+
+  /** Empty before the first check. */
+  Optional<Findings> findings() {
+    return last.map(Checked::findings);
+  }
+
+  List<Step> steps() {
+    return last.map(Checked::steps).orElse(List.of());
+  }
+
+  /** What was repaired in this incident. */
+  public List<String> done() {
+    return last.map(Checked::done).orElse(List.of());
+  }
+
+  /** The last check in a few lines, for the terminal after the console has closed. */
+  public List<String> summary() {
+    return last.stream()
+        .flatMap(
+            one ->
+                Stream.concat(
+                    Stream.of("", "At the last check: " + FindingText.verdict(one.found())),
+                    one.steps().stream().map(step -> "- " + step.problem())))
+        .toList();
+  }
+
+  public long notWritable() {
+    return last.map(one -> one.count(Kind.BELOW_MIN_ISR) + one.count(Kind.INTERNAL_BELOW_MIN_ISR))
+        .orElse(0L);
+  }
+
+  /**
+   * The line under the table once no partition is offline.
+   *
+   * @param busy whether any step is open or running
+   */
+  public TextScreen.Line verdict(boolean busy) {
+    Optional<Checked> recent =
+        last.filter(
+            one ->
+                one.count(Kind.OFFLINE) == 0
+                    && one.findings()
+                        .health()
+                        .cluster()
+                        .takenAt()
+                        .plus(OLD)
+                        .isAfter(desk.app().clock().instant()));
+    if (trouble.isPresent() || recent.isEmpty()) {
+      return new TextScreen.Line(
+          trouble
+              .map(why -> "Applications could not be checked: " + why)
+              .orElse("Checking whether applications work ..."),
+          Role.WAITING);
+    }
+    boolean clear =
+        recent.get().found().stream()
+            .allMatch(one -> one.kind().severity() == Finding.Severity.NOTICE);
+    if (clear && busy) {
+      return new TextScreen.Line(FindingText.UNFINISHED, Role.WAITING);
+    }
+    return new TextScreen.Line(
+        FindingText.verdict(recent.get().found())
+            + FindingText.limit(recent.get().findings())
+                .or(() -> Optional.of("Records may still be lost: l shows the report."))
+                .filter(any -> clear)
+                .map(limit -> " " + limit)
+                .orElse(""),
+        clear ? Role.DONE : Role.WAITING);
+  }
+}

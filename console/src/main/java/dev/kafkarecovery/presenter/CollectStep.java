@@ -1,0 +1,296 @@
+package dev.kafkarecovery.presenter;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.DiskContents;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.history.SalvageLedger;
+import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.review.ConsentScreen;
+import dev.kafkarecovery.review.TablePage;
+import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.text.CollectText;
+import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.TextScreen;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.election.LeaderWorkflow;
+import dev.kafkarecovery.workflow.salvage.CollectProposal;
+import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
+import dev.kafkarecovery.workflow.salvage.DiskComparison;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The step that saves what the disks of stopped brokers hold, and says when they can go. */
+public final class CollectStep {
+  private static final String KEY = "COLLECT";
+  private static final Duration REFRESH = Duration.ofMinutes(1);
+
+  /** What a comparison depends on. */
+  private record Basis(Map<Integer, DiskContents> disks, int offline) {}
+
+  /**
+   * A comparison of the disks with the leaders.
+   *
+   * @param notes for the brokers' rows
+   */
+  private record Compared(
+      Basis basis,
+      CollectProposal proposal,
+      Map<Integer, String> notes,
+      List<String> verdicts,
+      boolean releasable) {}
+
+  private final Desk desk;
+  private final Checks checks;
+  private final Operations operations;
+  private final BrokerDisks disks;
+  private boolean comparing;
+  private Optional<Basis> basis = Optional.empty();
+  private Instant due = Instant.MIN;
+  private Optional<Compared> compared = Optional.empty();
+  private List<String> trouble = List.of();
+  private Optional<Supplier<StepRow>> running = Optional.empty();
+
+  /** After a failure it continues in the same folder. */
+  private Optional<Path> lastFolder = Optional.empty();
+
+  public CollectStep(Desk desk, Checks checks, Operations operations, BrokerDisks disks) {
+    this.desk = desk;
+    this.checks = checks;
+    this.operations = operations;
+    this.disks = disks;
+  }
+
+  /** Compares the disks again if something has changed. */
+  public void see(ClusterSnapshot snapshot) {
+    Map<Integer, DiskContents> stopped = new TreeMap<>(disks.contents());
+    stopped.keySet().removeIf(id -> snapshot.broker(id).filter(Broker::live).isPresent());
+    // Elections come first, and save what they truncate.
+    boolean early =
+        !desk.incident().decisions().isEmpty()
+            && checks.findings().filter(found -> found.history().anyElection()).isEmpty();
+    basis =
+        Optional.of(new Basis(stopped, snapshot.partitions().size()))
+            .filter(
+                any -> !stopped.isEmpty() && !early && !operations.running(LeaderWorkflow.class));
+    // A move saves the disks too.
+    boolean settled =
+        desk.app().clock().instant().isBefore(due)
+            && current()
+                .filter(one -> one.proposal().unsaved().isEmpty() || !operations.any())
+                .isPresent();
+    if (!settled) {
+      compare();
+    }
+  }
+
+  private Optional<Compared> current() {
+    return compared.filter(one -> basis.equals(Optional.of(one.basis())));
+  }
+
+  private void compare() {
+    if (basis.isEmpty() || running.isPresent() || comparing) {
+      return;
+    }
+    comparing = true;
+    due = desk.app().clock().instant().plus(REFRESH);
+    Basis wanted = basis.get();
+    RecoveryContext context = desk.context();
+    desk.jobs()
+        .start(
+            () -> compare(context, wanted),
+            one -> {
+              comparing = false;
+              compared = Optional.of(one);
+              trouble = List.of();
+              if (one.proposal().unsaved().isEmpty() && one.proposal().whole()) {
+                operations.resolved(KEY);
+              }
+            },
+            failure -> {
+              comparing = false;
+              compared = Optional.empty();
+              trouble = List.of(DecisionText.capital(RunText.cause(failure) + "."));
+            });
+  }
+
+  private static Compared compare(RecoveryContext context, Basis wanted)
+      throws InterruptedException {
+    Set<TopicPartition> partitions = new HashSet<>();
+    wanted.disks().values().forEach(disk -> partitions.addAll(disk.folders().keySet()));
+    CollectProposal proposal =
+        new DiskComparison(context).compare(partitions, wanted.disks().keySet());
+    SalvageLedger ledger = context.log().history().salvage();
+    Map<Integer, String> notes = new HashMap<>();
+    List<String> verdicts = new ArrayList<>();
+    boolean releasable = true;
+    for (var disk : wanted.disks().entrySet()) {
+      int broker = disk.getKey();
+      CollectProposal.Volume volume = proposal.volume(broker, disk.getValue());
+      releasable &= volume == CollectProposal.Volume.RELEASABLE;
+      notes.put(broker, CollectText.note(volume, ledger.savedFrom(broker)));
+      verdicts.add(CollectText.verdict(proposal, broker, disk.getValue()));
+    }
+    verdicts.addAll(CollectText.doubts(proposal));
+    return new Compared(wanted, proposal, notes, verdicts, releasable);
+  }
+
+  /** What a broker's row says about its disk. */
+  public Optional<String> note(int broker) {
+    return current().map(one -> one.notes().get(broker));
+  }
+
+  /** Whether the disks may hold records that a restore should include. */
+  public boolean open() {
+    return rows().stream().anyMatch(row -> row.role() != Role.DIM);
+  }
+
+  public List<StepRow> rows() {
+    if (running.isPresent()) {
+      return List.of(running.get().get());
+    }
+    if (basis.isEmpty()) {
+      return List.of();
+    }
+    String subject = "disks of " + Words.brokers(basis.get().disks().keySet());
+    Optional<Compared> known = current();
+    if (known.isEmpty()) {
+      return List.of(
+          row(
+              subject,
+              "may hold lost records",
+              "comparing ...",
+              Role.WAITING,
+              trouble,
+              Optional.empty()));
+    }
+    Compared one = known.get();
+    if (one.proposal().unsaved().isEmpty()) {
+      return List.of(
+          row(
+              subject,
+              one.releasable() ? "nothing more to save" : "still needed",
+              "enter: details",
+              Role.DIM,
+              one.verdicts(),
+              Optional.empty()));
+    }
+    StepRow row = unsavedRow(one, () -> review(one));
+    return List.of(operations.withFailure(row, "incomplete: " + row.next()));
+  }
+
+  private static StepRow unsavedRow(Compared one, Runnable action) {
+    return row(
+        CollectText.unsaved(one.proposal()),
+        "truncated at startup",
+        "collect records",
+        Role.WAITING,
+        one.verdicts(),
+        Optional.of(action));
+  }
+
+  private static StepRow row(
+      String problem,
+      String effect,
+      String next,
+      Role role,
+      List<String> details,
+      Optional<Runnable> review) {
+    int order =
+        role == Role.DIM
+            ? Integer.MAX_VALUE
+            : StepRow.order(Finding.Kind.INTERNAL_BELOW_MIN_ISR) - 1;
+    return new StepRow(
+        role == Role.DIM ? "COLLECTED" : KEY,
+        order,
+        problem,
+        effect,
+        next,
+        role,
+        OptionalDouble.empty(),
+        review.isPresent(),
+        details,
+        review);
+  }
+
+  private void review(Compared one) {
+    App app = desk.app();
+    CollectProposal proposal = one.proposal();
+    Optional<Path> folder =
+        lastFolder
+            .filter(any -> operations.failure(KEY).isPresent())
+            .or(desk.context()::collectFolder);
+    if (folder.isEmpty()) {
+      app.open(
+          TextScreen.of(
+              app,
+              CollectText.action(proposal),
+              List.of("--salvage-dir is none: use kafka-salvage collect.")));
+      return;
+    }
+    CollectWorkflow workflow =
+        new CollectWorkflow(desk.context(), proposal.onlyUnsaved(), folder.get());
+    app.open(
+        new ConsentScreen(
+            app,
+            new TablePage(
+                    CollectText.action(proposal),
+                    List.of(CollectText.plan(folder.get())),
+                    CollectText.doubts(proposal),
+                    CollectText.table(proposal))
+                .page(app),
+            workflow.consent(),
+            Optional::empty,
+            List.of(),
+            () -> apply(workflow, one, folder.get())));
+  }
+
+  private void apply(CollectWorkflow workflow, Compared one, Path folder) {
+    lastFolder = Optional.of(folder);
+    Run<CollectWorkflow.Progress> run =
+        operations.startStep(
+            KEY,
+            workflow,
+            done ->
+                List.of(
+                    "Saved %s in %s."
+                        .formatted(Words.count(done.replicas(), "log"), Words.place(folder))),
+            done ->
+                Stream.concat(
+                        CollectText.problems(done).stream(),
+                        CollectText.doubts(done.after()).stream())
+                    .toList(),
+            () -> {
+              running = Optional.empty();
+              compared = Optional.empty();
+              compare();
+            });
+    StepRow row = unsavedRow(one, () -> operations.offerStop(run));
+    running =
+        Optional.of(
+            () -> {
+              CollectWorkflow.Progress progress =
+                  run.progress().orElse(new CollectWorkflow.Progress(0, 0));
+              return row.showing(
+                  Words.size(progress.bytes()),
+                  OptionalDouble.of((double) progress.replicas() / one.proposal().unsaved().size()),
+                  List.of("c stops it."));
+            });
+  }
+}

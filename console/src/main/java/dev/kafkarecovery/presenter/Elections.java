@@ -1,0 +1,307 @@
+package dev.kafkarecovery.presenter;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.ElectionResult;
+import dev.kafkarecovery.execute.ExecutionListener;
+import dev.kafkarecovery.execute.RecoveryReport;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.review.ConsentScreen;
+import dev.kafkarecovery.review.ElectionPage;
+import dev.kafkarecovery.terminal.Key;
+import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.text.ProposalText;
+import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.Screen;
+import dev.kafkarecovery.ui.TextScreen;
+import dev.kafkarecovery.workflow.election.Applied;
+import dev.kafkarecovery.workflow.election.BrokerWait;
+import dev.kafkarecovery.workflow.election.ElectionProgress;
+import dev.kafkarecovery.workflow.election.ElectionWorkflow;
+import dev.kafkarecovery.workflow.election.EmptyReplicasWorkflow;
+import dev.kafkarecovery.workflow.election.LeaderWorkflow;
+import dev.kafkarecovery.workflow.election.Proposal;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Reviews and runs elections, and keeps their results in the incident. */
+public final class Elections {
+  private final Desk desk;
+  private final App app;
+  private final Incident incident;
+  private final Operations operations;
+  private final ReportKeeper reports;
+  private final FilePrompts files;
+  private final BooleanSupplier stepsFollow;
+
+  /** The partitions whose last attempt from here did not succeed. */
+  private final Set<TopicPartition> failed = new HashSet<>();
+
+  private Optional<Attempt> last = Optional.empty();
+  private int attempts;
+
+  /**
+   * @param stepsFollow whether the main screen shows steps after the elections
+   */
+  public Elections(
+      Desk desk,
+      Operations operations,
+      ReportKeeper reports,
+      FilePrompts files,
+      BooleanSupplier stepsFollow) {
+    this.desk = desk;
+    app = desk.app();
+    incident = desk.incident();
+    this.operations = operations;
+    this.reports = reports;
+    this.files = files;
+    this.stepsFollow = stepsFollow;
+  }
+
+  /** Opens the review of these partitions' elections. */
+  public void review(Collection<TopicPartition> partitions) {
+    review(
+        ElectionWorkflow.propose(
+            desk.context(),
+            incident.plan(partitions),
+            incident.snapshot().orElseThrow(),
+            incident.decisions(),
+            OptionalLong.empty(),
+            BrokerWait.NONE));
+  }
+
+  private void review(LeaderWorkflow workflow) {
+    Proposal proposal = workflow.proposal();
+    if (proposal.plan().elections().isEmpty()) {
+      if (!proposal.unsent().isEmpty()) {
+        app.open(
+            TextScreen.of(app, RunText.NOTHING_TO_SEND, new ProposalText(proposal).rejected()));
+      }
+      return;
+    }
+    ElectionPage page = new ElectionPage(app.clock(), desk.connection().name(), proposal);
+    app.open(
+        new ConsentScreen(
+            app,
+            page,
+            workflow.consent(),
+            Optional::empty,
+            options(proposal),
+            () -> apply(workflow)));
+    desk.jobs().start(workflow::withClients, page::show);
+  }
+
+  /** Opens the review of empty replicas for those of these partitions that have lost all. */
+  public void reviewEmptyReplicas(Collection<TopicPartition> partitions) {
+    review(
+        EmptyReplicasWorkflow.propose(
+            desk.context(),
+            incident.snapshot().orElseThrow(),
+            incident.idle(partitions),
+            Set.copyOf(incident.lostBrokers()),
+            incident.notes()));
+  }
+
+  private List<Binding> options(Proposal proposal) {
+    List<Binding> options = new ArrayList<>();
+    List<PlannedElection> elections = proposal.plan().elections();
+    boolean existing = proposal.newReplicas().isEmpty();
+    if (existing && proposal.lossy() > 0 && proposal.lossy() < elections.size()) {
+      options.add(
+          instead(
+              Key.ctrl('d'),
+              "only without loss",
+              "skip elections that may lose data",
+              () ->
+                  elections.stream()
+                      .filter(one -> one.loss().none())
+                      .map(PlannedElection::id)
+                      .toList()));
+    }
+    List<TopicPartition> offsets =
+        electable(proposal.offsetsFirst().stream().flatMap(id -> incident.decision(id).stream()));
+    if (!offsets.isEmpty()) {
+      options.add(
+          instead(
+              Key.ctrl('o'),
+              "offsets first",
+              "elect the partitions of __consumer_offsets alone",
+              () -> offsets));
+    }
+    if (existing) {
+      options.add(
+          Binding.of(
+              Key.ctrl('e'),
+              "save plan",
+              "write this to a plan file",
+              () -> files.export(proposal.plan())));
+    }
+    return options;
+  }
+
+  private Binding instead(
+      Key key, String label, String help, Supplier<List<TopicPartition>> partitions) {
+    return Binding.of(
+        key,
+        label,
+        help,
+        () -> {
+          app.close(app.top());
+          review(partitions.get());
+        });
+  }
+
+  private List<TopicPartition> electable(Stream<Decision> decisions) {
+    return decisions.filter(one -> incident.leader(one).isPresent()).map(Decision::id).toList();
+  }
+
+  private void apply(LeaderWorkflow workflow) {
+    incident.electing(workflow.proposal().plan());
+    Attempt attempt = new Attempt(workflow);
+    last = Optional.of(attempt);
+    app.open(attempt.screen);
+  }
+
+  public boolean running() {
+    return operations.running(LeaderWorkflow.class);
+  }
+
+  /** True if the last attempt for a partition did not succeed. */
+  public boolean failed() {
+    return !failed.isEmpty();
+  }
+
+  /** How the last elections ended, and the incident report as of the last change. */
+  public List<String> report() {
+    return last.map(Attempt::report).orElse(reports.lines());
+  }
+
+  /** One run of elections, with the screen that shows it. */
+  private final class Attempt implements Operations.Presenter<ElectionProgress, Applied> {
+    private final LeaderWorkflow workflow;
+    private final Set<TopicPartition> settled = new HashSet<>();
+    private final Run<ElectionProgress> run;
+    private final Screen screen =
+        new TextScreen(app, this::title, this::lines) {
+          @Override
+          public List<Binding> bindings() {
+            List<Binding> bindings = new ArrayList<>(super.bindings());
+            next().ifPresent(binding -> bindings.add(1, binding));
+            return bindings;
+          }
+        };
+    private ExecutionListener.Step step = ExecutionListener.Step.CHECKING;
+
+    Attempt(LeaderWorkflow workflow) {
+      this.workflow = workflow;
+      run = operations.start("ELECTION " + attempts++, workflow, this);
+    }
+
+    @Override
+    public void progress(ElectionProgress progress) {
+      if (progress instanceof ElectionProgress.Reached reached) {
+        step = reached.step();
+      } else if (progress instanceof ElectionProgress.Decided decided) {
+        ElectionResult result = decided.result();
+        settled.add(result.id());
+        incident.result(result, workflow.proposal());
+        if (result.code().outcome().success()) {
+          failed.remove(result.id());
+        } else {
+          failed.add(result.id());
+        }
+      }
+    }
+
+    /** A later run can make up for a partition, but not for what else went wrong. */
+    @Override
+    public Run.Ending ending(Applied outcome) {
+      RecoveryReport report = outcome.report();
+      // The incident report cannot tell of a journal that failed.
+      List<String> faults =
+          report.notes().stream()
+              .filter(
+                  note ->
+                      note.kind() == RecoveryReport.Note.Kind.JOURNAL
+                          || note.kind() == RecoveryReport.Note.Kind.FAULT)
+              .map(ResultText::note)
+              .toList();
+      return new Run.Ending(
+          report.orders().isEmpty() && faults.isEmpty(),
+          List.of(RunText.totals(report, workflow.proposal())),
+          faults);
+    }
+
+    @Override
+    public void ended(Run.Ending ending) {
+      incident.ended(
+          workflow.proposal().partitions().stream().filter(id -> !settled.contains(id)).toList());
+      if (!app.isOpen(screen)) {
+        app.say(RunText.FINISHED);
+      }
+    }
+
+    List<String> report() {
+      return Stream.of(
+              run.ending().map(Run.Ending::summary).orElse(List.of()),
+              run.ending().map(Run.Ending::problems).orElse(List.of()),
+              List.of(""),
+              reports.lines())
+          .flatMap(List::stream)
+          .toList();
+    }
+
+    private String title() {
+      return run.running()
+          ? RunText.running(workflow.proposal())
+          : RunText.finished(incident.decisions().size());
+    }
+
+    private List<TextScreen.Line> lines(int width) {
+      if (!run.running()) {
+        return TextScreen.wrap(report(), width);
+      }
+      return List.of(
+          new TextScreen.Line(RunText.step(step), Role.WAITING),
+          TextScreen.Line.of(
+              RunText.progress(settled.size(), workflow.proposal().partitions().size())),
+          TextScreen.Line.of(""),
+          new TextScreen.Line(RunText.CONTINUES, Role.DIM));
+    }
+
+    private Optional<Binding> next() {
+      if (run.running()) {
+        return Optional.empty();
+      }
+      List<TopicPartition> left = electable(incident.decisions().stream());
+      if (!left.isEmpty()) {
+        return Optional.of(
+            instead(
+                    Key.of('c'),
+                    "elect the rest (%s)".formatted(Words.number(left.size())),
+                    "review the partitions that are still offline",
+                    () -> left)
+                .changing());
+      }
+      return Optional.of(
+              Binding.of(
+                  'c',
+                  "continue with the repairs",
+                  "go to what still blocks applications",
+                  () -> app.close(screen)))
+          .filter(any -> stepsFollow.getAsBoolean());
+    }
+  }
+}

@@ -1,0 +1,386 @@
+package dev.kafkarecovery.presenter;
+
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.ElectionResult;
+import dev.kafkarecovery.plan.BrokerOutlook;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Decision.Kind;
+import dev.kafkarecovery.plan.KeepDown;
+import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.text.OverrideText;
+import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.StatusText;
+import dev.kafkarecovery.workflow.election.ElectionWorkflow;
+import dev.kafkarecovery.workflow.election.Proposal;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** What all screens share: what was seen, what is decided, and what the operator chose. */
+public final class Incident {
+  private static final int MOST_EVENTS = 200;
+
+  /** In the order of the snapshot, by name. */
+  private Map<TopicPartition, Decision> decisions = new LinkedHashMap<>();
+
+  /** Who made them. */
+  private RecoveryPlanner planner = RecoveryPlanner.SNAPSHOT_ONLY;
+
+  /** What they rest on. Most refreshes change nothing, and keys wait while one is processed. */
+  private List<PartitionState> decided = List.of();
+
+  private List<Gap> decidedGaps = List.of();
+
+  /** Null after the decisions have changed, until they are needed again. */
+  private @Nullable Map<Integer, BrokerOutlook> outlooks;
+
+  private final Map<TopicPartition, Integer> chosenLeaders = new HashMap<>();
+  private final Map<TopicPartition, String> notes = new HashMap<>();
+  private final Map<TopicPartition, ElectionResult> results = new HashMap<>();
+
+  /** As they were before the elections that are under way. */
+  private final Map<TopicPartition, PartitionState> electing = new HashMap<>();
+
+  private final Map<TopicPartition, LedAgain> ledAgain = new TreeMap<>();
+
+  private final Set<Integer> lostBrokers = new TreeSet<>();
+  private final List<String> events = new ArrayList<>();
+  private Map<Integer, BrokerRecovery> recovery = Map.of();
+  private @Nullable ClusterSnapshot snapshot;
+
+  /** Partitions with a choice or a note of the operator that is in no file. */
+  private final Set<TopicPartition> unsaved = new HashSet<>();
+
+  private int changes;
+
+  public Optional<ClusterSnapshot> snapshot() {
+    return Optional.ofNullable(snapshot);
+  }
+
+  /** Takes a new snapshot of all offline partitions; gives those that came back by themselves. */
+  public List<ElectionResult> see(
+      ClusterSnapshot next, Map<TopicPartition, PartitionState> nowLed) {
+    List<ElectionResult> returned = new ArrayList<>();
+    Map<TopicPartition, Decision> before = new HashMap<>();
+    nowLed.keySet().forEach(id -> decision(id).ifPresent(last -> before.put(id, last)));
+    snapshot = next;
+    decide(next.partitions().stream().filter(one -> !outdated(one)).toList());
+    if (!nowLed.isEmpty()) {
+      changes++;
+      event(StatusText.backOnline(next.takenAt(), nowLed.size()));
+    }
+    nowLed.forEach(
+        (id, state) -> {
+          ledAgain.computeIfPresent(id, (same, known) -> known.with(state));
+          Decision last = before.get(id);
+          if (last == null || decisions.containsKey(id)) {
+            return;
+          }
+          if (electing.containsKey(id)) {
+            ledAgain.put(id, LedAgain.unverified(state));
+          } else {
+            ElectionResult result = ElectionResult.returned(last.partition(), state);
+            returned.add(result);
+            ledAgain.put(id, LedAgain.of(state, result, ResultText.clause(result)));
+          }
+        });
+    ledAgain.keySet().removeAll(decisions.keySet());
+    results.keySet().removeIf(id -> !decisions.containsKey(id) && !ledAgain.containsKey(id));
+    chosenLeaders.keySet().retainAll(decisions.keySet());
+    return returned;
+  }
+
+  /** Read before the partition got the leader that was seen since. */
+  private boolean outdated(PartitionState partition) {
+    return ledAgain(partition.id())
+        .map(led -> led.decision().partition())
+        .filter(led -> led.topicId().equals(partition.topicId()))
+        .filter(led -> led.leaderEpoch() > partition.leaderEpoch())
+        .isPresent();
+  }
+
+  public void event(String sentence) {
+    events.add(0, sentence);
+    while (events.size() > MOST_EVENTS) {
+      events.remove(events.size() - 1);
+    }
+  }
+
+  /** What happened while the console was open, the newest first. */
+  public List<String> events() {
+    return events;
+  }
+
+  public void recovery(Map<Integer, BrokerRecovery> newest) {
+    recovery = newest;
+    decideAgain();
+  }
+
+  public Map<Integer, BrokerRecovery> recovery() {
+    return recovery;
+  }
+
+  private void decide(List<PartitionState> partitions) {
+    List<Gap> gaps = snapshot().map(ClusterSnapshot::gaps).orElse(List.of());
+    boolean sameEvidence =
+        decisions.size() == decided.size()
+            && lostBrokers.equals(planner.declaredLost())
+            && gaps.equals(decidedGaps)
+            && partitions.equals(decided);
+    if (sameEvidence && recovery.equals(planner.recovery())) {
+      return;
+    }
+    Set<Integer> keepDown =
+        sameEvidence
+            ? planner.keepDown()
+            : snapshot()
+                .map(seen -> KeepDown.brokers(seen.with(partitions), lostBrokers))
+                .orElse(Set.of());
+    RecoveryPlanner next = new RecoveryPlanner(lostBrokers, recovery, keepDown);
+    Map<TopicPartition, Decision> last = decisions;
+    decisions = new LinkedHashMap<>();
+
+    boolean samePlanner = next.equals(planner);
+    boolean same = true;
+    for (PartitionState partition : partitions) {
+      Decision before = last.get(partition.id());
+      Decision decision;
+      if (before == null) {
+        decision = next.decide(partition);
+        same = false;
+      } else if (samePlanner && before.partition().equals(partition)) {
+        decision = before;
+      } else {
+        decision = next.decide(partition, before, planner);
+        same &= same(decision, before);
+      }
+      if (decision.kind() != Kind.HAS_LEADER) {
+        decisions.put(partition.id(), decision);
+      }
+    }
+    planner = next;
+    decided = decisions.values().stream().map(Decision::partition).toList();
+    decidedGaps = gaps;
+    if (!sameEvidence || !same) {
+      outlooks = null;
+    }
+    changes += same && decisions.size() == last.size() ? 0 : 1;
+  }
+
+  private void decideAgain() {
+    decide(decisions.values().stream().map(Decision::partition).toList());
+  }
+
+  /** True if they differ in nothing but the time that is left. */
+  private static boolean same(Decision one, Decision other) {
+    return one.partition().equals(other.partition())
+        && one.kind() == other.kind()
+        && Situation.of(one).equals(Situation.of(other))
+        && one.keepDown().equals(other.keepDown())
+        && one.brokers().equals(other.brokers())
+        && one.loss().equals(other.loss());
+  }
+
+  /** Grows whenever partitions come, go or get another decision. */
+  public int changes() {
+    return changes;
+  }
+
+  /** What starting this broker would do; empty if no partition depends on it. */
+  public Optional<BrokerOutlook> outlook(int broker) {
+    if (outlooks == null) {
+      outlooks = BrokerOutlook.of(decisions.values());
+    }
+    return Optional.ofNullable(outlooks.get(broker));
+  }
+
+  /** The decisions about all offline partitions, by name. */
+  public Collection<Decision> decisions() {
+    return decisions.values();
+  }
+
+  public Optional<Decision> decision(TopicPartition id) {
+    return Optional.ofNullable(decisions.get(id));
+  }
+
+  /** A partition of the table: offline, or led again. */
+  public Optional<Decision> shown(TopicPartition id) {
+    return decision(id).or(() -> ledAgain(id).map(LedAgain::decision));
+  }
+
+  /** Partitions that got a leader while the console was open. */
+  public Collection<LedAgain> ledAgain() {
+    return ledAgain.values();
+  }
+
+  /** How a partition got its leader while the console was open; empty if it did not. */
+  public Optional<LedAgain> ledAgain(TopicPartition id) {
+    return Optional.ofNullable(ledAgain.get(id));
+  }
+
+  public Set<Integer> lostBrokers() {
+    return lostBrokers;
+  }
+
+  /** A broker will not come back with its data; or it will, after all. */
+  public void toggleLost(int broker) {
+    if (!lostBrokers.remove(broker)) {
+      lostBrokers.add(broker);
+    }
+    decideAgain();
+  }
+
+  /** Whom to elect: the operator's choice, else the recommended leader. */
+  public OptionalInt leader(Decision decision) {
+    Integer chosen = chosenLeaders.get(decision.id());
+    return chosen == null ? decision.leader() : OptionalInt.of(chosen);
+  }
+
+  public boolean isChosen(TopicPartition id) {
+    return chosenLeaders.containsKey(id);
+  }
+
+  /** The operator's choice in words, if it is not the recommended leader. */
+  public Optional<String> choice(Decision decision) {
+    return Optional.ofNullable(chosenLeaders.get(decision.id()))
+        .map(leader -> OverrideText.chosen(leader, loss(decision)));
+  }
+
+  public void choose(TopicPartition id, int leader) {
+    unsaved.add(id);
+    changes++;
+    Decision decision = decisions.get(id);
+    if (decision != null && decision.leader().equals(OptionalInt.of(leader))) {
+      chosenLeaders.remove(id);
+    } else if (decision != null) {
+      chosenLeaders.put(id, leader);
+    }
+  }
+
+  /** What electing the leader of {@link #leader} loses. */
+  public DataLoss loss(Decision decision) {
+    Integer chosen = chosenLeaders.get(decision.id());
+    return chosen == null
+        ? decision.loss()
+        : DataLoss.of(decision.partition(), chosen, lostBrokers);
+  }
+
+  public String note(TopicPartition id) {
+    return notes.getOrDefault(id, "");
+  }
+
+  public void note(TopicPartition id, String words) {
+    unsaved.add(id);
+    if (words.isEmpty()) {
+      notes.remove(id);
+    } else {
+      notes.put(id, words);
+    }
+  }
+
+  /** Leaders of these partitions are being elected from here. */
+  void electing(RecoveryPlan plan) {
+    changes++;
+    plan.elections()
+        .forEach(
+            one ->
+                decision(one.id())
+                    .ifPresent(decision -> electing.put(one.id(), decision.partition())));
+  }
+
+  public boolean isBeingElected(TopicPartition id) {
+    return electing.containsKey(id);
+  }
+
+  /** The elections of these partitions ended without a result. */
+  void ended(Collection<TopicPartition> ids) {
+    changes++;
+    ids.forEach(id -> notElected(id, electing.remove(id)));
+  }
+
+  /** Whoever leads the partition was not elected from here. */
+  private void notElected(TopicPartition id, @Nullable PartitionState before) {
+    if (before != null) {
+      ledAgain.computeIfPresent(
+          id, (same, led) -> LedAgain.byItself(before, led.decision().partition()));
+    }
+  }
+
+  void result(ElectionResult result, Proposal proposal) {
+    changes++;
+    results.put(result.id(), result);
+    PartitionState before = electing.remove(result.id());
+    if (result.leader().isEmpty() && result.code().sent()) {
+      ledAgain.computeIfPresent(
+          result.id(), (same, led) -> LedAgain.notVerified(led.decision().partition()));
+    } else if (result.leader().isEmpty()) {
+      notElected(result.id(), before);
+    } else if (before != null) {
+      decisions.remove(result.id());
+      outlooks = null;
+      ledAgain.put(
+          result.id(),
+          LedAgain.of(
+              before.ledBy(result.leader().getAsInt()),
+              result,
+              ResultText.clause(result, proposal)));
+    }
+  }
+
+  /** The last result of a partition's election, if there was one. */
+  Optional<ElectionResult> result(TopicPartition id) {
+    return Optional.ofNullable(results.get(id));
+  }
+
+  /** The last election from here, if it failed. */
+  public Optional<ElectionResult> failure(TopicPartition id) {
+    return result(id).filter(one -> !one.code().outcome().success());
+  }
+
+  /** True if the operator made choices about partitions without a leader that are in no file. */
+  public boolean hasUnsavedChoices() {
+    return unsaved.stream()
+        .filter(decisions::containsKey)
+        .anyMatch(id -> chosenLeaders.containsKey(id) || notes.containsKey(id));
+  }
+
+  /** The choices about the partitions of this plan are in a file. */
+  void saved(RecoveryPlan plan) {
+    plan.elections().forEach(one -> unsaved.remove(one.id()));
+  }
+
+  /** Elections of these partitions, but for those without a candidate or already under way. */
+  RecoveryPlan plan(Collection<TopicPartition> ids) {
+    return ElectionWorkflow.plan(
+        snapshot().orElseThrow(), idle(ids), lostBrokers, chosenLeaders, notes);
+  }
+
+  /** The decisions about those of these partitions that are offline and not being changed. */
+  List<Decision> idle(Collection<TopicPartition> ids) {
+    return ids.stream()
+        .filter(id -> !isBeingElected(id))
+        .flatMap(id -> decision(id).stream())
+        .toList();
+  }
+
+  Map<TopicPartition, String> notes() {
+    return notes;
+  }
+}

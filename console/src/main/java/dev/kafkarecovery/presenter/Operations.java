@@ -1,0 +1,247 @@
+package dev.kafkarecovery.presenter;
+
+import dev.kafkarecovery.presenter.Run.Ending;
+import dev.kafkarecovery.terminal.Key;
+import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.Jobs;
+import dev.kafkarecovery.ui.QuestionScreen;
+import dev.kafkarecovery.ui.Screen;
+import dev.kafkarecovery.ui.TextScreen;
+import dev.kafkarecovery.workflow.Operation;
+import dev.kafkarecovery.workflow.Outcome;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/**
+ * Runs every operation of the console: applies it in the background, then checks the cluster and
+ * writes the report. Whatever an operation throws ends only that operation.
+ */
+public final class Operations {
+  /** How one operation is shown. */
+  interface Presenter<P, R> {
+    default void progress(P progress) {}
+
+    /** Words the outcome, in the background. */
+    Ending ending(R outcome);
+
+    /** The check and the report are done too. */
+    default void ended(Ending ending) {}
+  }
+
+  private final Desk desk;
+  private final Checks checks;
+  private final ReportKeeper reports;
+  private final List<Run<?>> running = new ArrayList<>();
+
+  /** The problems of the last run of each step, unless it was complete. */
+  private final Map<String, List<String>> failures = new HashMap<>();
+
+  private boolean any;
+  private volatile boolean stopped;
+
+  public Operations(Desk desk, Checks checks, ReportKeeper reports) {
+    this.desk = desk;
+    this.checks = checks;
+    this.reports = reports;
+  }
+
+  /**
+   * Makes a review in the background, and opens it unless the operator has gone back.
+   *
+   * @param proposer takes whether it should give up; what it returns is called on the thread of the
+   *     screens
+   */
+  void review(String waitingFor, Function<BooleanSupplier, Jobs.Task<Supplier<Screen>>> proposer) {
+    App app = desk.app();
+    AtomicBoolean cancelled = new AtomicBoolean();
+    Screen waiting =
+        new TextScreen(app, () -> "Review", width -> TextScreen.wrap(List.of(waitingFor), width)) {
+          @Override
+          public List<Binding> bindings() {
+            return List.of(
+                Binding.of(
+                    Key.Kind.ESCAPE,
+                    "cancel",
+                    "change nothing",
+                    () -> {
+                      cancelled.set(true);
+                      app.close(this);
+                    }));
+          }
+        };
+    Consumer<Supplier<Screen>> replace =
+        next -> {
+          boolean wanted = app.top() == waiting;
+          app.close(waiting);
+          if (wanted) {
+            app.open(next.get());
+          }
+        };
+    app.open(waiting);
+    desk.jobs()
+        .start(
+            proposer.apply(() -> cancelled.get() || stopped),
+            replace,
+            failure ->
+                replace.accept(
+                    () ->
+                        TextScreen.of(
+                            app, RunText.NOTHING_TO_SEND, List.of(RunText.nothingSent(failure)))));
+  }
+
+  /** Runs the operation of a step, and tells how it ended in the events and above the footer. */
+  <P, R extends Outcome> Run<P> startStep(
+      String key,
+      Operation<P, R> operation,
+      Function<R, List<String>> summary,
+      Function<R, List<String>> problems,
+      Runnable afterwards) {
+    return start(
+        key,
+        operation,
+        new Presenter<>() {
+          @Override
+          public Ending ending(R outcome) {
+            return new Ending(
+                outcome.complete(),
+                summary.apply(outcome),
+                outcome.complete() ? List.of() : problems.apply(outcome));
+          }
+
+          @Override
+          public void ended(Ending ending) {
+            Stream.concat(ending.problems().stream(), ending.summary().stream())
+                .forEach(desk::event);
+            desk.app()
+                .say(
+                    ending.complete()
+                        ? String.join(" ", ending.summary())
+                        : "Incomplete (l: details). "
+                            + ending.problems().stream().findFirst().orElse(""));
+            afterwards.run();
+          }
+        });
+  }
+
+  /**
+   * @param key names what it is for; a later run with that key replaces its failure
+   */
+  <P, R extends Outcome> Run<P> start(
+      String key, Operation<P, R> operation, Presenter<P, R> presenter) {
+    Run<P> run = new Run<>(operation);
+    running.add(run);
+    failures.remove(key);
+    any = true;
+    Jobs.Task<?> check = checks.afterChange();
+    Runnable report = reports.afterChange();
+    Runnable end =
+        () -> {
+          Ending ending = run.ending().orElseThrow();
+          run.ended();
+          running.remove(run);
+          if (!ending.complete()) {
+            failures.put(key, ending.problems());
+          }
+          presenter.ended(ending);
+        };
+    desk.jobs()
+        .start(
+            () -> {
+              Ending ending = apply(run, operation, presenter);
+              desk.jobs().post(() -> run.ending(ending));
+              if (!stopped) {
+                var unused = check.run();
+              }
+              report.run();
+              return ending;
+            },
+            ending -> end.run(),
+            failure -> {
+              desk.event("The report was not written: " + RunText.cause(failure));
+              end.run();
+            });
+    return run;
+  }
+
+  private <P, R extends Outcome> Ending apply(
+      Run<P> run, Operation<P, R> operation, Presenter<P, R> presenter) {
+    try {
+      return presenter.ending(
+          operation.apply(
+              progress ->
+                  desk.jobs()
+                      .post(
+                          () -> {
+                            run.progress(progress);
+                            presenter.progress(progress);
+                          }),
+              () -> stopped || run.cancelled()));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Ending.failed(RunText.INTERRUPTED);
+    } catch (RuntimeException e) {
+      return Ending.failed(RunText.brokenOff(e));
+    }
+  }
+
+  void offerStop(Run<?> run) {
+    desk.app()
+        .open(
+            new QuestionScreen(
+                desk.app(),
+                "Stop after the requests in flight? You can continue later.",
+                run::cancel));
+  }
+
+  /** Why the last run with this key is not complete; empty if it is, or there was none. */
+  Optional<List<String>> failure(String key) {
+    return Optional.ofNullable(failures.get(key));
+  }
+
+  /** What failed under this key needs no doing any more. */
+  void resolved(String key) {
+    failures.remove(key);
+  }
+
+  /** The row with the problems of its last run. */
+  StepRow withFailure(StepRow row, String state) {
+    return failure(row.key())
+        .map(problems -> row.showing(state, OptionalDouble.empty(), problems))
+        .orElse(row);
+  }
+
+  public boolean running(Class<?> kind) {
+    return running.stream().map(Run::operation).anyMatch(kind::isInstance);
+  }
+
+  public boolean running() {
+    return !running.isEmpty();
+  }
+
+  /** Whether anything was begun from this console. */
+  public boolean any() {
+    return any;
+  }
+
+  /** Whether a run is incomplete, or never ended. */
+  public boolean failed() {
+    return !failures.isEmpty() || running();
+  }
+
+  /** Nothing new is sent from now on; what was sent is still verified. From any thread. */
+  public void stop() {
+    stopped = true;
+  }
+}

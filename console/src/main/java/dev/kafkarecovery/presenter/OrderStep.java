@@ -1,0 +1,135 @@
+package dev.kafkarecovery.presenter;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.OrderChange;
+import dev.kafkarecovery.files.UnfinishedRun;
+import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.review.ConsentScreen;
+import dev.kafkarecovery.review.TablePage;
+import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.text.OrderText;
+import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.workflow.IncidentLog;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** The step that puts back the replica orders that a killed run left changed. */
+public final class OrderStep {
+  private final Desk desk;
+  private final Operations operations;
+
+  /** By the journal of the run. */
+  private final Map<Path, Map<TopicPartition, OrderChange>> left = new TreeMap<>();
+
+  public OrderStep(Desk desk, Operations operations) {
+    this.desk = desk;
+    this.operations = operations;
+  }
+
+  /** Reads the journals of earlier runs on the present cluster. */
+  public void connect() {
+    IncidentLog log = desk.context().log();
+    left.clear();
+    desk.jobs()
+        .start(
+            () ->
+                log.journals()
+                    .unfinished(
+                        log.clusterId(),
+                        warning ->
+                            desk.jobs()
+                                .post(
+                                    () -> {
+                                      desk.incident().event(warning);
+                                      desk.app().say(warning);
+                                    })),
+            runs ->
+                runs.stream()
+                    .collect(Collectors.groupingBy(UnfinishedRun::journal))
+                    .forEach((journal, own) -> left.put(journal, UnfinishedRun.merged(own))));
+  }
+
+  public List<StepRow> rows() {
+    boolean running = operations.running(OrderRestoreWorkflow.class);
+    return left.entrySet().stream()
+        .map(
+            one ->
+                operations.withFailure(
+                    new StepRow(
+                        key(one.getKey()),
+                        StepRow.order(Finding.Kind.REPLICAS_SWAPPED) + 1,
+                        Words.count(one.getValue().size(), "changed replica order"),
+                        "preferred leaders differ",
+                        running ? "working ..." : "restore the order",
+                        Role.WAITING,
+                        OptionalDouble.empty(),
+                        !running,
+                        List.of(OrderText.origin(one.getKey())),
+                        running
+                            ? Optional.empty()
+                            : Optional.of(() -> review(one.getKey(), one.getValue()))),
+                    "incomplete: see below"))
+        .toList();
+  }
+
+  private static String key(Path journal) {
+    return "ORDER " + journal;
+  }
+
+  private void review(Path journal, Map<TopicPartition, OrderChange> changes) {
+    App app = desk.app();
+    RecoveryContext context = desk.context();
+    operations.review(
+        "Reading the cluster ...",
+        stop ->
+            () -> {
+              OrderRestoreWorkflow workflow = new OrderRestoreWorkflow(context, journal, changes);
+              OrderRestoreWorkflow.Orders preview = workflow.dryRun();
+              return () ->
+                  new ConsentScreen(
+                      app,
+                      new TablePage(
+                              OrderText.action(preview.restored())
+                                  + " on "
+                                  + desk.connection().name(),
+                              preview.results().stream().map(OrderText::preview).toList(),
+                              List.of(OrderText.origin(journal)),
+                              List.of())
+                          .page(app),
+                      workflow.consent(),
+                      Optional::empty,
+                      List.of(),
+                      () -> apply(journal, workflow));
+            });
+  }
+
+  private void apply(Path journal, OrderRestoreWorkflow workflow) {
+    var unused =
+        operations.startStep(
+            key(journal),
+            workflow,
+            done ->
+                List.of(
+                    "Restored the replica order of %s."
+                        .formatted(Words.count(done.restored(), "partition"))),
+            done ->
+                done.results().stream()
+                    .filter(one -> !one.success())
+                    .map(ResultText::order)
+                    .toList(),
+            () -> {
+              if (operations.failure(key(journal)).isEmpty()) {
+                left.remove(journal);
+              }
+            });
+  }
+}

@@ -1,0 +1,230 @@
+package dev.kafkarecovery.presenter;
+
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.repair.Finding.Kind;
+import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.NextStep;
+import dev.kafkarecovery.repair.RepairRequest;
+import dev.kafkarecovery.repair.RepairRequest.Uncertain;
+import dev.kafkarecovery.review.ConsentScreen;
+import dev.kafkarecovery.review.RepairPage;
+import dev.kafkarecovery.terminal.Key;
+import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.RateText;
+import dev.kafkarecovery.text.RepairReview;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.PromptScreen;
+import dev.kafkarecovery.ui.QuestionScreen;
+import dev.kafkarecovery.ui.Screen;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.repair.MoveWorkflow;
+import dev.kafkarecovery.workflow.repair.Repair;
+import dev.kafkarecovery.workflow.repair.RepairCheck;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
+
+/**
+ * Proposes a step's repair from a new check, and opens its review.
+ *
+ * @param agreed takes a repair once the operator has confirmed it
+ */
+record RepairReviews(
+    Desk desk,
+    Checks checks,
+    Operations operations,
+    FilePrompts files,
+    BrokerDisks disks,
+    BiConsumer<Kind, RepairReview> agreed) {
+  /** What {@code c} does on a step. The brokers that a command would name are declared first. */
+  void begin(NextStep step, RepairRequest request) {
+    Kind kind = step.finding().kind();
+    if (!(request instanceof RepairRequest.Move move)
+        || step.action() == NextStep.Action.RESTORE_SETTINGS) {
+      open(kind, request, "");
+      return;
+    }
+    Incident incident = desk.incident();
+    Runnable review = () -> open(kind, move.withLost(Set.copyOf(incident.lostBrokers())), "");
+    if (operations.running(MoveWorkflow.class)) {
+      desk.app()
+          .say(
+              "Replicas are being moved"
+                  + (checks.notWritable() > 0
+                      ? ": wait, or press m to lower min ISR meanwhile."
+                      : ": wait for the result."));
+    } else if (move.lost().isEmpty()
+        || !Collections.disjoint(move.lost(), incident.lostBrokers())) {
+      review.run();
+    } else {
+      desk.app()
+          .open(
+              new QuestionScreen(
+                  desk.app(),
+                  "Only replicas of lost brokers are moved. Declare %s lost, and review the move? If some may come back, answer no and choose with b."
+                      .formatted(Words.brokers(move.lost())),
+                  () -> {
+                    move.lost().forEach(incident::toggleLost);
+                    review.run();
+                  }));
+    }
+  }
+
+  /**
+   * The review covers the commits or transactions of this finding alone.
+   *
+   * @param only a group or a transactional ID; empty for all
+   */
+  void open(Kind kind, RepairRequest request, String only) {
+    App app = desk.app();
+    RecoveryContext context = desk.context();
+    operations.review(
+        "Reading the cluster ...",
+        stop ->
+            () -> {
+              Findings found =
+                  new RepairCheck(context)
+                      .run()
+                      .only(kind, name -> only.isEmpty() || only.equals(name));
+              Repair repair = Repair.propose(context, found, request, disks.partitions());
+              RepairReview review = RepairReview.of(repair);
+              Optional<String> nothing =
+                  Optional.of("Nothing can be changed now.").filter(any -> repair.planned() == 0);
+              return () ->
+                  new ConsentScreen(
+                      app,
+                      new RepairPage(review).page(app, desk.connection().name()),
+                      repair.consent(),
+                      () ->
+                          operations.running(repair.getClass())
+                              ? Optional.of(
+                                  "A repair of this kind is still running: wait for its result.")
+                              : nothing,
+                      options(kind, request, only, repair),
+                      () -> agreed.accept(kind, review));
+            });
+  }
+
+  /** The keys that change a request. */
+  private List<Binding> options(Kind kind, RepairRequest request, String only, Repair repair) {
+    if (repair instanceof MoveWorkflow move) {
+      return options(kind, move);
+    }
+    if (request instanceof RepairRequest.LowerMinIsr) {
+      return List.of(
+          only(
+              "topic",
+              name ->
+                  open(
+                      kind,
+                      name.isEmpty()
+                          ? checks.findings().orElseThrow().lowerMinIsr(kind)
+                          : new RepairRequest.LowerMinIsr(Set.of(name)),
+                      "")));
+    }
+    if (kind == Kind.GROUPS_UNCERTAIN && request instanceof RepairRequest.Offsets offsets) {
+      boolean keep = offsets.uncertain() == Uncertain.KEEP;
+      return List.of(
+          instead(
+              'k',
+              keep ? "rewind instead" : "keep instead",
+              () ->
+                  open(
+                      kind,
+                      new RepairRequest.Offsets(
+                          offsets.groups(), keep ? Uncertain.REWIND : Uncertain.KEEP),
+                      only)),
+          only("group", name -> open(kind, request, name)));
+    }
+    return kind == Kind.OPEN_TRANSACTIONS
+        ? List.of(only("transactional ID", name -> open(kind, request, name)))
+        : List.of();
+  }
+
+  private List<Binding> options(Kind kind, MoveWorkflow move) {
+    RepairRequest.Move request = move.request();
+    List<Binding> options = new ArrayList<>();
+    boolean lower = request.lowerReplicationFactor();
+    if (lower ? move.lowered() > 0 : move.plan().tooFewBrokers()) {
+      options.add(
+          instead(
+              'd',
+              lower ? "keep factor" : "lower factor",
+              () -> open(kind, request.lowering(!lower), "")));
+    }
+    options.add(
+        prompt(
+            't',
+            "throttle",
+            "For each broker, in %s. Empty for no throttle.".formatted(RateText.RATE),
+            typed ->
+                typed.isEmpty() || RateText.parse(typed).isPresent()
+                    ? Optional.empty()
+                    : Optional.of("The throttle " + RateText.mistake(typed)),
+            typed -> open(kind, request.throttled(RateText.parse(typed)), "")));
+    options.add(
+        Binding.of(
+            Key.ctrl('e'),
+            "save plan",
+            "write the plan for kafka-reassign-partitions.sh",
+            () -> files.export(move)));
+    return options;
+  }
+
+  private Binding instead(char key, String label, Runnable other) {
+    return Binding.of(
+        Key.ctrl(key),
+        label,
+        label,
+        () -> {
+          desk.app().close(desk.app().top());
+          other.run();
+        });
+  }
+
+  private Binding only(String what, Consumer<String> other) {
+    return prompt(
+        'o',
+        "only one " + what,
+        "Its exact name. Empty for all.",
+        typed -> Optional.empty(),
+        other);
+  }
+
+  private Binding prompt(
+      char key,
+      String label,
+      String hint,
+      Function<String, Optional<String>> mistake,
+      Consumer<String> other) {
+    App app = desk.app();
+    return Binding.of(
+        Key.ctrl(key),
+        label,
+        label,
+        () -> {
+          Screen review = app.top();
+          app.open(
+              new PromptScreen(
+                  app,
+                  DecisionText.capital(label),
+                  hint,
+                  "",
+                  typed -> {
+                    Optional<String> wrong = mistake.apply(typed);
+                    if (wrong.isEmpty()) {
+                      app.close(review);
+                      other.accept(typed);
+                    }
+                    return wrong;
+                  }));
+        });
+  }
+}

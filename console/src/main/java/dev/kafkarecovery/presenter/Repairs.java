@@ -1,0 +1,140 @@
+package dev.kafkarecovery.presenter;
+
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.repair.Finding.Kind;
+import dev.kafkarecovery.repair.NextStep;
+import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.text.RepairReview;
+import dev.kafkarecovery.text.RepairText;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.workflow.repair.MoveProgress;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+
+/** Shows the findings of the last check as steps, and runs their repairs. */
+public final class Repairs {
+  private record Running(Kind kind, String action, Run<MoveProgress> run) {}
+
+  private final Desk desk;
+  private final Checks checks;
+  private final Operations operations;
+  private final RepairReviews reviews;
+  private final List<Running> running = new ArrayList<>();
+
+  public Repairs(
+      Desk desk, Checks checks, Operations operations, FilePrompts files, BrokerDisks disks) {
+    this.desk = desk;
+    this.checks = checks;
+    this.operations = operations;
+    reviews = new RepairReviews(desk, checks, operations, files, disks, this::apply);
+    checks.onChecked(
+        () -> {
+          Set<Kind> gone = EnumSet.allOf(Kind.class);
+          checks.steps().forEach(step -> gone.remove(step.kind()));
+          gone.forEach(kind -> operations.resolved(kind.name()));
+        });
+  }
+
+  public List<StepRow> rows() {
+    // Until something is elected, the screen belongs to the elections and to what blocks now.
+    boolean early =
+        !desk.incident().decisions().isEmpty()
+            && checks
+                .findings()
+                .filter(found -> found.history().anyElection() || !found.settings().isEmpty())
+                .isEmpty();
+    Map<Kind, StepRow> rows = new EnumMap<>(Kind.class);
+    for (Checks.Step step : checks.steps()) {
+      if (step.kind() != Kind.OFFLINE
+          && step.kind() != Kind.NOT_RESTORED
+          && (!early || step.kind().severity() == Finding.Severity.BLOCKING)) {
+        rows.put(step.kind(), operations.withFailure(row(step), "incomplete: see below"));
+      }
+    }
+    for (Running one : running) {
+      Optional<MoveProgress> progress = one.run().progress();
+      StepRow row =
+          rows.getOrDefault(
+              one.kind(),
+              new StepRow(
+                  one.kind().name(),
+                  StepRow.order(one.kind()),
+                  one.action(),
+                  "",
+                  "",
+                  Role.WAITING,
+                  OptionalDouble.empty(),
+                  /* ready= */ false,
+                  List.of(),
+                  Optional.empty()));
+      rows.put(
+          one.kind(),
+          row.showing(
+              progress.map(RepairText::timeLeft).orElse("working ..."),
+              progress
+                  .map(known -> OptionalDouble.of(known.fraction()))
+                  .orElse(OptionalDouble.empty()),
+              progress.map(RepairText::progress).stream().toList()));
+    }
+    return List.copyOf(rows.values());
+  }
+
+  private StepRow row(Checks.Step step) {
+    Role role =
+        switch (step.kind().severity()) {
+          case BLOCKING -> Role.OFFLINE;
+          case UNKNOWN, PENDING -> Role.WAITING;
+          case NOTICE -> Role.DIM;
+        };
+    NextStep next = step.next();
+    return new StepRow(
+        step.kind().name(),
+        StepRow.order(step.kind()),
+        step.problem(),
+        step.effect(),
+        step.label(),
+        role,
+        OptionalDouble.empty(),
+        next.repair().isPresent() && !next.waits(),
+        step.details(),
+        next.repair().map(request -> () -> reviews.begin(next, request)));
+  }
+
+  public Binding lowerMinIsr(Optional<StepRow> cursor) {
+    Kind kind =
+        cursor.filter(row -> row.key().equals(Kind.INTERNAL_BELOW_MIN_ISR.name())).isPresent()
+            ? Kind.INTERNAL_BELOW_MIN_ISR
+            : Kind.BELOW_MIN_ISR;
+    return Binding.of(
+            'm',
+            checks.notWritable() > 0 ? "lower min ISR" : "",
+            "lower min.insync.replicas of blocked %stopics for now"
+                .formatted(kind == Kind.BELOW_MIN_ISR ? "" : "internal "),
+            () -> reviews.open(kind, checks.findings().orElseThrow().lowerMinIsr(kind), ""))
+        .unless(
+            () ->
+                checks.notWritable() > 0
+                    ? Optional.empty()
+                    : Optional.of("No partition is below its minimum ISR."));
+  }
+
+  private void apply(Kind kind, RepairReview review) {
+    running.add(
+        new Running(
+            kind,
+            review.action(),
+            operations.startStep(
+                kind.name(),
+                review.repair(),
+                done -> RepairText.totals(done.results()),
+                done -> RepairText.problems(done.results()),
+                () -> running.removeIf(one -> !one.run().running()))));
+  }
+}

@@ -1,0 +1,266 @@
+package dev.kafkarecovery.presenter;
+
+import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.NextStep;
+import dev.kafkarecovery.review.ConsentScreen;
+import dev.kafkarecovery.review.TablePage;
+import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.Unrestored;
+import dev.kafkarecovery.salvage.restore.RestoreOptions;
+import dev.kafkarecovery.terminal.Key;
+import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.text.RestoreReview;
+import dev.kafkarecovery.text.RestoreText;
+import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.StepText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.Screen;
+import dev.kafkarecovery.ui.TextScreen;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.salvage.RestorePlanner;
+import dev.kafkarecovery.workflow.salvage.RestoreProgress;
+import dev.kafkarecovery.workflow.salvage.RestoreProposal;
+import dev.kafkarecovery.workflow.salvage.RestoreWorkflow;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** The step that writes the incident's salvaged records back. */
+public final class RestoreStep {
+  private static final String KEY = "RESTORE";
+
+  private final Desk desk;
+  private final Checks checks;
+  private final Operations operations;
+  private final BooleanSupplier uncollected;
+  private Optional<Supplier<StepRow>> running = Optional.empty();
+
+  /**
+   * @param uncollected whether disks may hold more records
+   */
+  public RestoreStep(Desk desk, Checks checks, Operations operations, BooleanSupplier uncollected) {
+    this.desk = desk;
+    this.checks = checks;
+    this.operations = operations;
+    this.uncollected = uncollected;
+  }
+
+  private Optional<Checks.Step> step() {
+    return checks.steps().stream()
+        .filter(one -> one.next().action() == NextStep.Action.RESTORE_RECORDS)
+        .findFirst();
+  }
+
+  private List<String> warnings() {
+    return step()
+        .map(one -> new StepText(one.next(), checks.findings().orElseThrow()).restoreWarnings())
+        .orElse(List.of());
+  }
+
+  public List<StepRow> rows() {
+    if (running.isPresent()) {
+      return List.of(running.get().get());
+    }
+    Runnable review =
+        () -> review(RestoreOptions.intoSource(Set.of(), RestoreOptions.Timestamps.CHECK));
+    Optional<Checks.Step> step = step();
+    if (step.isEmpty()) {
+      long leftOut = checks.findings().map(Findings::leftOut).orElse(0L);
+      return leftOut == 0
+          ? List.of()
+          : List.of(
+              row(
+                  leftOut,
+                  "left out",
+                  "restore if wanted",
+                  Role.DIM,
+                  /* ready= */ false,
+                  List.of(
+                      "Nothing needs to be done. Restoring these could repeat records, or bring back ones that were dropped, deleted or never committed. They stay in the salvage directory, and the review shows them."),
+                  review));
+    }
+    List<Unrestored> pending = checks.findings().orElseThrow().notRestored();
+    Set<String> topics = new TreeSet<>();
+    pending.forEach(one -> topics.addAll(one.topics()));
+    List<String> details = new ArrayList<>(warnings());
+    details.add(
+        "Topics: %s. The review compares the records with them, and shows a preview."
+            .formatted(Words.few(topics)));
+    pending.forEach(
+        one ->
+            details.add(
+                "%s in %s"
+                    .formatted(
+                        Words.count(one.records(), "record"), Words.place(one.directory()))));
+    boolean collect = uncollected.getAsBoolean();
+    StepRow row =
+        row(
+            step.get().next().finding().count(),
+            missing(topics),
+            collect ? "restore, after collecting" : step.get().label(),
+            Role.WAITING,
+            !collect && !step.get().next().waits(),
+            details,
+            review);
+    return List.of(operations.withFailure(row, "incomplete: " + row.next()));
+  }
+
+  private void review(RestoreOptions options) {
+    RecoveryContext context = desk.context();
+    List<String> warnings = new ArrayList<>(warnings());
+    if (uncollected.getAsBoolean()) {
+      warnings.add(
+          "The disks may hold more records. Collect them first, so that all return in order.");
+    }
+    operations.review(
+        "Comparing the salvaged records with their topics ...",
+        stop ->
+            () -> {
+              RestorePlanner planner = new RestorePlanner(context);
+              Optional<Salvage> salvage =
+                  planner.incidentSalvage(why -> warnings.add("Not included: " + why + "."));
+              if (salvage.isEmpty()) {
+                return () -> TextScreen.of(desk.app(), RunText.NOTHING_TO_SEND, warnings);
+              }
+              RestoreProposal proposal = planner.propose(salvage.get(), options, stop);
+              return () -> screen(new RestoreWorkflow(context, proposal), proposal, warnings);
+            });
+  }
+
+  private Screen screen(RestoreWorkflow workflow, RestoreProposal proposal, List<String> warnings) {
+    App app = desk.app();
+    RestoreReview text = new RestoreReview(proposal);
+    return new ConsentScreen(
+        app,
+        new TablePage(
+                text.action() + " on " + desk.connection().name(),
+                Stream.concat(Stream.of(text.effect(), ""), text.classes().stream()).toList(),
+                Stream.of(
+                        warnings,
+                        RestoreText.warnings(proposal),
+                        RestoreText.blocked(proposal, RestoreReview::advice))
+                    .flatMap(List::stream)
+                    .toList(),
+                text.preview(app.clock().instant()))
+            .page(app),
+        workflow.consent(),
+        Optional::empty,
+        choices(proposal),
+        () -> apply(workflow, proposal));
+  }
+
+  private static String missing(Set<String> topics) {
+    return "missing from " + Words.count(topics.size(), "topic");
+  }
+
+  private static StepRow row(
+      long records,
+      String effect,
+      String next,
+      Role role,
+      boolean ready,
+      List<String> details,
+      Runnable action) {
+    return new StepRow(
+        KEY,
+        StepRow.order(Finding.Kind.NOT_RESTORED),
+        Words.count(records, "salvaged record"),
+        effect,
+        next,
+        role,
+        OptionalDouble.empty(),
+        ready,
+        details,
+        Optional.of(action));
+  }
+
+  private List<Binding> choices(RestoreProposal proposal) {
+    RestoreOptions options = proposal.options();
+    List<Binding> choices = new ArrayList<>();
+    RestoreReview.KEYS.forEach(
+        (fate, key) -> {
+          Set<Fate> other = new HashSet<>(options.included());
+          if (other.remove(fate) || (proposal.skipped().containsKey(fate) && other.add(fate))) {
+            choices.add(
+                choice(
+                    key,
+                    RestoreReview.label(fate),
+                    RestoreOptions.intoSource(other, options.timestamps())));
+          }
+        });
+    if (options.timestamps() == RestoreOptions.Timestamps.RENEW) {
+      choices.add(
+          choice(
+              't', "original timestamps", options.withTimestamps(RestoreOptions.Timestamps.CHECK)));
+    } else if (proposal.needsNewTimestamps() || operations.failure(KEY).isPresent()) {
+      choices.add(
+          choice('t', "new timestamps", options.withTimestamps(RestoreOptions.Timestamps.RENEW)));
+    }
+    return choices;
+  }
+
+  private Binding choice(char key, String label, RestoreOptions other) {
+    return Binding.of(
+        Key.ctrl(key),
+        label,
+        "review with or without: " + label,
+        () -> {
+          desk.app().close(desk.app().top());
+          review(other);
+        });
+  }
+
+  private void apply(RestoreWorkflow workflow, RestoreProposal proposal) {
+    long total = proposal.records();
+    Clock clock = desk.app().clock();
+    Instant begun = clock.instant();
+    Run<RestoreProgress> run =
+        operations.startStep(
+            KEY,
+            workflow,
+            done -> List.of(RestoreText.result(done.acknowledged(), total, done.complete())),
+            done -> RestoreText.obstacles(done.obstacles(), RestoreReview::advice),
+            () -> running = Optional.empty());
+    StepRow row =
+        row(
+            total,
+            missing(proposal.topics()),
+            "",
+            Role.WAITING,
+            /* ready= */ false,
+            List.of(),
+            () -> operations.offerStop(run));
+    running =
+        Optional.of(
+            () -> {
+              RestoreProgress progress = run.progress().orElse(RestoreProgress.NONE);
+              long done = Math.min(total, progress.acknowledged());
+              String left =
+                  done == 0 || done == total
+                      ? ""
+                      : Words.about(
+                          Duration.between(begun, clock.instant())
+                              .multipliedBy(total - done)
+                              .dividedBy(done));
+              return row.showing(
+                  left,
+                  OptionalDouble.of((double) done / Math.max(1, total)),
+                  List.of(
+                      "Restored %s. c stops it.".formatted(RestoreText.progress(progress, total))));
+            });
+  }
+}

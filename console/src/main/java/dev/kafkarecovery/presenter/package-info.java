@@ -1,0 +1,2 @@
+/** What the console knows of the incident, and how it proposes and runs operations. */
+package dev.kafkarecovery.presenter;

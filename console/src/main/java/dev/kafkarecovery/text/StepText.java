@@ -1,0 +1,183 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.NextStep;
+import dev.kafkarecovery.repair.RepairRequest;
+import dev.kafkarecovery.repair.RepairRequest.Uncertain;
+import dev.kafkarecovery.repair.Rewind;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** A next step as a label and as a command. */
+public record StepText(NextStep step, Findings all) {
+  /** {@code rewind, after the move}. */
+  public String label() {
+    boolean later = !step.after().isEmpty();
+    return switch (step.action()) {
+      case RESTORE_CONTROLLER -> "restore it first";
+      case ELECT -> "elect leaders";
+      case MOVE -> "move replicas";
+      case CONTINUE_MOVE -> "continue the move";
+      case LOWER_MIN_ISR -> "lower min ISR";
+      case ADVANCE -> "advance";
+      case SWAP_BACK -> "swap back";
+      case REWIND -> later ? "rewind, after the move" : "rewind offsets";
+      case STOP_AND_REWIND -> "stop them, then rewind";
+      case REWIND_OR_KEEP -> "rewind or keep";
+      case ACCEPT_GROUPS -> "check by hand, accept";
+      case ABORT -> later ? "abort, after the move" : "abort";
+      case FENCE -> later ? "end, after the move" : "wait, or fence";
+      case ABANDON -> "use new IDs";
+      case RESTORE_RECORDS -> later ? "restore, after " + earlier() : "restore";
+      case RESTORE_SETTINGS -> later ? "undone by the move" : "restore settings";
+      case AWAIT_FOLLOWERS -> "wait for followers";
+      case AWAIT_COORDINATORS -> "wait while they load";
+      case AWAIT_WRITE -> "wait for a write";
+      case AWAIT_TRANSACTIONS, AWAIT_ANSWERS -> "see details";
+      case TELL_OWNERS -> "tell their owners";
+    };
+  }
+
+  private String earlier() {
+    return switch (step.after().get(0)) {
+      case GROUPS_WILL_SKIP -> "the rewind";
+      case HANGING_TRANSACTIONS -> "the abort";
+      default -> "the move";
+    };
+  }
+
+  /** Why records should be restored only after the earlier repairs. */
+  public List<String> restoreWarnings() {
+    return step.after().stream()
+        .map(
+            kind ->
+                switch (kind) {
+                  case GROUPS_WILL_SKIP ->
+                      "Rewind the consumer groups first, or they will skip restored records.";
+                  case HANGING_TRANSACTIONS ->
+                      "read_committed consumers will not reach the records until the blocking transactions have ended.";
+                  default -> "Partitions below min ISR accept no records.";
+                })
+        .toList();
+  }
+
+  /**
+   * What the operator has to do or know first, then the command.
+   *
+   * @param connection the options that reach this cluster
+   */
+  public String line(String connection) {
+    return lead()
+        + ": "
+        + command(step.repair(), connection)
+            .orElse(
+                "restore the controller (for KRaft, see docs/lost-quorum.md), then check again.");
+  }
+
+  private String lead() {
+    return switch (step.action()) {
+      case MOVE -> "Next, if %s will not come back".formatted(Words.brokers(all.downBrokers()));
+      case STOP_AND_REWIND ->
+          "Next, once you have stopped "
+              + Words.few(
+                  all.rewinds(/* certain= */ true).stream()
+                      .filter(Rewind::active)
+                      .map(Rewind::group)
+                      .distinct()
+                      .toList());
+      case REWIND_OR_KEEP ->
+          "Next, if repeating records is better than skipping them (else --uncertain keep)";
+      case ACCEPT_GROUPS -> "Next, once you have checked these groups with their own tool";
+      case FENCE -> "Only if their producers are gone";
+      case ABANDON -> "Once their applications have new IDs";
+      case AWAIT_FOLLOWERS ->
+          "Next, once the followers have caught up (if they do not, read their brokers' logs)";
+      case AWAIT_COORDINATORS ->
+          "Next, once the coordinators have loaded (if they do not, read their brokers' logs)";
+      case AWAIT_WRITE -> "Next, once those partitions have had a write or a new in-sync replica";
+      case AWAIT_TRANSACTIONS ->
+          "Next, once their producers are stopped, their partitions are writable and their coordinators respond";
+      case AWAIT_ANSWERS -> "Next, once you have fixed what could not be read";
+      case RESTORE_CONTROLLER,
+          ELECT,
+          CONTINUE_MOVE,
+          LOWER_MIN_ISR,
+          ADVANCE,
+          SWAP_BACK,
+          REWIND,
+          ABORT,
+          RESTORE_RECORDS,
+          RESTORE_SETTINGS,
+          TELL_OWNERS ->
+          step.after().isEmpty() ? "Next" : "Next, after " + earlier();
+    };
+  }
+
+  /** The command for scripts, which may run it unread. */
+  public Optional<String> unattendedCommand(String connection) {
+    return command(step.unattended(), connection);
+  }
+
+  private Optional<String> command(Optional<RepairRequest> repair, String connection) {
+    return repair
+        .map(request -> "bin/kafka-repair " + arguments(request))
+        .or(this::otherCommand)
+        .map(command -> command + " " + connection);
+  }
+
+  private Optional<String> otherCommand() {
+    return switch (step.action()) {
+      case RESTORE_CONTROLLER, TELL_OWNERS -> Optional.empty();
+      case ELECT ->
+          Optional.of("bin/kafka-unclean-recovery.sh --all-offline-partitions --show-replica-info");
+      case RESTORE_RECORDS ->
+          Optional.of(
+              "bin/kafka-salvage produce %s --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions"
+                  .formatted(Words.path(all.notRestored().get(0).directory())));
+      default -> Optional.of("bin/kafka-repair check");
+    };
+  }
+
+  private static String arguments(RepairRequest request) {
+    if (request instanceof RepairRequest.Move move) {
+      return "replicas"
+          + (move.lost().isEmpty()
+              ? ""
+              : move.lost().stream()
+                  .map(String::valueOf)
+                  .collect(Collectors.joining(",", " --lost-brokers ", "")))
+          + (move.internalOnly() ? " --internal-only" : "")
+          + (move.lowerReplicationFactor() ? " --lower-replication-factor" : "")
+          + (move.throttle().isPresent() ? " --throttle " + move.throttle().getAsLong() : "");
+    }
+    if (request instanceof RepairRequest.LowerMinIsr lower) {
+      return "min-isr" + each("--topic", lower.topics());
+    }
+    if (request instanceof RepairRequest.Advance advance) {
+      return "min-isr --advance-only" + each("--topic", advance.topics());
+    }
+    if (request instanceof RepairRequest.RestoreMinIsr restore) {
+      return "min-isr --restore" + each("--topic", restore.topics());
+    }
+    if (request instanceof RepairRequest.Offsets offsets) {
+      return "offsets"
+          + (offsets.uncertain() == Uncertain.SKIP
+              ? ""
+              : " --uncertain " + offsets.uncertain().name().toLowerCase(Locale.ROOT))
+          + each("--group", offsets.groups());
+    }
+    return "transactions"
+        + (request instanceof RepairRequest.Transactions transactions
+            ? each("--fence", transactions.fence())
+            : each("--abandon", ((RepairRequest.Abandon) request).ids()));
+  }
+
+  private static String each(String option, Set<String> values) {
+    return values.stream()
+        .map(value -> " " + option + "=" + Words.shell(value))
+        .collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,34 @@
+package dev.kafkarecovery.ui;
+
+import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.terminal.Text;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The keys of a screen, and the words that it uses. */
+public final class HelpScreen {
+  private static final int KEYS = 16;
+  private static final List<String> WORDS =
+      List.of(
+          "ISR: in-sync replicas. ELR: not in sync, but have all committed records.",
+          "Epoch: the leader epoch. The log with the highest last epoch is the newest.",
+          "Abandoned records: an earlier election removed them from the partition.");
+
+  private HelpScreen() {}
+
+  public static TextScreen of(App app, Screen screen) {
+    List<TextScreen.Line> lines = new ArrayList<>();
+    for (Binding binding : screen.bindings()) {
+      if (binding.help().isEmpty()) {
+        continue;
+      }
+      String keys =
+          binding.keys().stream().map(key -> key.shown()).collect(Collectors.joining(", "));
+      lines.add(new TextScreen.Line(Text.left(keys, KEYS) + binding.help(), Role.TEXT));
+    }
+    lines.add(TextScreen.Line.of(Text.left("↑ ↓ pgup pgdn", KEYS) + "move; also k j home end"));
+    WORDS.forEach(words -> lines.add(new TextScreen.Line(words, Role.DIM)));
+    return new TextScreen(app, () -> "Keys", width -> lines);
+  }
+}

@@ -1,0 +1,93 @@
+package dev.kafkarecovery.ui;
+
+import dev.kafkarecovery.terminal.Canvas;
+import dev.kafkarecovery.terminal.Key;
+import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.terminal.Text;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** A text to read and scroll. */
+public class TextScreen extends Screen {
+  /** A line of text; {@code role} is how all of it looks. */
+  public record Line(String text, Role role) {
+    public static Line of(String text) {
+      return new Line(text, Role.TEXT);
+    }
+  }
+
+  private final App app;
+  private final Supplier<String> title;
+  private final IntFunction<List<Line>> lines;
+  private int first;
+  private int last;
+
+  /**
+   * @param lines for a width; read anew for each frame
+   */
+  public TextScreen(App app, Supplier<String> title, IntFunction<List<Line>> lines) {
+    this.app = app;
+    this.title = title;
+    this.lines = lines;
+  }
+
+  /** Sentences and headings in Markdown, broken into lines. */
+  public static TextScreen of(App app, String title, List<String> sentences) {
+    return new TextScreen(app, () -> title, width -> wrap(sentences, width));
+  }
+
+  public static List<Line> wrap(List<String> sentences, int width) {
+    List<Line> wrapped = new ArrayList<>();
+    for (String sentence : sentences) {
+      Role role = sentence.startsWith("#") ? Role.TITLE : Role.TEXT;
+      Text.wrap(sentence.replaceAll("^#+ ", ""), width)
+          .forEach(line -> wrapped.add(new Line(line, role)));
+    }
+    return wrapped;
+  }
+
+  @Override
+  public List<Binding> bindings() {
+    return Stream.concat(
+            Stream.of(
+                Binding.of(Key.Kind.ESCAPE, "back", "go back", () -> app.close(this))
+                    .or(Key.of('q'), Key.of(Key.Kind.ENTER))),
+            scrolling().stream())
+        .toList();
+  }
+
+  public List<Binding> scrolling() {
+    return List.of(
+        Binding.of(Key.Kind.DOWN, "scroll", "down", () -> scroll(1)).or(Key.of('j')),
+        Binding.move(Key.Kind.UP, () -> scroll(-1)).or(Key.of('k')),
+        Binding.move(Key.Kind.PAGE_DOWN, () -> scroll(10)).or(Key.of(' ')),
+        Binding.move(Key.Kind.PAGE_UP, () -> scroll(-10)));
+  }
+
+  private void scroll(int by) {
+    first = Math.max(0, Math.min(last, first + by));
+  }
+
+  @Override
+  public boolean full() {
+    return true;
+  }
+
+  @Override
+  public void draw(Canvas canvas) {
+    List<Line> all = lines.apply(canvas.width() - 4);
+    int height = canvas.height() - 2;
+    last = Math.max(0, all.size() - height);
+    first = Math.min(first, last);
+    String position =
+        last == 0 ? "" : "%d-%d of %d".formatted(first + 1, first + height, all.size());
+    Canvas inside = Frame.draw(canvas, Role.BORDER_ACTIVE, title.get(), position);
+    for (int y = 0; y < inside.height() && first + y < all.size(); y++) {
+      Line line = all.get(first + y);
+      inside.put(0, y, line.text(), line.role());
+    }
+  }
+}

@@ -1,0 +1,288 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.cli.RestoreRig.PAY;
+import static dev.kafkarecovery.cli.RestoreRig.pay;
+import static dev.kafkarecovery.cli.RestoreRig.plain;
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.OpenTransaction;
+import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
+import dev.kafkarecovery.cluster.TopicClient;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.FakeRepairs;
+import dev.kafkarecovery.screen.HeadlessConsole;
+import dev.kafkarecovery.workflow.election.ElectionWorkflow;
+import dev.kafkarecovery.workflow.election.EmptyReplicasWorkflow;
+import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
+import dev.kafkarecovery.workflow.repair.AbandonWorkflow;
+import dev.kafkarecovery.workflow.repair.MinIsrWorkflow;
+import dev.kafkarecovery.workflow.repair.MoveWorkflow;
+import dev.kafkarecovery.workflow.repair.OffsetsWorkflow;
+import dev.kafkarecovery.workflow.repair.SettingsWorkflow;
+import dev.kafkarecovery.workflow.repair.TransactionsWorkflow;
+import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
+import dev.kafkarecovery.workflow.salvage.RestoreWorkflow;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** A situation for each operation, with its command, its row in the console and its consent. */
+enum OperationCase {
+  ELECT(
+      ElectionWorkflow.class,
+      "kafka-unclean-recovery.sh --all-offline-partitions --automated-recovery",
+      "",
+      "elect 1",
+      incident -> incident.rig.cluster.put(pay().alive(1, "0:10").dead(3).isr(3))),
+  RECREATE(
+      EmptyReplicasWorkflow.class,
+      "kafka-unclean-recovery.sh --all-offline-partitions --create-empty-replicas --lost-brokers 3",
+      "",
+      "empty 1",
+      incident ->
+          incident.rig.cluster.put(
+              pay().dead(3).isr(3), partition("other", 0).alive(1, "0:1").leader(1).isr(1))),
+  RESTORE_ORDER(
+      OrderRestoreWorkflow.class,
+      "kafka-unclean-recovery.sh --restore-order " + OperationCase.JOURNAL,
+      "changed replica order",
+      "y",
+      OperationCase::killAnElection),
+  MOVE(
+      MoveWorkflow.class,
+      "kafka-repair replicas --lost-brokers 3 --lower-replication-factor",
+      "with offline replicas",
+      "lower 1",
+      incident -> {
+        leadAlone(incident);
+        incident.rig.cluster.repairs().copies = true;
+      }),
+  LOWER_MIN_ISR(
+      MinIsrWorkflow.class,
+      "kafka-repair min-isr",
+      "below min ISR",
+      "min-isr 1",
+      incident -> {
+        leadAlone(incident);
+        incident.rig.cluster.repairs().defaultMinIsr = OptionalInt.of(2);
+      }),
+  ADVANCE(
+      MinIsrWorkflow.class,
+      "kafka-repair min-isr --advance-only",
+      "high watermark",
+      "y",
+      incident -> {
+        leadAlone(incident);
+        incident.rig.cluster.repairs().stalled.add(PAY);
+      }),
+  RESTORE_SETTINGS(
+      SettingsWorkflow.class,
+      "kafka-repair min-isr --restore",
+      "temporary setting",
+      "y",
+      OperationCase::lowerMinIsrAndRecover),
+  REWIND(
+      OffsetsWorkflow.class,
+      "kafka-repair offsets",
+      "past the truncation offset",
+      "y",
+      incident -> {
+        leadAlone(incident);
+        incident.rig.cluster.repairs().committed("billing", PAY, 50);
+      }),
+  ABORT(
+      TransactionsWorkflow.class,
+      "kafka-repair transactions",
+      "hanging transaction",
+      "abort 1",
+      incident -> {
+        leadAlone(incident);
+        incident.rig.cluster.repairs().transaction("payouts", PAY, "CompleteCommit");
+      }),
+  FENCE(
+      TransactionsWorkflow.class,
+      "kafka-repair transactions --fence=payouts",
+      "still open",
+      "fence 1",
+      incident -> {
+        incident.rig.cluster.put(pay().alive(1, "0:100").dead(3).isr(3));
+        incident.rig.cluster.repairs().transaction("payouts", PAY, "Ongoing");
+        incident.rig.recover("--journal", OperationCase.JOURNAL);
+      }),
+  ABANDON(
+      AbandonWorkflow.class,
+      "kafka-repair transactions --abandon=payouts",
+      "stuck transactional ID",
+      "abandon 1",
+      incident -> {
+        leadAlone(incident);
+        incident
+            .rig
+            .cluster
+            .repairs()
+            .open
+            .add(
+                new OpenTransaction(
+                    new TopicPartition("other", 0),
+                    7,
+                    3,
+                    0,
+                    17,
+                    1,
+                    Observed.known(
+                        Optional.of(
+                            new Coordinated(
+                                "payouts",
+                                "PrepareAbort",
+                                2,
+                                1,
+                                1,
+                                Set.of(),
+                                /* stuck= */ true)))));
+      }),
+  COLLECT(
+      CollectWorkflow.class,
+      "kafka-salvage collect @saved/20261129T120431Z-0 --log-dirs @disk",
+      "unsaved log",
+      "y",
+      RestoreRig::leaveRecordsOnDisk),
+  RESTORE(
+      RestoreWorkflow.class,
+      "kafka-salvage produce @saved --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions",
+      "salvaged record",
+      "restore 2",
+      incident -> {
+        incident.holds(3, plain(0, 10, "a b"));
+        incident.rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").isr(3));
+        incident.rig.recover("--salvage-dir", "@saved", "--journal", OperationCase.JOURNAL);
+      });
+
+  static final String JOURNAL = "@state/kafka-recovery-console/incident.jsonl";
+
+  final Class<?> operation;
+  final String consent;
+  private final String command;
+  private final String row;
+  private final Consumer<RestoreRig> situation;
+
+  OperationCase(
+      Class<?> operation,
+      String command,
+      String row,
+      String consent,
+      Consumer<RestoreRig> situation) {
+    this.operation = operation;
+    this.command = command;
+    this.row = row;
+    this.consent = consent;
+    this.situation = situation;
+  }
+
+  private static void leadAlone(RestoreRig incident) {
+    incident.rig.cluster.put(pay().alive(1, "0:10").dead(3).leader(1).isr(1));
+  }
+
+  private static void killAnElection(RestoreRig incident) {
+    FakeCluster cluster = incident.rig.cluster;
+    cluster.put(pay().alive(2, "0:5").alive(1, "0:10").dead(3).isr(3));
+    cluster.before(
+        FakeCluster.Call.SERVED,
+        () -> {
+          throw new FakeRepairs.Killed();
+        });
+    var unused = catchThrowable(() -> incident.rig.recover("--journal", JOURNAL));
+    cluster.before(FakeCluster.Call.SERVED, () -> {});
+  }
+
+  private static void lowerMinIsrAndRecover(RestoreRig incident) {
+    LOWER_MIN_ISR.situation.accept(incident);
+    LOWER_MIN_ISR.inTool(incident);
+    incident.rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(1).isr(1, 3));
+  }
+
+  RestoreRig prepare(Path folder) throws IOException {
+    RestoreRig incident = new RestoreRig(folder);
+    Files.createDirectories(folder.resolve(JOURNAL.substring(1)).getParent());
+    situation.accept(incident);
+    return incident;
+  }
+
+  /** Runs the command at a terminal, and answers its question. */
+  Rig.Run inTool(RestoreRig incident, String... more) {
+    Rig tools = incident.rig.tools;
+    tools.terminal = true;
+    tools.input = consent + "\n";
+    String[] words = (command + " --journal " + JOURNAL).split(" ", -1);
+    return tools.run(
+        ReleaseCase.command(words[0]),
+        WorkflowRig.with(Arrays.copyOfRange(words, 1, words.length), more));
+  }
+
+  /** Opens its review in a console, and confirms it. */
+  HeadlessConsole inConsole(RestoreRig incident, String... more) {
+    List<String> options =
+        new ArrayList<>(
+            List.of(
+                WorkflowRig.with(
+                    more,
+                    "--journal",
+                    JOURNAL,
+                    "--salvage-dir",
+                    this == COLLECT ? "@saved" : "none")));
+    if (this == COLLECT) {
+      options.addAll(List.of("--log-dirs", "@disk"));
+    }
+    if (command.contains("--lost-brokers")) {
+      options.addAll(List.of("--lost-brokers", "3"));
+    }
+    HeadlessConsole console = incident.rig.console(options.toArray(String[]::new));
+    if (!row.isEmpty()) {
+      console.select(row);
+    }
+    console.press(this == LOWER_MIN_ISR ? "m" : "c", consent);
+    if (!consent.equals("y")) {
+      console.press("enter");
+    }
+    return console;
+  }
+
+  /** The next write gets no reply. */
+  void loseReply(RestoreRig incident, boolean applied) {
+    FakeCluster cluster = incident.rig.cluster;
+    Answer lost = Answer.lost("connection closed");
+    cluster.answer(
+        this == ELECT || this == RECREATE ? FakeCluster.Call.ELECTION : FakeCluster.Call.ORDER,
+        lost,
+        applied);
+    cluster.repairs().answer = lost;
+    cluster.repairs().applies = applied;
+    incident.leader.script.add(
+        (id, batch) -> {
+          if (applied) {
+            incident.leader.write(id, batch);
+          }
+          throw new TopicClient.Failure(lost);
+        });
+  }
+
+  /** Every write that reached the cluster. */
+  static List<Object> writes(RestoreRig incident) {
+    FakeCluster cluster = incident.rig.cluster;
+    return List.of(
+        cluster.elections(),
+        cluster.orders(),
+        List.copyOf(cluster.repairs().sent),
+        incident.restored());
+  }
+}

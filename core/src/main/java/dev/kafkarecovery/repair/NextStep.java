@@ -1,0 +1,95 @@
+package dev.kafkarecovery.repair;
+
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * What to do about a finding. Its label, its command and its key in the console all follow from
+ * this.
+ *
+ * @param repair empty if no repair helps
+ * @param after the findings that have to be repaired first
+ */
+public record NextStep(
+    Finding finding, Action action, Optional<RepairRequest> repair, List<Finding.Kind> after) {
+  /** The kinds of step. */
+  public enum Action {
+    RESTORE_CONTROLLER,
+    ELECT,
+    /** If the brokers that are down will not come back. */
+    MOVE,
+    CONTINUE_MOVE,
+    LOWER_MIN_ISR,
+    ADVANCE,
+    SWAP_BACK,
+    REWIND,
+    STOP_AND_REWIND,
+    REWIND_OR_KEEP,
+    /** Once the operator has checked the groups by hand. */
+    ACCEPT_GROUPS,
+    ABORT,
+    /** If the producers are gone. */
+    FENCE,
+    /** Once the applications have new IDs. */
+    ABANDON,
+    RESTORE_RECORDS,
+    RESTORE_SETTINGS,
+    AWAIT_FOLLOWERS,
+    AWAIT_COORDINATORS,
+    AWAIT_WRITE,
+    AWAIT_TRANSACTIONS,
+    /** What could not be read has to become readable. */
+    AWAIT_ANSWERS,
+    TELL_OWNERS
+  }
+
+  /** A step for each finding, in the order in which the repairs are safe. */
+  public static List<NextStep> of(Findings found) {
+    return found.rows().stream().map(row -> new StepChoice(found, row).step()).toList();
+  }
+
+  /** Whether nothing can be done about it before an earlier step, or before time has passed. */
+  public boolean waits() {
+    return !after.isEmpty()
+        || switch (action) {
+          case AWAIT_FOLLOWERS,
+              AWAIT_COORDINATORS,
+              AWAIT_WRITE,
+              AWAIT_TRANSACTIONS,
+              AWAIT_ANSWERS ->
+              true;
+          default -> false;
+        };
+  }
+
+  /** The repair without declaring any producer gone. */
+  public Optional<RepairRequest> unattended() {
+    return repair.map(
+        request ->
+            request instanceof RepairRequest.Transactions
+                ? new RepairRequest.Transactions(Set.of())
+                : request);
+  }
+
+  /**
+   * The step to take now, after those that must not hide it: the operator may be unable to elect,
+   * to fence or to abandon.
+   */
+  public static List<NextStep> first(List<NextStep> steps) {
+    List<NextStep> first = new ArrayList<>();
+    for (NextStep step :
+        steps.stream()
+            .filter(one -> one.action != Action.TELL_OWNERS)
+            .sorted(Comparator.comparing(NextStep::waits))
+            .toList()) {
+      first.add(step);
+      if (!Set.of(Action.ELECT, Action.FENCE, Action.ABANDON).contains(step.action)) {
+        break;
+      }
+    }
+    return first;
+  }
+}

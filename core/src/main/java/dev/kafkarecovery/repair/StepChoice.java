@@ -1,0 +1,190 @@
+package dev.kafkarecovery.repair;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.repair.Finding.Kind;
+import dev.kafkarecovery.repair.NextStep.Action;
+import dev.kafkarecovery.repair.RepairRequest.Uncertain;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+
+/** Decides the next step for one finding. */
+final class StepChoice {
+  private final Findings all;
+  private final Finding finding;
+  private final List<PartitionHealth> partitions;
+  private final List<Integer> live;
+
+  StepChoice(Findings all, Finding finding) {
+    this.all = all;
+    this.finding = finding;
+    partitions = all.partitions(finding.kind());
+    live = all.health().cluster().brokers().stream().filter(Broker::live).map(Broker::id).toList();
+  }
+
+  NextStep step() {
+    return switch (finding.kind()) {
+      case NO_CONTROLLER -> manual(Action.RESTORE_CONTROLLER);
+      case OFFLINE -> manual(Action.ELECT);
+      case INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR -> belowMinIsr();
+      case REPLICAS_OFFLINE -> moving() ? continueMove() : move();
+      case HIGH_WATERMARK_BEHIND -> highWatermarks();
+      case COORDINATOR_UNAVAILABLE -> manual(Action.AWAIT_COORDINATORS);
+      case GROUPS_WILL_SKIP, GROUPS_UNCERTAIN -> rewind();
+      case GROUPS_UNCHECKED ->
+          repair(Action.ACCEPT_GROUPS, new RepairRequest.Offsets(subjects(), Uncertain.KEEP));
+      case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS -> transactions();
+      case STUCK_TRANSACTIONAL_IDS -> repair(Action.ABANDON, new RepairRequest.Abandon(subjects()));
+      case REPLICAS_SWAPPED -> repair(Action.SWAP_BACK, new RepairRequest.Advance(Set.of()));
+      case REPLICAS_OUT_OF_SYNC -> manual(Action.AWAIT_FOLLOWERS);
+      case NOT_RESTORED -> restoreRecords();
+      case TEMPORARY_SETTINGS -> restoreSettings();
+      case UNKNOWN -> manual(Action.AWAIT_ANSWERS);
+      case GROUPS_SET_BACK, GROUPS_MOVED_ON -> manual(Action.TELL_OWNERS);
+    };
+  }
+
+  private NextStep belowMinIsr() {
+    if (moving()) {
+      return continueMove();
+    }
+    if (partitions.stream()
+        .allMatch(
+            one ->
+                (one.capped() && one.down().isEmpty())
+                    || one.replicas().size() - one.down().size() >= one.minIsr().orElse(1))) {
+      return manual(Action.AWAIT_FOLLOWERS);
+    }
+    // With every replica live, the minimum is above the replica count.
+    return allLive() ? repair(Action.LOWER_MIN_ISR, all.lowerMinIsr(finding.kind())) : move();
+  }
+
+  private NextStep highWatermarks() {
+    if (moving()) {
+      return manual(Action.AWAIT_WRITE);
+    }
+    if (partitions.stream()
+        .anyMatch(
+            one ->
+                one.watermarkStuck()
+                    && !all.history().failed(new RepairChange.Advance(one.id())))) {
+      return repair(Action.ADVANCE, new RepairRequest.Advance(Set.of()));
+    }
+    return allLive() ? manual(Action.AWAIT_WRITE) : move();
+  }
+
+  private boolean allLive() {
+    return partitions.stream().allMatch(one -> one.down().isEmpty());
+  }
+
+  /** Whether this tool's reassignments cover all the partitions. */
+  private boolean moving() {
+    return partitions.stream()
+        .allMatch(
+            one ->
+                (one.reassignment().inFlight()
+                        && all.history().move(one.id()).isPresent()
+                        && Collections.disjoint(one.target(), one.down()))
+                    || all.history()
+                        .partlySent(one)
+                        .filter(move -> live.containsAll(move.to()))
+                        .isPresent());
+  }
+
+  private NextStep continueMove() {
+    return repair(Action.CONTINUE_MOVE, RepairRequest.Move.CONTINUE);
+  }
+
+  private NextStep move() {
+    return repair(
+        Action.MOVE,
+        new RepairRequest.Move(
+            all.downBrokers(),
+            finding.kind() == Kind.INTERNAL_BELOW_MIN_ISR,
+            partitions.stream().anyMatch(one -> one.target().size() > live.size()),
+            OptionalLong.empty()));
+  }
+
+  private NextStep rewind() {
+    boolean certain = finding.kind() == Kind.GROUPS_WILL_SKIP;
+    List<Rewind> rewinds = all.rewinds(certain);
+    Action action =
+        !certain
+            ? Action.REWIND_OR_KEEP
+            : rewinds.stream().anyMatch(Rewind::active) ? Action.STOP_AND_REWIND : Action.REWIND;
+    return repair(
+        action,
+        new RepairRequest.Offsets(Set.of(), certain ? Uncertain.SKIP : Uncertain.REWIND),
+        rewinds.stream().allMatch(one -> one.unwritable(all.health()).isPresent()),
+        Kind.INTERNAL_BELOW_MIN_ISR);
+  }
+
+  private NextStep transactions() {
+    boolean hanging = finding.kind() == Kind.HANGING_TRANSACTIONS;
+    List<BlockingTransaction> open = all.transactions(hanging);
+    Set<String> fence =
+        open.stream()
+            .filter(BlockingTransaction::mayBeLive)
+            .map(BlockingTransaction::name)
+            .collect(Collectors.toCollection(TreeSet::new));
+    return repair(
+        hanging ? Action.ABORT : fence.isEmpty() ? Action.AWAIT_TRANSACTIONS : Action.FENCE,
+        new RepairRequest.Transactions(fence),
+        open.stream().allMatch(one -> one.unwritable(all.health()).isPresent()),
+        Kind.BELOW_MIN_ISR);
+  }
+
+  /** Only a move removes a throttle, and it restores the minimum ISR too. */
+  private NextStep restoreSettings() {
+    boolean blocked = !all.partitions(Kind.REPLICAS_OFFLINE).isEmpty();
+    long lowered = all.settings().stream().filter(one -> one.key().isMinIsr()).count();
+    return repair(
+        Action.RESTORE_SETTINGS,
+        lowered == all.settings().size() || (blocked && lowered > 0)
+            ? new RepairRequest.RestoreMinIsr(Set.of())
+            : RepairRequest.Move.CONTINUE,
+        blocked,
+        Kind.REPLICAS_OFFLINE);
+  }
+
+  private NextStep restoreRecords() {
+    Set<TopicPartition> ids = new HashSet<>();
+    all.notRestored().forEach(one -> ids.addAll(one.partitions()));
+    List<Kind> after = new ArrayList<>();
+    if (all.rewinds().stream().anyMatch(one -> ids.contains(one.id()))) {
+      after.add(Kind.GROUPS_WILL_SKIP);
+    }
+    if (all.partitions(Kind.BELOW_MIN_ISR).stream().anyMatch(one -> ids.contains(one.id()))) {
+      after.add(Kind.BELOW_MIN_ISR);
+    }
+    if (all.transactions().stream().anyMatch(one -> ids.contains(one.open().id()))) {
+      after.add(Kind.HANGING_TRANSACTIONS);
+    }
+    return new NextStep(finding, Action.RESTORE_RECORDS, Optional.empty(), after);
+  }
+
+  private Set<String> subjects() {
+    return new TreeSet<>(finding.subjects());
+  }
+
+  private NextStep manual(Action action) {
+    return new NextStep(finding, action, Optional.empty(), List.of());
+  }
+
+  private NextStep repair(Action action, RepairRequest request) {
+    return new NextStep(finding, action, Optional.of(request), List.of());
+  }
+
+  private NextStep repair(Action action, RepairRequest request, boolean blocked, Kind blocker) {
+    return new NextStep(
+        finding, action, Optional.of(request), blocked ? List.of(blocker) : List.of());
+  }
+}

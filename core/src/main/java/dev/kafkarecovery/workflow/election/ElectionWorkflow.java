@@ -1,0 +1,172 @@
+package dev.kafkarecovery.workflow.election;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.ElectionResult;
+import dev.kafkarecovery.execute.ExecutionListener;
+import dev.kafkarecovery.execute.PlanExecutor;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.BiConsumer;
+import java.util.function.BooleanSupplier;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Elects designated leaders among the existing replicas. */
+public final class ElectionWorkflow extends LeaderWorkflow {
+  private final BrokerWait wait;
+
+  private ElectionWorkflow(RecoveryContext context, Proposal proposal, BrokerWait wait) {
+    super(context, proposal);
+    this.wait = wait;
+  }
+
+  /**
+   * A plan for those of these partitions that have somebody to elect, internal topics first.
+   *
+   * @param overrides leaders that the operator chose instead of the recommended ones
+   */
+  public static RecoveryPlan plan(
+      ClusterSnapshot snapshot,
+      Collection<Decision> decisions,
+      Set<Integer> declaredLost,
+      Map<TopicPartition, Integer> overrides,
+      Map<TopicPartition, String> notes) {
+    List<PlannedElection> elections = new ArrayList<>();
+    for (Decision decision : decisions) {
+      Integer chosen = overrides.get(decision.id());
+      String note = notes.getOrDefault(decision.id(), "");
+      if (chosen != null) {
+        elections.add(PlannedElection.of(decision.partition(), chosen, declaredLost, note));
+      } else {
+        decision
+            .leader()
+            .ifPresent(
+                leader ->
+                    elections.add(
+                        PlannedElection.of(decision.partition(), leader, decision.loss(), note)));
+      }
+    }
+    elections.sort(
+        Comparator.comparing((PlannedElection one) -> !one.id().internal())
+            .thenComparing(PlannedElection::id));
+    return new RecoveryPlan(
+        Optional.of(snapshot.clusterId()),
+        Optional.of(snapshot.takenAt()),
+        declaredLost,
+        elections);
+  }
+
+  /**
+   * Checks a plan against the cluster, and works out its loss anew. Asks no broker.
+   *
+   * @param decisions about the snapshot's partitions, with the plan's lost brokers
+   * @param maxLoss the most records that one election may lose; empty for any loss
+   */
+  public static ElectionWorkflow propose(
+      RecoveryContext context,
+      RecoveryPlan plan,
+      ClusterSnapshot snapshot,
+      Collection<Decision> decisions,
+      OptionalLong maxLoss,
+      BrokerWait wait) {
+    Set<TopicPartition> concerned = new HashSet<>(wait.partitions());
+    plan.elections().forEach(one -> concerned.add(one.id()));
+    Map<TopicPartition, Decision> byId =
+        decisions.stream()
+            .filter(one -> concerned.contains(one.id()))
+            .collect(Collectors.toMap(Decision::id, one -> one));
+    List<PlannedElection> ready = new ArrayList<>();
+    List<ElectionResult> unsent = new ArrayList<>();
+    List<PlannedElection> overLimit = new ArrayList<>();
+    for (PlannedElection election : plan.elections()) {
+      Optional<Decision> decision = Optional.ofNullable(byId.get(election.id()));
+      Optional<PartitionState> partition = decision.map(Decision::partition);
+      DataLoss loss =
+          decision
+              .map(one -> one.lossIfElected(election.leader(), plan.declaredLost()))
+              .orElse(DataLoss.UNKNOWN);
+      // One that is waited for is checked when the wait is over.
+      boolean awaited = wait.partitions().contains(election.id());
+      Optional<ElectionResult> result =
+          ElectionResult.ifNotToBeSent(
+                  election, plan, snapshot.clusterId(), Optional.empty(), partition, loss)
+              .filter(any -> !awaited);
+      if (result.isPresent()) {
+        unsent.add(result.get());
+        continue;
+      }
+      PlannedElection current =
+          PlannedElection.of(partition.orElseThrow(), election.leader(), loss, election.note());
+      if (maxLoss.stream().allMatch(current.loss()::atMost)) {
+        ready.add(current);
+      } else if (!awaited) {
+        overLimit.add(current);
+      }
+    }
+    return new ElectionWorkflow(
+        context,
+        new Proposal(
+            snapshot,
+            new RecoveryPlan(
+                Optional.of(snapshot.clusterId()), plan.created(), plan.declaredLost(), ready),
+            unsent,
+            overLimit,
+            byId,
+            Map.of(),
+            Optional.empty(),
+            context.salvageDirectory()),
+        wait);
+  }
+
+  @Override
+  void send(ElectionRun run, ExecutionListener listener, BooleanSupplier stop)
+      throws InterruptedException {
+    Proposal proposal = proposal();
+    BiConsumer<Predicate<TopicPartition>, ClusterSnapshot> elect =
+        (wanted, seen) -> {
+          RecoveryPlan part =
+              proposal
+                  .plan()
+                  .with(
+                      proposal.plan().elections().stream()
+                          .filter(one -> wanted.test(one.id()))
+                          .toList());
+          if (!part.elections().isEmpty()) {
+            run.take(
+                new PlanExecutor(
+                        context.cluster(),
+                        context.log().journals().clock(),
+                        run.journal(),
+                        context.settings(),
+                        run.saver(),
+                        part,
+                        listener,
+                        stop)
+                    .run(Optional.of(seen)));
+          }
+          run.checkpoint();
+        };
+    elect.accept(id -> !wait.partitions().contains(id), proposal.snapshot());
+    // A snapshot without partitions makes the executor read them again.
+    wait.run(
+        context,
+        proposal,
+        listener,
+        stop,
+        released -> elect.accept(released::contains, proposal.snapshot().with(List.of())));
+  }
+}

@@ -1,0 +1,169 @@
+package dev.kafkarecovery.workflow.election;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.ElectionResult;
+import dev.kafkarecovery.execute.RecordSaver.Removal;
+import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.plan.ReplicaRanking;
+import dev.kafkarecovery.plan.Truncation;
+import dev.kafkarecovery.repair.CommitAudit;
+import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.workflow.Consent;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/**
+ * New leaders for offline partitions, with what they cost. Making one changes nothing.
+ *
+ * @param snapshot what it rests on
+ * @param plan the elections to send, with their loss as of the snapshot
+ * @param unsent elections that are not needed, or that no longer fit the cluster
+ * @param overLimit elections that may lose more than the operator allows
+ * @param decisions what is recommended for the partitions
+ * @param newReplicas the empty replicas to create; none for an election among existing ones
+ * @param clients empty until the brokers were asked about groups and transactions
+ * @param salvageDirectory where truncated records are saved first
+ */
+public record Proposal(
+    ClusterSnapshot snapshot,
+    RecoveryPlan plan,
+    List<ElectionResult> unsent,
+    List<PlannedElection> overLimit,
+    Map<TopicPartition, Decision> decisions,
+    Map<TopicPartition, List<Integer>> newReplicas,
+    Optional<Dependents> clients,
+    Optional<Path> salvageDirectory) {
+  /** How many elections may lose records; an unknown loss counts. */
+  public int lossy() {
+    return (int) plan.elections().stream().filter(one -> !one.losesNothing()).count();
+  }
+
+  Consent consent() {
+    if (!newReplicas.isEmpty()) {
+      return Consent.typed("empty " + newReplicas.size());
+    }
+    if (plan.elections().isEmpty()) {
+      return Consent.NONE;
+    }
+    return lossy() == 0 ? Consent.YES : Consent.typed("elect " + lossy());
+  }
+
+  /**
+   * The offline partitions of __consumer_offsets, if electing them first would show more groups.
+   */
+  public List<TopicPartition> offsetsFirst() {
+    return plan.elections().stream().allMatch(one -> one.id().internal())
+        ? List.of()
+        : snapshot.partitions().stream()
+            .filter(one -> one.offline() && one.id().topic().equals(ClusterHealth.OFFSETS))
+            .map(PartitionState::id)
+            .toList();
+  }
+
+  /** Every partition that it is about. */
+  public Set<TopicPartition> partitions() {
+    return decisions.keySet();
+  }
+
+  public Impact impact(PlannedElection election) {
+    return Impact.of(
+        state(election), election.leader(), election.loss(), clients.orElse(Dependents.UNKNOWN));
+  }
+
+  /** How many offsets that the newest logs lose are only in tiered storage. */
+  public long offloaded() {
+    return plan.elections().stream()
+        .mapToLong(
+            one ->
+                Truncation.offloaded(
+                    state(one), one.leader(), ReplicaRanking.rank(state(one)).get(0).broker()))
+        .sum();
+  }
+
+  /** The recommended leader, if this election designates another. */
+  public OptionalInt overrides(PlannedElection election) {
+    return decision(election).leader().stream()
+        .filter(leader -> newReplicas.isEmpty() && leader != election.leader())
+        .findFirst();
+  }
+
+  PartitionState state(PlannedElection election) {
+    return decision(election).partition();
+  }
+
+  private Decision decision(PlannedElection election) {
+    return Objects.requireNonNull(decisions.get(election.id()));
+  }
+
+  List<Removal> removals() {
+    return plan.elections().stream().map(one -> new Removal(state(one), one)).toList();
+  }
+
+  /** The partitions that will have too few live replicas for {@code acks=all} writes. */
+  public List<TopicPartition> belowMinIsr() {
+    Map<String, Integer> minIsr = clients.orElse(Dependents.UNKNOWN).minIsr();
+    return plan.elections().stream()
+        .filter(one -> newReplicas.isEmpty())
+        .map(this::state)
+        .filter(
+            state ->
+                state.brokers(Replica::online).size()
+                    < Math.min(state.replicas().size(), minIsr.getOrDefault(state.id().topic(), 0)))
+        .map(PartitionState::id)
+        .toList();
+  }
+
+  /** The divergence offsets and the known commits, which the elections are about to hide. */
+  List<RepairEvent> evidence() {
+    var committed = clients.orElse(Dependents.UNKNOWN).committed();
+    return plan.elections().stream()
+        .flatMap(
+            one ->
+                CommitAudit.before(
+                    Divergence.of(state(one), one.leader(), one.loss()),
+                    committed.getOrDefault(one.id(), Map.of()))
+                    .stream())
+        .toList();
+  }
+
+  List<IncidentEvent.Decided> decided() {
+    return plan.elections().stream()
+        .map(
+            one ->
+                new IncidentEvent.Decided(
+                    one.id(),
+                    one.leader(),
+                    overrides(one),
+                    one.note(),
+                    !newReplicas.isEmpty(),
+                    impact(one)))
+        .toList();
+  }
+
+  Proposal with(Dependents known) {
+    return new Proposal(
+        snapshot,
+        plan,
+        unsent,
+        overLimit,
+        decisions,
+        newReplicas,
+        Optional.of(known),
+        salvageDirectory);
+  }
+}

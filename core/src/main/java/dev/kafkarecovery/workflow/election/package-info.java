@@ -1,0 +1,2 @@
+/** Operations that give partitions leaders, or put replica orders back. */
+package dev.kafkarecovery.workflow.election;

@@ -1,0 +1,232 @@
+package dev.kafkarecovery.workflow.repair;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.files.Json;
+import dev.kafkarecovery.files.TextFile;
+import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.MovePlanner;
+import dev.kafkarecovery.repair.RepairRequest;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.repair.RepairResult.Status;
+import dev.kafkarecovery.repair.ReplicaMove;
+import dev.kafkarecovery.repair.ReplicaMove.Urgency;
+import dev.kafkarecovery.repair.Throttle;
+import dev.kafkarecovery.workflow.Consent;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Moves replicas from lost brokers to live ones, and restores temporary settings afterwards. */
+public final class MoveWorkflow implements Repair {
+  private final RecoveryContext context;
+  private final Findings findings;
+  private final RepairRequest.Move request;
+  private final Set<TopicPartition> onDisks;
+  private final MovePlanner.Plan plan;
+  private final List<RepairResult> changes = new ArrayList<>();
+
+  private MoveWorkflow(
+      RecoveryContext context,
+      Findings findings,
+      RepairRequest.Move request,
+      Set<TopicPartition> onDisks,
+      MovePlanner.Plan plan) {
+    this.context = context;
+    this.findings = findings;
+    this.request = request;
+    this.onDisks = onDisks;
+    this.plan = plan;
+    plan.moves().forEach(move -> changes.add(move.planned()));
+    changes.addAll(plan.skipped());
+    if (plan.moves().isEmpty()) {
+      new SettingsWorkflow(context, findings, key -> true)
+          .changes().stream().filter(one -> one.status() == Status.PLANNED).forEach(changes::add);
+    }
+  }
+
+  /**
+   * Reads sizes and free space, and plans.
+   *
+   * @param onDisks the partitions on supplied disks, whose records are salvaged first
+   */
+  public static MoveWorkflow propose(
+      RecoveryContext context,
+      Findings findings,
+      RepairRequest.Move request,
+      Set<TopicPartition> onDisks)
+      throws InterruptedException {
+    ClusterHealth health = findings.health();
+    Set<TopicPartition> sized =
+        health
+            .where(
+                one ->
+                    !one.down().isEmpty()
+                        || one.reassignment().inFlight()
+                        || findings.history().move(one.id()).isPresent())
+            .stream()
+            .map(PartitionHealth::id)
+            .collect(Collectors.toSet());
+    MovePlanner.Plan plan =
+        MovePlanner.plan(
+            health,
+            context.cluster().repairs().disks(health, sized, RepairCheck.limit(context)),
+            findings.history(),
+            request);
+    if (plan.moves().stream().anyMatch(move -> !move.resumed())
+        && context.cluster().deniesChanges(RepairCheck.limit(context))) {
+      plan =
+          new MovePlanner.Plan(
+              List.of(),
+              Stream.concat(
+                      plan.moves().stream()
+                          .map(
+                              move ->
+                                  move.planned()
+                                      .skipped("missing ALTER permission on the cluster")),
+                      plan.skipped().stream())
+                  .toList(),
+              Set.of(),
+              0,
+              /* tooFewBrokers= */ false);
+    }
+    return new MoveWorkflow(context, findings, request, onDisks, plan);
+  }
+
+  public MovePlanner.Plan plan() {
+    return plan;
+  }
+
+  public RepairRequest.Move request() {
+    return request;
+  }
+
+  public Findings findings() {
+    return findings;
+  }
+
+  public boolean salvagesFirst() {
+    return plan.moves().stream().anyMatch(move -> onDisks.contains(move.id()));
+  }
+
+  /** How many partitions would get a lower replication factor. */
+  public long lowered() {
+    return plan.moves().stream()
+        .filter(move -> move.lowersReplicationFactor() && !move.resumed())
+        .count();
+  }
+
+  /**
+   * Writes the plan for {@code kafka-reassign-partitions.sh}.
+   *
+   * @throws FileException if the file exists or cannot be written
+   */
+  public void export(Path file) {
+    record Assignment(String topic, int partition, List<Integer> replicas) {}
+    record Document(int version, List<Assignment> partitions) {}
+    TextFile.write(
+        file,
+        Json.text(
+            new Document(
+                1,
+                plan.moves().stream()
+                    .map(
+                        move -> new Assignment(move.id().topic(), move.id().partition(), move.to()))
+                    .toList())),
+        /* overwrite= */ false);
+  }
+
+  @Override
+  public List<RepairResult> changes() {
+    return changes;
+  }
+
+  @Override
+  public Consent consent() {
+    long deleting = plan.moves().stream().filter(ReplicaMove::deletesInSyncReplica).count();
+    String words =
+        ((lowered() > 0 ? "lower " + lowered() : "") + (deleting > 0 ? " cancel " + deleting : ""))
+            .strip();
+    return words.isEmpty() ? Consent.YES : Consent.typed(words);
+  }
+
+  @Override
+  public Repaired apply(Consumer<MoveProgress> progress, BooleanSupplier stop)
+      throws InterruptedException {
+    return RepairRun.of(
+        context,
+        this,
+        run -> {
+          if (request.throttle().isEmpty()
+              || TemporarySettings.set(
+                  run, Throttle.settings(plan.moves(), request.throttle().getAsLong()), Map.of())) {
+            move(run, progress, stop);
+          } else {
+            plan.moves()
+                .forEach(
+                    move -> run.remember(move.planned().skipped("the throttle could not be set")));
+          }
+          // A minimum ISR that is still needed is no failure of the move; the check shows it.
+          TemporarySettings.restore(run, key -> !key.isMinIsr() || !stop.getAsBoolean())
+              .forEach(
+                  (setting, why) -> {
+                    if (!setting.key().isMinIsr()) {
+                      run.remember(TemporarySettings.restoring(setting).skipped(why));
+                    }
+                  });
+        });
+  }
+
+  private void move(RepairRun run, Consumer<MoveProgress> progress, BooleanSupplier stop)
+      throws InterruptedException {
+    MoveTracker moves = new MoveTracker(run, plan.moves(), progress, stop);
+    Optional<Path> folder = context.collectFolder();
+    MoveSender sender = new MoveSender(run);
+    for (Urgency urgency : Urgency.values()) {
+      if (urgency == Urgency.OTHER) {
+        synchronized (context.assignmentLock()) {
+          moves.lastStepSent(sender.complete(moves::follows, stop));
+        }
+      }
+
+      List<ReplicaMove> wave =
+          plan.moves().stream()
+              .filter(move -> ReplicaMove.urgency(move.partition()) == urgency)
+              .toList();
+      if (wave.isEmpty() || stop.getAsBoolean()) {
+        continue;
+      }
+      Set<TopicPartition> toSave =
+          wave.stream()
+              .filter(move -> !move.resumed())
+              .map(ReplicaMove::id)
+              .filter(onDisks::contains)
+              .collect(Collectors.toSet());
+      Map<TopicPartition, String> unsaved =
+          toSave.isEmpty() ? Map.of() : CollectWorkflow.saveMissing(context, toSave, folder, stop);
+      if (!stop.getAsBoolean()) {
+        synchronized (context.assignmentLock()) {
+          moves.follow(wave, sender.begin(wave, unsaved));
+        }
+      }
+      moves.awaitWritable();
+      if (urgency == Urgency.INTERNAL
+          && wave.size() < plan.moves().size()
+          && wave.stream().anyMatch(move -> move.partition().belowMinIsr())) {
+        // All commits can be read now, and the blocked logs have not grown past them yet.
+        new RepairCheck(context).afterChange();
+      }
+    }
+    moves.awaitAll();
+  }
+}

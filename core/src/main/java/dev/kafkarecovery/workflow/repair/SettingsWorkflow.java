@@ -1,0 +1,68 @@
+package dev.kafkarecovery.workflow.repair;
+
+import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.workflow.Consent;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Restores temporary settings that are no longer needed. */
+public final class SettingsWorkflow implements Repair {
+  private final RecoveryContext context;
+  private final Set<SettingKey> restorable = new HashSet<>();
+  private final List<RepairResult> changes = new ArrayList<>();
+
+  public SettingsWorkflow(
+      RecoveryContext context, Findings findings, Predicate<SettingKey> chosen) {
+    this.context = context;
+    // Also those that a killed run has restored, so that the journal closes them.
+    List<RepairEvent.Setting> settings =
+        findings.history().settings().values().stream()
+            .filter(one -> chosen.test(one.key()))
+            .toList();
+    Map<SettingKey, String> obstacles =
+        TemporarySettings.obstacles(settings, findings.health(), findings.history());
+    for (RepairEvent.Setting setting : settings) {
+      String obstacle = obstacles.get(setting.key());
+      RepairResult change = TemporarySettings.restoring(setting);
+      if (obstacle == null) {
+        restorable.add(setting.key());
+        changes.add(change);
+      } else if (findings.settings().contains(setting)) {
+        changes.add(change.skipped(obstacle));
+      }
+    }
+  }
+
+  @Override
+  public List<RepairResult> changes() {
+    return changes;
+  }
+
+  @Override
+  public Consent consent() {
+    return Consent.YES;
+  }
+
+  @Override
+  public Repaired apply(Consumer<MoveProgress> progress, BooleanSupplier stop)
+      throws InterruptedException {
+    return RepairRun.of(
+        context,
+        this,
+        run ->
+            TemporarySettings.restore(run, key -> restorable.contains(key) && !stop.getAsBoolean())
+                .forEach(
+                    (setting, why) ->
+                        run.remember(TemporarySettings.restoring(setting).skipped(why))));
+  }
+}

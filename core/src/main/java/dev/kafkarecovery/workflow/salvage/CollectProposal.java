@@ -1,0 +1,156 @@
+package dev.kafkarecovery.workflow.salvage;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.DiskContents;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.RecordSaver.Removal;
+import dev.kafkarecovery.plan.Truncation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * What the disks of stopped brokers hold that the leaders lack.
+ *
+ * @param brokers whose disks were supplied
+ * @param removals each partition with its leader and the disks that it is compared with
+ * @param unsaved the replicas among them that no salvage directory of this incident holds
+ * @param unreadable logs on the disks that cannot be read
+ * @param withHoles brokers of whose logs damaged parts could not be saved
+ * @param undecided offline partitions for which it is not known what a disk will truncate
+ * @param alone how many partitions have no live replica, so that nothing truncates their logs
+ * @param offloaded whether some truncated records are only in tiered storage
+ */
+public record CollectProposal(
+    ClusterSnapshot snapshot,
+    Set<Integer> brokers,
+    List<Removal> removals,
+    List<Tail> unsaved,
+    List<Unreadable> unreadable,
+    Set<Integer> withHoles,
+    List<TopicPartition> undecided,
+    int alone,
+    boolean offloaded) {
+  /**
+   * The end of a log that its broker would truncate.
+   *
+   * @param from empty if the truncation offset is unknown
+   */
+  public record Tail(TopicPartition id, int broker, OptionalLong from, long to) {}
+
+  /** A replica whose log says why it cannot be read. */
+  public record Unreadable(TopicPartition id, Replica replica) {}
+
+  /** Whether a broker's disk is still needed. */
+  public enum Volume {
+    RUNNING,
+    UNSAVED,
+    /** Some of its logs are damaged, unreadable, of deleted topics, or further copies. */
+    UNVERIFIED,
+    /** It may hold the only copy of a partition that is still offline. */
+    OFFLINE_PARTITIONS,
+    /** Every record from the leaders' log start on is in their logs or in a salvage directory. */
+    RELEASABLE
+  }
+
+  /** Those of the brokers that are live, and so have truncated their logs. */
+  public List<Integer> running() {
+    return brokers.stream()
+        .filter(id -> snapshot.broker(id).filter(Broker::live).isPresent())
+        .toList();
+  }
+
+  /** Whether every log on the disks could be read and compared. */
+  public boolean whole() {
+    return !snapshot.has(Gap.Kind.TOPIC)
+        && !snapshot.has(Gap.Kind.LOG_DIRS)
+        && unreadable.isEmpty()
+        && undecided.isEmpty();
+  }
+
+  public Volume volume(int broker, DiskContents disk) {
+    if (running().contains(broker)) {
+      return Volume.RUNNING;
+    }
+    if (unsaved.stream().anyMatch(tail -> tail.broker() == broker)) {
+      return Volume.UNSAVED;
+    }
+    if (snapshot.partitions().stream().anyMatch(PartitionState::offline)) {
+      return Volume.OFFLINE_PARTITIONS;
+    }
+    boolean doubtful =
+        snapshot.has(Gap.Kind.TOPIC)
+            || snapshot.has(Gap.Kind.CONTROLLER)
+            || damaged(snapshot, broker)
+            || !undecided.isEmpty()
+            || unreadable.stream().anyMatch(one -> one.replica().broker() == broker)
+            || withHoles.contains(broker)
+            || disk.folders().values().stream().anyMatch(count -> count > 1)
+            || !snapshot.partitions().stream()
+                .filter(one -> one.log(broker).isPresent())
+                .map(PartitionState::id)
+                .collect(Collectors.toSet())
+                .containsAll(disk.folders().keySet());
+    if (doubtful) {
+      return Volume.UNVERIFIED;
+    }
+    return Volume.RELEASABLE;
+  }
+
+  static boolean damaged(ClusterSnapshot seen, int broker) {
+    return seen.gaps().stream()
+        .anyMatch(
+            gap -> gap.kind() == Gap.Kind.LOG_DIRS && gap.subject().equals(String.valueOf(broker)));
+  }
+
+  /** The same without the replicas that are saved already. */
+  public CollectProposal onlyUnsaved() {
+    Map<TopicPartition, Set<Integer>> wanted =
+        unsaved.stream()
+            .collect(
+                Collectors.groupingBy(
+                    Tail::id, Collectors.mapping(Tail::broker, Collectors.toSet())));
+    List<Removal> rest = new ArrayList<>();
+    for (Removal removal : removals) {
+      PartitionState partition = removal.partition();
+      Set<Integer> disks = wanted.getOrDefault(partition.id(), Set.of());
+      rest.add(
+          new Removal(
+              partition.withReplicas(
+                  partition.replicas().stream()
+                      .filter(one -> !one.onDisk() || disks.contains(one.broker()))
+                      .toList()),
+              removal.election()));
+    }
+    return new CollectProposal(
+        snapshot, brokers, rest, unsaved, unreadable, withHoles, undecided, alone, offloaded);
+  }
+
+  /** The partitions of which a disk has records from before the leader's log start. */
+  public List<TopicPartition> olderRecords(int broker) {
+    return snapshot.partitions().stream()
+        .filter(
+            one ->
+                one.log(broker)
+                    .filter(disk -> !disk.empty())
+                    .flatMap(
+                        disk ->
+                            one.log(one.leader().orElse(-1))
+                                .filter(
+                                    kept ->
+                                        disk.startOffset()
+                                            < Math.min(
+                                                kept.startOffset(),
+                                                Truncation.offset(kept, disk).orElse(0))))
+                    .isPresent())
+        .map(PartitionState::id)
+        .toList();
+  }
+}

@@ -1,0 +1,146 @@
+package dev.kafkarecovery.workflow.salvage;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.RecordSaver.Removal;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.plan.Truncation;
+import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.salvage.SavedRange;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.salvage.CollectProposal.Tail;
+import dev.kafkarecovery.workflow.salvage.CollectProposal.Unreadable;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Compares the disks of stopped brokers with the leaders. */
+public record DiskComparison(RecoveryContext context) {
+  /** How long brokers and disks may take to describe their logs. */
+  public static final Duration LOOK = Duration.ofSeconds(30);
+
+  /** Reads these partitions from the cluster and the disks, and compares them. */
+  public CollectProposal compare(Set<TopicPartition> onDisks, Set<Integer> brokers)
+      throws InterruptedException {
+    return compare(context.cluster().snapshot(Targets.of(onDisks), LOOK), brokers);
+  }
+
+  /** Compares the disks in a snapshot with the present or recommended leaders. */
+  public CollectProposal compare(ClusterSnapshot snapshot, Set<Integer> brokers) {
+    Map<TopicPartition, List<SavedRange>> saved = savedRanges();
+    List<Removal> removals = new ArrayList<>();
+    List<Tail> unsaved = new ArrayList<>();
+    List<Unreadable> unreadable = new ArrayList<>();
+    List<TopicPartition> undecided = new ArrayList<>();
+    Set<Integer> withHoles = new TreeSet<>();
+    int alone = 0;
+    boolean offloaded = false;
+    for (PartitionState partition : snapshot.partitions()) {
+      TopicPartition id = partition.id();
+      partition.replicas().stream()
+          .filter(
+              one ->
+                  brokers.contains(one.broker())
+                      && !one.readable()
+                      && !one.log().isUnknown(Reason.NO_REPLICA))
+          .forEach(one -> unreadable.add(new Unreadable(id, one)));
+      OptionalInt next =
+          partition.offline()
+              ? RecoveryPlanner.SNAPSHOT_ONLY.decide(partition).leader()
+              : partition.leader();
+      if (partition.offline() && Collections.disjoint(brokers, partition.assignment())) {
+        // The log of a former replica is compared only with a leader.
+        undecided.add(id);
+      } else if (next.isPresent()) {
+        int leader = next.getAsInt();
+        // Other live replicas follow the leader, and may be behind for a moment.
+        List<Replica> compared =
+            partition.replicas().stream()
+                .filter(one -> one.broker() == leader || one.onDisk())
+                .toList();
+        removals.add(
+            new Removal(
+                partition.withReplicas(compared),
+                new PlannedElection(id, leader, Optional.empty(), "")));
+        for (int broker : partition.brokers(Replica::onDisk)) {
+          unsaved(partition, leader, broker, saved.getOrDefault(id, List.of()))
+              .ifPresent(unsaved::add);
+          long localStart =
+              partition.log(broker).map(log -> log.localStartOffset().orElse(0)).orElse(0L);
+          if (saved.getOrDefault(id, List.of()).stream()
+              .anyMatch(
+                  one ->
+                      one.range().broker() == broker
+                          && one.deleted().stream().anyMatch(hole -> hole.to() > localStart))) {
+            withHoles.add(broker);
+          }
+          offloaded |= Truncation.offloaded(partition, leader, broker) > 0;
+        }
+      } else if (partition.replicas().stream().anyMatch(Replica::online)) {
+        undecided.add(id);
+      } else {
+        alone++;
+      }
+    }
+    return new CollectProposal(
+        snapshot, brokers, removals, unsaved, unreadable, withHoles, undecided, alone, offloaded);
+  }
+
+  private static Optional<Tail> unsaved(
+      PartitionState partition, int leader, int broker, List<SavedRange> saved) {
+    Optional<ReplicaLog> log = partition.log(broker);
+    long end = log.map(ReplicaLog::endOffset).orElse(0L);
+    OptionalLong from =
+        log.flatMap(disk -> partition.log(leader).map(kept -> Truncation.offset(kept, disk)))
+            .orElse(OptionalLong.empty());
+    boolean safe =
+        from.isPresent()
+            && (from.getAsLong() == end
+                || saved.stream()
+                    .map(SavedRange::range)
+                    .anyMatch(
+                        range ->
+                            range.broker() == broker
+                                && range.topicId().equals(partition.topicId())
+                                && range.from() <= from.getAsLong()
+                                && range.to() == end));
+    return safe ? Optional.empty() : Optional.of(new Tail(partition.id(), broker, from, end));
+  }
+
+  /** The ranges of this incident whose files are still in place. */
+  private Map<TopicPartition, List<SavedRange>> savedRanges() {
+    Map<TopicPartition, List<SavedRange>> ranges = new HashMap<>();
+    for (Path directory : context.log().history().salvage().directories()) {
+      try {
+        for (SavedRange saved : Salvage.read(directory).ranges()) {
+          if (saved.files().stream()
+              .allMatch(
+                  file ->
+                      saved.directory(directory).resolve(file.name()).toFile().length()
+                          == file.bytes())) {
+            ranges.computeIfAbsent(saved.range().partition(), id -> new ArrayList<>()).add(saved);
+          }
+        }
+      } catch (SalvageException e) {
+        // Records in a directory that was moved or damaged count as not saved.
+      }
+    }
+    return ranges;
+  }
+}

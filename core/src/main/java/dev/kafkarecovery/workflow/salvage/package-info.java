@@ -1,0 +1,2 @@
+/** Operations that save records from disks, and write them back. */
+package dev.kafkarecovery.workflow.salvage;
