@@ -11,6 +11,7 @@ import dev.kafkarecovery.files.UnfinishedRun;
 import dev.kafkarecovery.jsonv1.OrdersV1;
 import dev.kafkarecovery.text.OrderText;
 import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -37,7 +38,8 @@ final class RestoreOrder {
   }
 
   /** Does it; gives the exit status. */
-  int run(Cluster cluster, Path journalFile) throws InterruptedException {
+  int run(Cluster cluster, Path journalFile, ConnectionOptions connection)
+      throws InterruptedException {
     JournalReader.Findings findings = JournalReader.read(journalFile);
     List<UnfinishedRun> runs = findings.unfinished();
     if (runs.isEmpty() && findings.warning().isPresent()) {
@@ -58,11 +60,16 @@ final class RestoreOrder {
     }
     ClusterSnapshot snapshot = cluster.snapshot(Targets.of(changes.keySet()), LOOK);
     checkCluster(snapshot.clusterId(), runs);
-    OrderRestoreWorkflow workflow =
-        new OrderRestoreWorkflow(
-            runner.admit(options.context(environment, cluster, snapshot)), journalFile, changes);
+    RecoveryContext context =
+        runner.admit(options.context(environment, cluster, snapshot)).appendingTo(journalFile);
+    OrderRestoreWorkflow workflow = new OrderRestoreWorkflow(context, journalFile, changes);
     Presenter presenter = new Presenter(workflow.dryRun());
     boolean sent = runner.run(workflow, presenter);
+    if (sent) {
+      context
+          .report()
+          .ifPresent(incident -> Journals.writeReport(context.log(), incident, connection, output));
+    }
     return finish(
         new OrdersV1(journalFile, Optional.of(snapshot), changes, options.dryRun()),
         presenter.orders.results(),

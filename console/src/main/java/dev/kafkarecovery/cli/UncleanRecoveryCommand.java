@@ -208,7 +208,8 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     }
     if (restoreOrder != null) {
       try (Cluster cluster = connection.open(environment)) {
-        return new RestoreOrder(environment, options, output, report).run(cluster, restoreOrder);
+        return new RestoreOrder(environment, options, output, report)
+            .run(cluster, restoreOrder, connection);
       }
     }
     Targets targets = target == null ? Targets.ALL_OFFLINE : target.targets();

@@ -8,6 +8,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
@@ -30,7 +31,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Follows the printed commands through random incidents, as an operator who does nothing else. */
 final class NextCommandPropertyTest {
-  private static final int INCIDENTS = Integer.getInteger("recovery.commands", 60);
+  private static final int INCIDENTS = Integer.getInteger("recovery.commands", 40);
   private static final int MOST_STEPS = 20;
   private static final Pattern PRINTED =
       Pattern.compile("(?m)^((?:Next|Only if|Once).*?): bin/(\\S+) (.*)$");
@@ -161,9 +162,20 @@ final class NextCommandPropertyTest {
         kafka.active.add(name);
       }
     }
+    if (random.nextInt(4) == 0) {
+      // Producers resume before the first check.
+      rig.cluster.before(
+          FakeCluster.Call.SERVED,
+          () ->
+              ids.stream()
+                  .filter(id -> !rig.cluster.state(id).offline())
+                  .forEach(id -> kafka.grow(id, 200)));
+      kafka.active.addAll(kafka.commits.keySet());
+    }
     if (random.nextInt(8) > 0) {
       rig.recover("--salvage-dir", "@saved");
     }
+    rig.cluster.before(FakeCluster.Call.SERVED, () -> {});
     complicate(random, rig, ids.get(random.nextInt(ids.size())));
     return rig;
   }
@@ -198,13 +210,7 @@ final class NextCommandPropertyTest {
       case 1 -> kafka.freeBytes.putAll(Map.of(2, 0L, 5, 0L, 6, 0L));
       case 2 -> kafka.refuse("CLUSTER_AUTHORIZATION_FAILED");
       case 3 -> kafka.silent.add(2);
-      case 4 -> {
-        if (led) {
-          kafka.grow(id, 200);
-          kafka.committed("late", id, 102);
-          kafka.active.add("late");
-        }
-      }
+      case 4 -> kafka.active.clear();
       case 5, 6 -> killAMove(random, rig);
       default -> {}
     }

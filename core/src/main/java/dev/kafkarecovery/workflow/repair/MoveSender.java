@@ -33,8 +33,15 @@ final class MoveSender {
   /** The moves of which only the first step was sent. */
   private final List<ReplicaMove> partlySent = new ArrayList<>();
 
+  private final Set<TopicPartition> unanswered = new HashSet<>();
+
   MoveSender(RepairRun run) {
     this.run = run;
+  }
+
+  /** Whether the reply to the last request for this partition was lost. */
+  boolean unanswered(TopicPartition id) {
+    return unanswered.contains(id);
   }
 
   /**
@@ -148,6 +155,11 @@ final class MoveSender {
     List<RepairResult> refused = new ArrayList<>();
     for (ReplicaMove move : sent) {
       Answer answer = Objects.requireNonNull(answers.get(move.id()));
+      if (answer.status() == Answer.Status.UNKNOWN) {
+        unanswered.add(move.id());
+      } else {
+        unanswered.remove(move.id());
+      }
       if (answer.taken()) {
         inFlight.add(move);
       } else {

@@ -23,6 +23,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** Follows reassignments until they complete or stop making progress. */
@@ -46,6 +47,7 @@ final class MoveTracker {
   private final Map<Integer, Copying> copies = new HashMap<>();
   private final Consumer<MoveProgress> progress;
   private final BooleanSupplier stop;
+  private final Predicate<TopicPartition> unanswered;
   private final Duration patience;
   private final Map<TopicPartition, ReplicaMove> unsent = new HashMap<>();
   private final Map<TopicPartition, ReplicaMove> open = new LinkedHashMap<>();
@@ -64,11 +66,13 @@ final class MoveTracker {
   MoveTracker(
       RepairRun run,
       List<ReplicaMove> moves,
+      Predicate<TopicPartition> unanswered,
       Consumer<MoveProgress> progress,
       BooleanSupplier stop) {
     this.progress = progress;
     this.run = run;
     this.stop = stop;
+    this.unanswered = unanswered;
     ticker = run.context().ticker();
     sizesDue = ticker.after(SIZES_EVERY);
     patience = run.context().settings().verifyTimeout();
@@ -189,13 +193,19 @@ final class MoveTracker {
               .computeIfAbsent(
                   move.id(), any -> ticker.after(patience.multipliedBy(FINAL_PATIENCE / 2)))
               .passed();
-      return lasting
-          ? Optional.of(
-              move.planned()
+      if (!lasting) {
+        return Optional.empty();
+      }
+      return Optional.of(
+          unanswered.test(move.id())
+              ? move.planned()
+                  .as(
+                      Status.UNVERIFIED,
+                      "the controller did not answer, and the cluster does not show this assignment: check, then run it again")
+              : move.planned()
                   .as(
                       Status.FAILED,
-                      "the cluster does not show this assignment; somebody may have changed it: check again"))
-          : Optional.empty();
+                      "the cluster does not show this assignment; somebody may have changed it: check again"));
     }
     diverged.remove(move.id());
     if (now.offline()) {

@@ -189,9 +189,10 @@ public final class MoveWorkflow implements Repair {
 
   private void move(RepairRun run, Consumer<MoveProgress> progress, BooleanSupplier stop)
       throws InterruptedException {
-    MoveTracker moves = new MoveTracker(run, plan.moves(), progress, stop);
-    Optional<Path> folder = context.collectFolder();
     MoveSender sender = new MoveSender(run);
+    MoveTracker moves = new MoveTracker(run, plan.moves(), sender::unanswered, progress, stop);
+    Optional<Path> folder = context.collectFolder();
+
     for (Urgency urgency : Urgency.values()) {
       if (urgency == Urgency.OTHER) {
         synchronized (context.assignmentLock()) {
