@@ -14,6 +14,8 @@ public final class Connection {
   private Optional<RecoveryContext> context = Optional.empty();
 
   /**
+   * Begins without an ID.
+   *
    * @param contexts opens the context for a cluster ID; empty for a saved snapshot
    * @param names what people call the cluster with this ID, which is empty before it is known
    * @param readOnly why nothing can be changed, whatever the cluster

@@ -53,6 +53,8 @@ public final class Elections {
   private int attempts;
 
   /**
+   * Presents the elections of one console.
+   *
    * @param stepsFollow whether the main screen shows steps after the elections
    */
   public Elections(

@@ -50,6 +50,8 @@ public final class RestoreStep {
   private Optional<Supplier<StepRow>> running = Optional.empty();
 
   /**
+   * Follows the checks.
+   *
    * @param uncollected whether disks may hold more records
    */
   public RestoreStep(Desk desk, Checks checks, Operations operations, BooleanSupplier uncollected) {

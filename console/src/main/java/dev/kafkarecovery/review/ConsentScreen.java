@@ -23,6 +23,8 @@ public final class ConsentScreen extends Screen {
   private final LineInput answer = new LineInput("");
 
   /**
+   * Asks for this consent.
+   *
    * @param obstacle why it cannot be applied now
    * @param options keys that change the proposal
    */

@@ -27,6 +27,8 @@ public final class Jobs {
   private final AtomicInteger active = new AtomicInteger();
 
   /**
+   * Runs jobs on these threads.
+   *
    * @param unhandled takes the failures of jobs that expect none
    */
   public Jobs(App app, Executor threads, Consumer<RuntimeException> unhandled) {

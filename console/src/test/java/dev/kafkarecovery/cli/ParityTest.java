@@ -212,7 +212,7 @@ final class ParityTest {
             event ->
                 !Set.of("checked", "examined", "commit-seen")
                     .contains(event.path("event").path("type").asText()))
-        .map(event -> (JsonNode) ((ObjectNode) event).without(List.of("user", "host")))
+        .map(event -> ((ObjectNode) event).<JsonNode>without(List.of("user", "host")))
         .toList();
   }
 }

@@ -26,6 +26,8 @@ public interface TopicClient extends AutoCloseable {
     }
 
     /**
+     * Builds the answer from its parts.
+     *
      * @param error the name of Kafka's error code
      */
     public Failure(Answer.Status status, String error, String message) {

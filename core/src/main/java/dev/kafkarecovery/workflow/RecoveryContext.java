@@ -99,9 +99,7 @@ public final class RecoveryContext {
     return readOnly;
   }
 
-  /**
-   * @throws NotStartedException in read-only mode
-   */
+  /** Throws a {@link NotStartedException} in read-only mode. */
   public void requireWritable() {
     if (readOnly.isPresent()) {
       throw new NotStartedException(
