@@ -36,7 +36,8 @@ import picocli.CommandLine.ScopeType;
       "  bin/kafka-salvage list incident-42 --verify",
       "  bin/kafka-salvage collect incident-42 --log-dirs /mnt/broker-3/kafka-logs \\",
       "      --bootstrap-server b1:9092",
-      "  bin/kafka-salvage produce incident-42 --into-source-topic --bootstrap-server b1:9092",
+      "  bin/kafka-salvage produce incident-42 --into-source-topic --bootstrap-server b1:9092 \\",
+      "      --skip-abandoned --skip-possibly-resent --skip-open-transactions",
       "",
       Commands.EXIT_STATUS,
       ""
