@@ -5,6 +5,7 @@ import dev.kafkarecovery.execute.OrderChange;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.repair.RepairEvent;
@@ -56,12 +57,21 @@ public final class Commands {
   }
 
   /**
-   * @param warmUp runs on another core while the options are parsed
+   * @param warmUp runs on another core while the options are parsed and the cluster is read
    */
   static void main(
       Function<Environment, Callable<Integer>> command, String[] arguments, Runnable warmUp) {
     logMore(arguments);
-    Thread thread = new Thread(warmUp, "warm-up");
+    // No option has these types, and loading their converters slows every start.
+    System.setProperty(
+        "picocli.converters.excludes", "java\\.sql\\..*,java\\.time\\.(?!Duration).*");
+    Thread thread =
+        new Thread(
+            () -> {
+              KafkaCluster.prepare();
+              warmUp.run();
+            },
+            "warm-up");
     thread.setDaemon(true);
     thread.start();
     WatchedStream out = new WatchedStream(new FileOutputStream(FileDescriptor.out));

@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -392,5 +393,26 @@ class KeysTest {
       rig.press("c", "y");
       assertThat(rig.cluster.elections()).hasSize(readOnly.isPresent() ? 0 : 1);
     }
+  }
+
+  @Test
+  void an_election_is_checked_against_the_latest_look_and_reads_the_logs_no_second_time() {
+    ConsoleRig console = ledger("c", "elect 10");
+    console.now = console.now.plusSeconds(60);
+    console.cluster.put(
+        partition("payments.ledger", 0)
+            .alive(105, "39:8789000 40:8789173")
+            .alive(101, "39:8789000 40:8789999")
+            .dead(102)
+            .elr(102));
+    console.look();
+    AtomicInteger reads = new AtomicInteger();
+    console.cluster.before(Call.SNAPSHOT, reads::incrementAndGet);
+
+    console.press("enter");
+    assertThat(reads).hasValue(0);
+    assertThat(console.cluster.elections())
+        .singleElement()
+        .satisfies(sent -> assertThat(sent).hasSize(9).doesNotContain(FIRST));
   }
 }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cluster;
 
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 
@@ -10,7 +11,18 @@ import java.util.function.Function;
  */
 public sealed interface Observed<T> {
   /** The value was read. */
-  record Known<T>(T value) implements Observed<T> {}
+  record Known<T>(T value) implements Observed<T> {
+    /** Written out because the generated methods delay the first election. */
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Known<?> that && Objects.equals(value, that.value);
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hashCode(value);
+    }
+  }
 
   /**
    * The value could not be read.

@@ -31,6 +31,7 @@ import com.fasterxml.jackson.databind.json.JsonMapper;
 import com.fasterxml.jackson.databind.module.SimpleModule;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.type.LogicalType;
+import com.fasterxml.jackson.databind.util.RawValue;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
 import dev.kafkarecovery.cluster.Observed;
@@ -39,10 +40,13 @@ import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /** Reads and writes records as JSON. */
 public final class Json {
@@ -101,6 +105,7 @@ public final class Json {
     }
   }
 
+  private static final int SLICE = 250;
   private static final String UNKNOWN = "unknown";
   private static final String COUNTED = "counted";
 
@@ -194,7 +199,21 @@ public final class Json {
     return write(value, MAPPER.writer());
   }
 
-  /** The same, but a loss with an unread part is unknown, so that no sum over it comes to 0. */
+  /** An array as a field of a line, written on all cores because a request waits for it. */
+  public static Object written(Object[] values) {
+    return new RawValue(
+        IntStream.range(0, (values.length + SLICE - 1) / SLICE)
+            .parallel()
+            .mapToObj(
+                i ->
+                    line(
+                        Arrays.copyOfRange(
+                            values, i * SLICE, Math.min(values.length, (i + 1) * SLICE))))
+            .map(array -> array.substring(1, array.length() - 1))
+            .collect(Collectors.joining(",", "[", "]")));
+  }
+
+  /** One line in which a loss with an unread part is unknown, so that no sum over it comes to 0. */
   public static String lineForSums(Object value) {
     return write(value, FOR_SUMS);
   }

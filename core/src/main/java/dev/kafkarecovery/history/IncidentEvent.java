@@ -11,6 +11,7 @@ import dev.kafkarecovery.execute.Journal;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.files.JournalReader;
+import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.Impact;
@@ -169,7 +170,8 @@ public sealed interface IncidentEvent {
       // Jackson writes the type names for an array, and not for a list of an erased type.
       journal.write(
           JournalReader.HISTORY,
-          Map.of("clusterId", clusterId, "events", chunk.toArray(IncidentEvent[]::new)));
+          Map.of(
+              "clusterId", clusterId, "events", Json.written(chunk.toArray(IncidentEvent[]::new))));
     }
   }
 }

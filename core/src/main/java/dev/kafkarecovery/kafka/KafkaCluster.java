@@ -17,6 +17,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
 import dev.kafkarecovery.time.Deadline;
+import java.nio.channels.spi.SelectorProvider;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +31,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.acl.AclOperation;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /** A real cluster, over the protocol of released brokers and, where there are any, add-ons. */
@@ -73,6 +77,19 @@ public final class KafkaCluster implements Cluster {
   }
 
   /**
+   * Initializes the classes that the first request needs, which another thread can do in advance.
+   */
+  public static synchronized void prepare() {
+    var unused =
+        List.of(
+            SettingNames.CLIENT,
+            ApiKeys.METADATA,
+            Errors.NONE,
+            SelectorProvider.provider(),
+            new ApiVersionsRequest.Builder());
+  }
+
+  /**
    * Prepares connections; connects to nothing yet.
    *
    * @param properties client properties as for Kafka's own tools, with {@code bootstrap.servers}
@@ -82,6 +99,8 @@ public final class KafkaCluster implements Cluster {
    */
   public static KafkaCluster open(
       Properties properties, Optional<AddOns> addOns, BrokerDisks disks, Clock clock) {
+    // Waits for that thread: two that initialize the same classes can deadlock.
+    prepare();
     ClientSettings settings = new ClientSettings(properties);
     settings.bootstrapNodes();
     return new KafkaCluster(settings, addOns, disks, clock);

@@ -131,7 +131,7 @@ public record Proposal(
   /** The divergence offsets and the known commits, which the elections are about to hide. */
   List<RepairEvent> evidence() {
     var committed = clients.orElse(Dependents.UNKNOWN).committed();
-    return plan.elections().stream()
+    return plan.elections().parallelStream()
         .flatMap(
             one ->
                 CommitAudit.before(
@@ -142,7 +142,7 @@ public record Proposal(
   }
 
   List<IncidentEvent.Decided> decided() {
-    return plan.elections().stream()
+    return plan.elections().parallelStream()
         .map(
             one ->
                 new IncidentEvent.Decided(
