@@ -39,7 +39,7 @@ final class ProduceRun {
   @Option(
       names = "--to-topic",
       paramLabel = "<topic>",
-      description = "Produce to this existing topic instead, keeping the partition numbers.")
+      description = "Produce to this existing topic instead, modulo its partition count.")
   private @Nullable String topic;
 
   @Option(

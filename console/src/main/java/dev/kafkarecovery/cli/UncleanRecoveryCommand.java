@@ -169,7 +169,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
 
   @Mixin private final RunOptions options = new RunOptions();
 
-  @Option(names = "--overwrite", hidden = true)
+  @Option(names = "--overwrite", description = "Replace an existing plan or snapshot file.")
   private boolean overwrite;
 
   @Mixin private final LegacyOptions.Recovery legacy = new LegacyOptions.Recovery();

@@ -135,6 +135,7 @@ record RepairReviews(
           instead(
               'k',
               keep ? "rewind instead" : "keep instead",
+              "switch between rewinding and keeping the commits",
               () ->
                   open(
                       kind,
@@ -157,6 +158,7 @@ record RepairReviews(
           instead(
               'd',
               lower ? "keep factor" : "lower factor",
+              "allow or refuse a lower replication factor",
               () -> open(kind, request.lowering(!lower), "")));
     }
     options.add(
@@ -178,11 +180,11 @@ record RepairReviews(
     return options;
   }
 
-  private Binding instead(char key, String label, Runnable other) {
+  private Binding instead(char key, String label, String help, Runnable other) {
     return Binding.of(
         Key.ctrl(key),
         label,
-        label,
+        help,
         () -> {
           desk.app().close(desk.app().top());
           other.run();
@@ -208,7 +210,7 @@ record RepairReviews(
     return Binding.of(
         Key.ctrl(key),
         label,
-        label,
+        "review again with: " + label,
         () -> {
           Screen review = app.top();
           app.open(

@@ -3,16 +3,21 @@ package dev.kafkarecovery.screen;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.terminal.Canvas;
+import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Svg;
 import dev.kafkarecovery.terminal.ThemeFile;
+import dev.kafkarecovery.ui.Binding;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.regex.Matcher;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -98,5 +103,35 @@ class GoldenScreensTest {
             "stopped, on disk",
             "truncates 90 records",
             height < 30 ? "more lines: press enter" : "Broker 3: 1.1 TiB");
+  }
+
+  @Test
+  void the_manual_lists_the_keys_as_they_are_bound() throws IOException {
+    StringBuilder table = new StringBuilder("| Where | Key | Action |\n| --- | --- | --- |\n");
+    Set<String> listed = new HashSet<>();
+    for (var place :
+        List.of(
+            Map.entry("Main screen", Scene.MAIN),
+            Map.entry("On a step", Scene.REPAIRS),
+            Map.entry("Lost brokers", Scene.LOST_BROKERS),
+            Map.entry("Election review", Scene.REVIEW_WITH_LOSS),
+            Map.entry("Move review", Scene.REPAIR_REVIEW))) {
+      String where = place.getKey();
+      for (Binding binding : place.getValue().show(FOLDER, /* ascii= */ false).bindings()) {
+        if (!binding.help().isEmpty()
+            && binding.keys().get(0).kind() != Key.Kind.DOWN
+            && listed.add(binding.key() + binding.help())) {
+          table.append("| %s | `%s` | %s |\n".formatted(where, binding.key(), binding.help()));
+          where = "";
+        }
+      }
+      emptyFolder();
+    }
+    String page = Files.readString(HOME.resolve("docs/console.md"));
+    Golden.check(
+        "docs/%s.md",
+        "console",
+        page.replaceFirst(
+            "(?m)^\\| Where \\| Key .*\n(\\|.*\n)+", Matcher.quoteReplacement(table.toString())));
   }
 }

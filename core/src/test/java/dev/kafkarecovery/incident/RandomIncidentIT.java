@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random incidents on real clusters with random settings: leaders and loss figures are compared
- * with the brokers' files, and the repair is judged by stock clients. See docs/lab.md for the
+ * with the brokers' files, and the repair is judged by stock clients. See docs/testing.md for the
  * properties that start and repeat a run.
  */
 final class RandomIncidentIT {
