@@ -1,5 +1,6 @@
 package dev.kafkarecovery.jsonv1;
 
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
@@ -179,7 +180,7 @@ public final class ReportV1 {
 
   /** The name of the error with which a controller's answer begins. */
   static Optional<String> kafkaError(String detail) {
-    return Optional.of(detail.split(":", 2)[0]).filter(name -> name.matches("[A-Z_]+"));
+    return Optional.of(Answer.errorIn(detail)).filter(name -> name.matches("[A-Z_]+"));
   }
 
   /** The document as of now. */

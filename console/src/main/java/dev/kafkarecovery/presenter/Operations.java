@@ -161,10 +161,13 @@ public final class Operations {
             () -> {
               Ending ending = apply(run, operation, presenter);
               desk.jobs().post(() -> run.ending(ending));
-              if (!stopped) {
-                var unused = check.run();
+              try {
+                if (!stopped) {
+                  var unused = check.run();
+                }
+              } finally {
+                report.run();
               }
-              report.run();
               return ending;
             },
             ending -> end.run(),

@@ -173,7 +173,7 @@ public final class ResultText {
   }
 
   private static String refusal(ElectionResult result) {
-    return result.detail().startsWith("CLUSTER_AUTHORIZATION_FAILED")
+    return Answer.errorIn(result.detail()).equals("CLUSTER_AUTHORIZATION_FAILED")
         ? ": missing ALTER permission on the cluster"
         : ": " + result.detail();
   }

@@ -49,6 +49,12 @@ public record Answer(Status status, String error, String message) {
     return message.isEmpty() ? error : error + ": " + message;
   }
 
+  /** The error's name in a {@link #text}, as journals and results keep it. */
+  public static String errorIn(String text) {
+    int colon = text.indexOf(':');
+    return colon < 0 ? text : text.substring(0, colon);
+  }
+
   /** The broker that the controller would not accept in an assignment, and why. */
   public Optional<Map.Entry<Integer, Replica.Restriction>> refusedBroker() {
     Matcher found = REFUSED_BROKER.matcher(message);

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.files;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.OrderChange;
 import dev.kafkarecovery.legacy.JournalV1;
@@ -168,7 +169,7 @@ public final class JournalReader {
           partitions(line)
               .forEach(
                   (id, answer) -> {
-                    if (answer.asText().equals("NONE")) {
+                    if (Answer.errorIn(answer.asText()).equals(Answer.DONE.error())) {
                       restored(id, run);
                     }
                   });

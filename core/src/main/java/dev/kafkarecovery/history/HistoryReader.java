@@ -1,6 +1,7 @@
 package dev.kafkarecovery.history;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.FileContent;
 import dev.kafkarecovery.files.FileException;
@@ -164,7 +165,7 @@ final class HistoryReader {
           JournalReader.byPartition(line.path("partitions"))
               .forEach(
                   (id, answer) -> {
-                    if (answer.asText().startsWith("NONE")) {
+                    if (Answer.errorIn(answer.asText()).equals(Answer.DONE.error())) {
                       accepted.add(id);
                     }
                   });

@@ -4,15 +4,19 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.restore.Obstacle;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Consumer;
 
 /** Adds up what the threads of a restore do, and tells each new sum. Thread-safe. */
 final class RestoreTally {
   private final Consumer<RestoreProgress> listener;
-  private RestoreProgress now = RestoreProgress.NONE;
+  private final Map<TopicPartition, Obstacle> obstacles = new ConcurrentSkipListMap<>();
+  private RestoreProgress now =
+      new RestoreProgress(
+          0, Optional.empty(), /* throttled= */ false, Collections.unmodifiableMap(obstacles));
 
   RestoreTally(Consumer<RestoreProgress> listener) {
     this.listener = listener;
@@ -29,9 +33,7 @@ final class RestoreTally {
   }
 
   synchronized void stopped(TopicPartition target, Obstacle obstacle) {
-    Map<TopicPartition, Obstacle> obstacles = new TreeMap<>(now.obstacles());
     obstacles.putIfAbsent(target, obstacle);
-    now = new RestoreProgress(now.acknowledged(), now.last(), now.throttled(), obstacles);
     listener.accept(now);
   }
 
