@@ -170,9 +170,7 @@ public final class Elections {
   }
 
   private void apply(LeaderWorkflow workflow) {
-    if (workflow instanceof ElectionWorkflow elections) {
-      incident.snapshot().ifPresent(elections::see);
-    }
+
     incident.electing(workflow.proposal().plan());
     Attempt attempt = new Attempt(workflow);
     last = Optional.of(attempt);

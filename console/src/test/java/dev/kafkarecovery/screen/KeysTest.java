@@ -22,7 +22,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -396,21 +395,18 @@ class KeysTest {
   }
 
   @Test
-  void an_election_is_checked_against_the_latest_look_and_reads_the_logs_no_second_time() {
+  void a_log_that_appears_after_the_last_look_keeps_its_partition_out_of_the_election() {
     ConsoleRig console = ledger("c", "elect 10");
     console.now = console.now.plusSeconds(60);
+    console.look();
     console.cluster.put(
         partition("payments.ledger", 0)
             .alive(105, "39:8789000 40:8789173")
             .alive(101, "39:8789000 40:8789999")
             .dead(102)
             .elr(102));
-    console.look();
-    AtomicInteger reads = new AtomicInteger();
-    console.cluster.before(Call.SNAPSHOT, reads::incrementAndGet);
 
     console.press("enter");
-    assertThat(reads).hasValue(0);
     assertThat(console.cluster.elections())
         .singleElement()
         .satisfies(sent -> assertThat(sent).hasSize(9).doesNotContain(FIRST));

@@ -85,12 +85,6 @@ public final class PlanExecutor {
     snapshots = new FreshSnapshot(cluster, clock, settings.readTimeout());
   }
 
-  /** Takes the snapshot that was reviewed, for what a partition held before it got a leader. */
-  public PlanExecutor reviewed(ClusterSnapshot snapshot) {
-    snapshots.take(snapshot);
-    return this;
-  }
-
   /**
    * Blocks until every election has a result. When the calling thread is interrupted it returns at
    * once, with what is in flight unknown, and the interrupt is set again.

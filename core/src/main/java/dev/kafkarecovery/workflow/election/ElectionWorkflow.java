@@ -28,12 +28,10 @@ import java.util.stream.Collectors;
 /** Elects designated leaders among the existing replicas. */
 public final class ElectionWorkflow extends LeaderWorkflow {
   private final BrokerWait wait;
-  private volatile ClusterSnapshot latest;
 
   private ElectionWorkflow(RecoveryContext context, Proposal proposal, BrokerWait wait) {
     super(context, proposal);
     this.wait = wait;
-    latest = proposal.snapshot();
   }
 
   /**
@@ -134,14 +132,6 @@ public final class ElectionWorkflow extends LeaderWorkflow {
         wait);
   }
 
-  /**
-   * Takes a later snapshot. While that is fresh, the elections are checked against it without
-   * reading the cluster again.
-   */
-  public void see(ClusterSnapshot snapshot) {
-    latest = snapshot;
-  }
-
   @Override
   void send(ElectionRun run, ExecutionListener listener, BooleanSupplier stop)
       throws InterruptedException {
@@ -166,12 +156,11 @@ public final class ElectionWorkflow extends LeaderWorkflow {
                         part,
                         listener,
                         stop)
-                    .reviewed(proposal.snapshot())
                     .run(Optional.of(seen)));
           }
           run.checkpoint();
         };
-    elect.accept(id -> !wait.partitions().contains(id), latest);
+    elect.accept(id -> !wait.partitions().contains(id), proposal.snapshot());
     // A snapshot without partitions makes the executor read them again.
     wait.run(
         context,
