@@ -32,7 +32,8 @@ final class ErrorCodes {
         switch (error) {
           case NONE -> Status.DONE;
           case NOT_ENOUGH_REPLICAS, UNKNOWN_TOPIC_OR_PARTITION -> Status.NOT_TAKEN;
-          case UNKNOWN_SERVER_ERROR -> Status.UNKNOWN;
+          // A coordinator answers the latter once it has begun to abort.
+          case UNKNOWN_SERVER_ERROR, CONCURRENT_TRANSACTIONS -> Status.UNKNOWN;
           // Even NOT_LEADER_OR_FOLLOWER can come after the append.
           default ->
               error.exception() instanceof RetriableException ? Status.UNKNOWN : Status.REFUSED;

@@ -26,15 +26,21 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.FenceProducersOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.message.FindCoordinatorRequestData;
+import org.apache.kafka.common.message.InitProducerIdRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
 import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
 import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.FindCoordinatorRequest;
+import org.apache.kafka.common.requests.FindCoordinatorResponse;
+import org.apache.kafka.common.requests.InitProducerIdRequest;
+import org.apache.kafka.common.requests.InitProducerIdResponse;
 import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
 import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
 
@@ -227,42 +233,69 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
         new WriteTxnMarkersRequest.Builder(
             new WriteTxnMarkersRequestData().setMarkers(List.of(marker)));
     Deadline deadline = Deadline.after(timeLimit);
-    Observed<Errors> answer =
-        BrokerClient.await(
-            brokers.ask(
-                leader,
-                broker ->
-                    broker
-                        .send(request, WriteTxnMarkersResponse.class, deadline)
-                        .errorCounts()
-                        .keySet()
-                        .iterator()
-                        .next()),
-            deadline);
-    return answer
-        .asOptional()
-        .map(
-            error ->
-                ErrorCodes.ofBroker(
-                    error,
-                    error == Errors.CLUSTER_AUTHORIZATION_FAILED
-                        ? "missing ALTER permission on the cluster (CLUSTER_ACTION before Kafka 3.8)"
-                        : ""))
-        .orElseGet(() -> Answer.lost(answer.why().orElseThrow().detail()));
+    return sendOnce(
+        leader,
+        broker ->
+            broker
+                .send(request, WriteTxnMarkersResponse.class, deadline)
+                .errorCounts()
+                .keySet()
+                .iterator()
+                .next(),
+        error ->
+            error == Errors.CLUSTER_AUTHORIZATION_FAILED
+                ? "missing ALTER permission on the cluster (CLUSTER_ACTION before Kafka 3.8)"
+                : "",
+        deadline);
   }
 
+  /** Not by the admin client: its second request would fence a producer that has just restarted. */
   @Override
   public Answer fence(String transactionalId, Duration timeLimit) throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
-    return AdminCalls.answer(
-        calls
-            .admin()
-            .fenceProducers(
-                List.of(transactionalId),
-                new FenceProducersOptions().timeoutMs(AdminCalls.millis(deadline)))
-            .all(),
-        "WRITE permission on the transactional ID",
+    var find =
+        new FindCoordinatorRequest.Builder(
+            new FindCoordinatorRequestData()
+                .setKeyType(FindCoordinatorRequest.CoordinatorType.TRANSACTION.id())
+                .setKey(transactionalId));
+    var found =
+        known.askAny(
+            broker ->
+                broker.send(find, FindCoordinatorResponse.class, deadline).coordinators().get(0),
+            deadline);
+    Errors lookup = Errors.forCode(found.errorCode());
+    if (lookup != Errors.NONE) {
+      return new Answer(Answer.Status.NOT_TAKEN, lookup.name(), fenceHint(lookup));
+    }
+    var request =
+        new InitProducerIdRequest.Builder(
+            new InitProducerIdRequestData()
+                .setTransactionalId(transactionalId)
+                .setTransactionTimeoutMs((int) timeLimit.toMillis()));
+    return sendOnce(
+        new Node(found.nodeId(), found.host(), found.port()),
+        broker -> broker.send(request, InitProducerIdResponse.class, deadline).error(),
+        KafkaRepairs::fenceHint,
         deadline);
+  }
+
+  private static String fenceHint(Errors error) {
+    return error == Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
+        ? "missing WRITE permission on the transactional ID"
+        : "";
+  }
+
+  private Answer sendOnce(
+      Node node,
+      BrokerClient.Conversation<Errors> request,
+      Function<Errors, String> hint,
+      Deadline deadline)
+      throws InterruptedException {
+    Observed<Errors> answer = BrokerClient.await(brokers.ask(node, request), deadline);
+    return answer
+        .asOptional()
+        .map(error -> ErrorCodes.ofBroker(error, hint.apply(error)))
+        .orElseGet(() -> Answer.lost(answer.why().orElseThrow().detail()));
   }
 
   @Override

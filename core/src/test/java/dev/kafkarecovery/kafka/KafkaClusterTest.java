@@ -45,6 +45,7 @@ import org.apache.kafka.common.message.ElectLeadersResponseData.ReplicaElectionR
 import org.apache.kafka.common.message.FetchResponseData;
 import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.message.FindCoordinatorResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsPartitionResponse;
 import org.apache.kafka.common.message.ListOffsetsResponseData.ListOffsetsTopicResponse;
@@ -57,6 +58,7 @@ import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AlterPartitionReassignmentsRequest;
 import org.apache.kafka.common.requests.DescribeAclsRequest;
 import org.apache.kafka.common.requests.DescribeLogDirsRequest;
@@ -524,5 +526,34 @@ final class KafkaClusterTest {
       assertThat(cluster.cancel(Set.of(FOO)).get(FOO).status()).isEqualTo(Status.UNKNOWN);
       assertThat(asked).containsExactly(Optional.empty());
     }
+  }
+
+  @Test
+  void fencing_is_one_request_although_the_coordinator_asks_for_another() throws Exception {
+    FakeBroker coordinator =
+        healthy()
+            .on(
+                ApiKeys.FIND_COORDINATOR,
+                AbstractRequest.class,
+                any ->
+                    new FindCoordinatorResponseData()
+                        .setCoordinators(
+                            List.of(
+                                new FindCoordinatorResponseData.Coordinator()
+                                    .setKey("t")
+                                    .setNodeId(1)
+                                    .setHost("127.0.0.1")
+                                    .setPort(ports.get(1)))))
+            .on(
+                ApiKeys.INIT_PRODUCER_ID,
+                AbstractRequest.class,
+                request ->
+                    request.getErrorResponse(Errors.CONCURRENT_TRANSACTIONS.exception()).data());
+    broker(1, coordinator);
+    try (KafkaCluster cluster = cluster(1)) {
+      assertThat(cluster.repairs().fence("t", Duration.ofSeconds(3)).status())
+          .isEqualTo(Status.UNKNOWN);
+    }
+    assertThat(coordinator.heard).containsOnlyOnce(ApiKeys.INIT_PRODUCER_ID);
   }
 }
