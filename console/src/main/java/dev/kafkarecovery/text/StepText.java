@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.NextStep;
 import dev.kafkarecovery.repair.RepairRequest;
@@ -32,7 +33,13 @@ public record StepText(NextStep step, Findings all) {
       case FENCE -> later ? "end, after the move" : "wait, or fence";
       case ABANDON -> "use new IDs";
       case RESTORE_RECORDS -> later ? "restore, after " + earlier() : "restore";
-      case RESTORE_SETTINGS -> later ? "undone by the move" : "restore settings";
+      case RESTORE_SETTINGS ->
+          !later
+              ? "restore settings"
+              : step.after().contains(Finding.Kind.REPLICAS_OFFLINE)
+                  ? "undone by the move"
+                  : "restore, once in sync";
+      case AWAIT_REASSIGNMENT -> "wait for the reassignment";
       case AWAIT_FOLLOWERS -> "wait for followers";
       case AWAIT_COORDINATORS -> "wait while they load";
       case AWAIT_WRITE -> "wait for a write";
@@ -45,6 +52,7 @@ public record StepText(NextStep step, Findings all) {
     return switch (step.after().get(0)) {
       case GROUPS_WILL_SKIP -> "the rewind";
       case HANGING_TRANSACTIONS -> "the abort";
+      case REPLICAS_OUT_OF_SYNC -> "the followers have caught up";
       default -> "the move";
     };
   }
@@ -97,6 +105,8 @@ public record StepText(NextStep step, Findings all) {
           "Next, once the followers have caught up (if they do not, read their brokers' logs)";
       case AWAIT_COORDINATORS ->
           "Next, once the coordinators have loaded (if they do not, read their brokers' logs)";
+      case AWAIT_REASSIGNMENT ->
+          "Next, once the reassignments that somebody else began have completed";
       case AWAIT_WRITE -> "Next, once those partitions have had a write or a new in-sync replica";
       case AWAIT_TRANSACTIONS ->
           "Next, once their producers are stopped, their partitions are writable and their coordinators respond";

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
@@ -14,6 +15,7 @@ import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -89,10 +91,22 @@ final class NextCommandPropertyTest {
       JsonNode after = findings(rig);
       if (after.equals(before)) {
         assertExplained(next, run, story);
+        assertThat(
+                obstructed(rig)
+                    || !next.group(1).matches("Next|Next, if .* will not come back")
+                    || next.group(3).contains("--show-replica-info"))
+            .as("nothing is in its way, %s", story)
+            .isTrue();
         useless.add(next.group());
       }
       before = after;
     }
+  }
+
+  /** Whether something can stop a repair that no check shows beforehand. */
+  private static boolean obstructed(WorkflowRig rig) {
+    FakeRepairs kafka = rig.cluster.repairs();
+    return !kafka.applies || !kafka.copies || !kafka.freeBytes.isEmpty() || !kafka.silent.isEmpty();
   }
 
   private static void assertExplained(MatchResult next, Rig.Run run, String story) {
@@ -201,7 +215,7 @@ final class NextCommandPropertyTest {
     if (random.nextInt(4) == 0) {
       rig.tools.run(RepairCommand::new, "min-isr", "--yes");
     }
-    switch (random.nextInt(9)) {
+    switch (random.nextInt(11)) {
       case 0 -> {
         if (led) {
           kafka.stalled.add(id);
@@ -212,6 +226,30 @@ final class NextCommandPropertyTest {
       case 3 -> kafka.silent.add(2);
       case 4 -> kafka.active.clear();
       case 5, 6 -> killAMove(random, rig);
+      case 7 -> {
+        rig.tools.run(RepairCommand::new, "min-isr", "--yes");
+        // The brokers return, and their followers do not catch up.
+        rig.cluster
+            .repairs()
+            .health(Duration.ZERO)
+            .where(one -> !one.offline())
+            .forEach(
+                one -> {
+                  kafka.lagging.add(one.id().topic());
+                  rig.cluster.put(
+                      partition(one.id().topic(), 0)
+                          .alive(1, "0:100")
+                          .alive(3, "0:50")
+                          .leader(1)
+                          .isr(1));
+                });
+      }
+      case 8 -> {
+        kafka.lagging.add(id.topic());
+        rig.cluster.put(
+            partition(id.topic(), 0).alive(1, "0:100").alive(2, "0:50").dead(3).leader(1).isr(1));
+        rig.cluster.reassign(id, new Reassignment(List.of(2), List.of(3)));
+      }
       default -> {}
     }
   }

@@ -38,6 +38,7 @@ public record NextStep(
     RESTORE_RECORDS,
     RESTORE_SETTINGS,
     AWAIT_FOLLOWERS,
+    AWAIT_REASSIGNMENT,
     AWAIT_COORDINATORS,
     AWAIT_WRITE,
     AWAIT_TRANSACTIONS,
@@ -56,6 +57,7 @@ public record NextStep(
     return !after.isEmpty()
         || switch (action) {
           case AWAIT_FOLLOWERS,
+              AWAIT_REASSIGNMENT,
               AWAIT_COORDINATORS,
               AWAIT_WRITE,
               AWAIT_TRANSACTIONS,

@@ -104,6 +104,12 @@ final class StepChoice {
   }
 
   private NextStep move() {
+    if (partitions.stream()
+        .allMatch(
+            one ->
+                one.reassignment().inFlight() && Collections.disjoint(one.target(), one.down()))) {
+      return manual(Action.AWAIT_REASSIGNMENT);
+    }
     return repair(
         Action.MOVE,
         new RepairRequest.Move(
@@ -144,15 +150,28 @@ final class StepChoice {
 
   /** Only a move removes a throttle, and it restores the minimum ISR too. */
   private NextStep restoreSettings() {
-    boolean blocked = !all.partitions(Kind.REPLICAS_OFFLINE).isEmpty();
-    long lowered = all.settings().stream().filter(one -> one.key().isMinIsr()).count();
+    List<RepairEvent.Setting> lowered =
+        all.settings().stream().filter(one -> one.key().isMinIsr()).toList();
+    boolean offline = !all.partitions(Kind.REPLICAS_OFFLINE).isEmpty();
+    if (lowered.isEmpty() || (!offline && lowered.size() < all.settings().size())) {
+      return repair(
+          Action.RESTORE_SETTINGS, RepairRequest.Move.CONTINUE, offline, Kind.REPLICAS_OFFLINE);
+    }
+    List<PartitionHealth> lagging = all.partitions(Kind.REPLICAS_OUT_OF_SYNC);
+    boolean early =
+        lowered.stream()
+            .allMatch(
+                setting ->
+                    lagging.stream()
+                        .anyMatch(
+                            one ->
+                                one.id().topic().equals(setting.key().name())
+                                    && !one.satisfies(setting.minIsr().orElse(1))));
     return repair(
         Action.RESTORE_SETTINGS,
-        lowered == all.settings().size() || (blocked && lowered > 0)
-            ? new RepairRequest.RestoreMinIsr(Set.of())
-            : RepairRequest.Move.CONTINUE,
-        blocked,
-        Kind.REPLICAS_OFFLINE);
+        new RepairRequest.RestoreMinIsr(Set.of()),
+        offline || early,
+        offline ? Kind.REPLICAS_OFFLINE : Kind.REPLICAS_OUT_OF_SYNC);
   }
 
   private NextStep restoreRecords() {

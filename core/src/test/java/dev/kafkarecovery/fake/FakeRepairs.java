@@ -69,6 +69,9 @@ public final class FakeRepairs implements ClusterRepairs {
   /** Whether reassignments complete by the next read. */
   public boolean copies;
 
+  /** Topics whose followers never catch up, even so. */
+  public final Set<String> lagging = new TreeSet<>();
+
   /** The answer to every change. */
   public Answer answer = Answer.DONE;
 
@@ -122,7 +125,11 @@ public final class FakeRepairs implements ClusterRepairs {
     step.run();
     if (copies) {
       cluster.whole().partitions().stream()
-          .filter(state -> !state.offline() && inFlight(state).inFlight())
+          .filter(
+              state ->
+                  !state.offline()
+                      && inFlight(state).inFlight()
+                      && !lagging.contains(state.id().topic()))
           .forEach(
               state -> cluster.change(state.id(), now -> without(now, inFlight(now).removing())));
     }
@@ -146,7 +153,9 @@ public final class FakeRepairs implements ClusterRepairs {
               leader,
               state.leaderEpoch(),
               state.assignment(),
-              copies && !state.offline() ? state.brokers(Replica::online) : state.isr(),
+              copies && !state.offline() && !lagging.contains(state.id().topic())
+                  ? state.brokers(Replica::online)
+                  : state.isr(),
               state.brokers(one -> !one.online()),
               inFlight(state),
               minimum(state.id().topic()),
