@@ -90,8 +90,14 @@ final class CollectRun {
       }
       CollectText.problems(collected).forEach(output::error);
       output.line(
-          "Dry run: %s that no salvage directory of this incident holds would be saved."
-              .formatted(Words.count(proposal.unsaved().size(), "log")));
+          "Dry run: %s would hold the truncated records of %s.%s"
+              .formatted(
+                  directory,
+                  Words.count(proposal.unsaved().size() + (long) proposal.saved(), "log"),
+                  proposal.saved() == 0
+                      ? ""
+                      : " Not listed, because this incident has saved them before: %s."
+                          .formatted(Words.number(proposal.saved()))));
     }
 
     @Override

@@ -95,6 +95,11 @@ final class ConnectionOptions {
     return bootstrapServer == null ? "" : bootstrapServer;
   }
 
+  /** The options that reach this cluster and this journal, if one was named. */
+  String asTyped(@Nullable Path journal) {
+    return asTyped() + (journal == null ? "" : " --journal " + Words.path(journal));
+  }
+
   /** The options that reach this cluster, as one would type them. */
   String asTyped() {
     String named = cluster == null ? "" : "--cluster %s ".formatted(Words.shell(cluster));

@@ -37,9 +37,7 @@ record FindingsOutput(Findings findings, String connection) {
 
   static FindingsOutput of(
       Findings findings, ConnectionOptions connection, @Nullable Path journal) {
-    return new FindingsOutput(
-        findings,
-        connection.asTyped() + (journal == null ? "" : " --journal " + Words.path(journal)));
+    return new FindingsOutput(findings, connection.asTyped(journal));
   }
 
   private List<FindingText> texts() {

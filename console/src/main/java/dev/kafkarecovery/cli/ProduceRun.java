@@ -259,6 +259,9 @@ final class ProduceRun {
       if (proposal.records() > 0) {
         report(proposal, outcome, outcome.complete(), output);
       }
+      if (outcome.complete() && topic == null && !legacy.plain) {
+        output.error("Next: bin/kafka-repair check " + connection.asTyped(journal));
+      }
     }
   }
 

@@ -278,6 +278,15 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
           };
       if (context == null) {
         print.run();
+        if (target != null
+            && targets.listed().isEmpty()
+            && planFile == null
+            && options.format() == Output.Format.table
+            && decisions.stream().anyMatch(one -> one.leader().isPresent())) {
+          output.error(
+              "Next, unless you wait for the brokers named above: bin/kafka-unclean-recovery.sh --all-offline-partitions --automated-recovery --salvage-dir salvage "
+                  + connection.asTyped(options.journal()));
+        }
       } else {
         BrokerWait held =
             wait == null || watch == null

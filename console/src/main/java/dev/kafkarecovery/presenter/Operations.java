@@ -196,6 +196,10 @@ public final class Operations {
       return Ending.failed(RunText.INTERRUPTED);
     } catch (RuntimeException e) {
       return Ending.failed(RunText.brokenOff(e));
+    } catch (Error e) {
+      // The console ends, and must not wait for this run.
+      desk.jobs().post(() -> running.remove(run));
+      throw e;
     }
   }
 

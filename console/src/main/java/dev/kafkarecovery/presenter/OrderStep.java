@@ -2,6 +2,7 @@ package dev.kafkarecovery.presenter;
 
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.OrderChange;
+import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.files.UnfinishedRun;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.review.ConsentScreen;
@@ -59,26 +60,28 @@ public final class OrderStep {
   }
 
   public List<StepRow> rows() {
-    boolean running = operations.running(OrderRestoreWorkflow.class);
     return left.entrySet().stream()
         .map(
             one ->
-                operations.withFailure(
-                    new StepRow(
-                        key(one.getKey()),
-                        StepRow.order(Finding.Kind.REPLICAS_SWAPPED) + 1,
-                        Words.count(one.getValue().size(), "changed replica order"),
-                        "preferred leaders differ",
-                        running ? "working ..." : "restore the order",
-                        Role.WAITING,
-                        OptionalDouble.empty(),
-                        !running,
-                        List.of(OrderText.origin(one.getKey())),
-                        running
-                            ? Optional.empty()
-                            : Optional.of(() -> review(one.getKey(), one.getValue()))),
-                    "incomplete: see below"))
+                operations.withFailure(row(one.getKey(), one.getValue()), "incomplete: see below"))
         .toList();
+  }
+
+  private StepRow row(Path journal, Map<TopicPartition, OrderChange> changes) {
+    boolean running = operations.running(OrderRestoreWorkflow.class);
+    boolean offline =
+        changes.keySet().stream().allMatch(id -> desk.incident().decision(id).isPresent());
+    return new StepRow(
+        key(journal),
+        StepRow.order(Finding.Kind.REPLICAS_SWAPPED) + 1,
+        Words.count(changes.size(), "changed replica order"),
+        "preferred leaders differ",
+        running ? "working ..." : offline ? "restore, after electing" : "restore the order",
+        Role.WAITING,
+        OptionalDouble.empty(),
+        !running && !offline,
+        List.of(OrderText.origin(journal)),
+        running ? Optional.empty() : Optional.of(() -> review(journal, changes)));
   }
 
   private static String key(Path journal) {
@@ -106,7 +109,14 @@ public final class OrderStep {
                               List.of())
                           .page(app),
                       workflow.consent(),
-                      Optional::empty,
+                      () ->
+                          Optional.of("Nothing can be restored now: elect their leaders first.")
+                              .filter(
+                                  any ->
+                                      preview.restored() == 0
+                                          && preview.results().stream()
+                                              .anyMatch(
+                                                  one -> one.code() == OrderResult.Code.NO_LEADER)),
                       List.of(),
                       () -> apply(journal, workflow));
             });

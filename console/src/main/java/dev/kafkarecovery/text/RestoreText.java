@@ -205,6 +205,7 @@ public final class RestoreText {
       case NO_TOPIC -> "Create the topic, or grant DESCRIBE on it.";
       case NO_PARTITION ->
           "Add the partitions to the topic, or produce these records to another topic with --to-topic.";
+      case RECREATED -> "Review the restore again.";
       case NO_LEADER -> "Elect a leader first: bin/kafka-recovery-console " + connection;
       case BELOW_MIN_ISR -> "acks=all writes fail. Next: bin/kafka-repair check " + connection;
       case HANGING_TRANSACTION ->

@@ -65,9 +65,14 @@ public final class Jobs {
     app.post(this::deliver);
   }
 
-  private void deliver() {
+  /** A signal may have a second thread take over from one that is stuck on the terminal. */
+  private synchronized void deliver() {
     for (Runnable next = results.poll(); next != null; next = results.poll()) {
-      next.run();
+      try {
+        next.run();
+      } catch (RuntimeException e) {
+        unhandled.accept(e);
+      }
     }
   }
 

@@ -17,6 +17,7 @@ import dev.kafkarecovery.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -210,5 +211,37 @@ final class FailureTest {
     assertThat(incident.leader.produced(new TopicPartition("pay", 3))).isEmpty();
     assertThat(run.status()).isEqualTo(1);
     assertThat(run.err()).contains(seventh.toString(), "--to-topic");
+  }
+
+  @Test
+  void nothing_is_restored_into_a_topic_that_was_recreated_during_the_review() {
+    incident.lose(plain(0, 10, "a"));
+    HeadlessConsole console = rig.console();
+    console.select("1 salvaged record");
+    console.press("c");
+    incident.leader.create(PAY, "recreated", 10);
+
+    console.press("restore 1", "enter");
+    assertThat(incident.restored()).isEmpty();
+    assertThat(console.status()).isEqualTo(1);
+  }
+
+  @Test
+  void dry_run_of_a_collect_counts_logs_that_another_directory_holds() {
+    incident.leaveRecordsOnDisk();
+    rig.tools.run(SalvageCommand::new, "collect", "@first", "--log-dirs", "@disk");
+
+    assertThat(collect("--dry-run").out()).contains(" 1 log.");
+  }
+
+  @Test
+  void order_of_an_offline_partition_is_not_offered_for_restoring() throws IOException {
+    RestoreRig killed = OperationCase.RESTORE_ORDER.prepare(folder.resolve("killed"));
+    killed.rig.cluster.lead(PAY, OptionalInt.empty());
+    HeadlessConsole console = killed.rig.console("--journal", OperationCase.JOURNAL);
+
+    assertThat(console.select("changed replica order")).contains("after electing");
+    console.press("c", "y");
+    assertThat(console.status()).isZero();
   }
 }

@@ -12,6 +12,7 @@ public record Obstacle(Cause cause, String detail) {
   public enum Cause {
     NO_TOPIC,
     NO_PARTITION,
+    RECREATED,
     NO_LEADER,
     BELOW_MIN_ISR,
     PERMISSION,

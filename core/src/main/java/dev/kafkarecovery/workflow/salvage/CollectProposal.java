@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
  * @param brokers whose disks were supplied
  * @param removals each partition with its leader and the disks that it is compared with
  * @param unsaved the replicas among them that no salvage directory of this incident holds
+ * @param saved how many more such a directory holds
  * @param unreadable logs on the disks that cannot be read
  * @param withHoles brokers of whose logs damaged parts could not be saved
  * @param undecided offline partitions for which it is not known what a disk will truncate
@@ -33,6 +34,7 @@ public record CollectProposal(
     Set<Integer> brokers,
     List<Removal> removals,
     List<Tail> unsaved,
+    int saved,
     List<Unreadable> unreadable,
     Set<Integer> withHoles,
     List<TopicPartition> undecided,
@@ -130,7 +132,16 @@ public record CollectProposal(
               removal.election()));
     }
     return new CollectProposal(
-        snapshot, brokers, rest, unsaved, unreadable, withHoles, undecided, alone, offloaded);
+        snapshot,
+        brokers,
+        rest,
+        unsaved,
+        saved,
+        unreadable,
+        withHoles,
+        undecided,
+        alone,
+        offloaded);
   }
 
   /** The partitions of which a disk has records from before the leader's log start. */

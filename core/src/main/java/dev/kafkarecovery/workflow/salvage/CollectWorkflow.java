@@ -144,6 +144,7 @@ public final class CollectWorkflow
             proposal.unsaved().stream()
                 .filter(tail -> saved.failed().containsKey(tail.id()))
                 .toList(),
+            proposal.saved(),
             proposal.unreadable(),
             proposal.withHoles(),
             proposal.undecided(),

@@ -49,6 +49,7 @@ public record DiskComparison(RecoveryContext context) {
     List<Unreadable> unreadable = new ArrayList<>();
     List<TopicPartition> undecided = new ArrayList<>();
     Set<Integer> withHoles = new TreeSet<>();
+    int truncated = 0;
     int alone = 0;
     boolean offloaded = false;
     for (PartitionState partition : snapshot.partitions()) {
@@ -81,6 +82,7 @@ public record DiskComparison(RecoveryContext context) {
         for (int broker : partition.brokers(Replica::onDisk)) {
           unsaved(partition, leader, broker, saved.getOrDefault(id, List.of()))
               .ifPresent(unsaved::add);
+          truncated += unsaved(partition, leader, broker, List.of()).isPresent() ? 1 : 0;
           long localStart =
               partition.log(broker).map(log -> log.localStartOffset().orElse(0)).orElse(0L);
           if (saved.getOrDefault(id, List.of()).stream()
@@ -99,7 +101,16 @@ public record DiskComparison(RecoveryContext context) {
       }
     }
     return new CollectProposal(
-        snapshot, brokers, removals, unsaved, unreadable, withHoles, undecided, alone, offloaded);
+        snapshot,
+        brokers,
+        removals,
+        unsaved,
+        truncated - unsaved.size(),
+        unreadable,
+        withHoles,
+        undecided,
+        alone,
+        offloaded);
   }
 
   private static Optional<Tail> unsaved(

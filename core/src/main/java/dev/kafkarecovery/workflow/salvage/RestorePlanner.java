@@ -25,6 +25,7 @@ import dev.kafkarecovery.workflow.RecoveryContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -140,6 +141,25 @@ public record RestorePlanner(RecoveryContext context) {
                                 options,
                                 codec))));
     return tasks;
+  }
+
+  /** The target topics that no longer have the ID that the review saw. */
+  Set<String> recreatedSince(RestoreProposal proposal, BooleanSupplier stop) {
+    Map<String, String> reviewed = new HashMap<>();
+    proposal
+        .partitions()
+        .forEach(
+            one ->
+                one.task()
+                    .topic()
+                    .ifPresent(
+                        topic -> reviewed.put(one.task().target().topic(), topic.topicId())));
+    ask(
+            "the target topics cannot be described",
+            client -> client.describe(Set.copyOf(reviewed.keySet())),
+            stop)
+        .forEach((name, now) -> reviewed.remove(name, now.topicId()));
+    return reviewed.keySet();
   }
 
   private void checkCluster(Salvage salvage, Map<String, TopicInfo> topics) {

@@ -83,6 +83,8 @@ public final class RestoreWorkflow implements Operation<RestoreProgress, Restore
       if (proposal.records() == 0) {
         return progress.now();
       }
+      Set<String> recreated =
+          NotStartedException.guarding(() -> planner.recreatedSince(proposal, stop));
       boolean plain = proposal.options().plain();
       LongSupplier newId =
           () -> planner.ask("no producer ID was granted", TopicClient::newProducerId, stop);
@@ -99,7 +101,16 @@ public final class RestoreWorkflow implements Operation<RestoreProgress, Restore
           .run(
               proposal.partitions().stream().filter(one -> one.records() > 0).toList(),
               PartitionReview::task,
-              (client, review) -> restore(client, review, producer, journal, progress),
+              (client, review) -> {
+                if (!recreated.contains(review.task().target().topic())) {
+                  return restore(client, review, producer, journal, progress);
+                }
+                progress.stopped(
+                    review.task().target(),
+                    new Obstacle(
+                        Cause.RECREATED, "its topic was deleted or recreated since the review"));
+                return Optional.empty();
+              },
               (review, obstacle) -> progress.stopped(review.task().target(), obstacle));
       return progress.now();
     }
