@@ -54,6 +54,8 @@ public final class Writer {
               ProducerConfig.BATCH_SIZE_CONFIG, batchBytes,
               ProducerConfig.MAX_REQUEST_SIZE_CONFIG, 32_768,
               ProducerConfig.METADATA_MAX_AGE_CONFIG, 10_000,
+              // A new leader may refuse the first batch, and after the second it never takes it.
+              ProducerConfig.MAX_IN_FLIGHT_REQUESTS_PER_CONNECTION, 1,
               ProducerConfig.DELIVERY_TIMEOUT_MS_CONFIG, 120_000 + 20 * records.size());
       produce(config, producer -> send(producer, records));
     }
