@@ -51,6 +51,7 @@ final class CollectRun {
           Contexts.of(environment, journal, Optional.empty())
               .neverReadOnly()
               .open(cluster, snapshot.clusterId());
+      Journals.notices(context.log()).forEach(output::error);
       CollectProposal proposal = new DiskComparison(context).compare(snapshot, brokers);
       if (!proposal.running().isEmpty()) {
         throw new UsageException(CollectText.live(proposal));

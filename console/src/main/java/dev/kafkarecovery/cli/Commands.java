@@ -1,10 +1,12 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.LastSeen;
 import dev.kafkarecovery.execute.OrderChange;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.history.MemoryEvent;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -103,6 +105,9 @@ public final class Commands {
         IncidentEvent[].class,
         IncidentEvent.Offline.class,
         IncidentEvent.Decided.class,
+        MemoryEvent[].class,
+        MemoryEvent.Logs.class,
+        LastSeen.class,
         IncidentEvent.Repairs.class,
         RepairEvent.Diverged.class,
         Divergence.Branch.class,

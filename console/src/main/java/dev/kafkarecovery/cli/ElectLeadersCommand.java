@@ -124,24 +124,29 @@ public final class ElectLeadersCommand implements Callable<Integer> {
       Targets targets =
           Targets.of(
               plan.elections().stream().map(PlannedElection::id).collect(Collectors.toSet()));
-      ClusterSnapshot snapshot =
+      ClusterSnapshot seen =
           SlowBrokers.await(cluster, cluster.snapshot(targets, LOOK), targets, LOOK, output);
-      if (plan.clusterId().filter(id -> !id.equals(snapshot.clusterId())).isPresent()) {
+      if (plan.clusterId().filter(id -> !id.equals(seen.clusterId())).isPresent()) {
         throw new UsageException(
             "%s is a plan for cluster %s, but this is %s"
-                .formatted(what.file, plan.clusterId().get(), snapshot.clusterId()));
+                .formatted(what.file, plan.clusterId().get(), seen.clusterId()));
       }
-      RecoveryContext context = elections.context(cluster, snapshot);
+      RecoveryContext context = elections.admit(options.context(environment, cluster, seen));
+      context.log().witness().learn(plan);
+      Recall recall = new Recall(context, seen, targets);
+      ClusterSnapshot snapshot = recall.snapshot();
       List<Decision> decisions =
           new RecoveryPlanner(plan.declaredLost(), Map.of()).decide(snapshot);
       report.seen(snapshot, decisions, Map.of());
       report.planned(plan);
       GapText.sentences(snapshot).forEach(output::error);
-      Journals.leftUndone(options.journal(), snapshot.clusterId(), connection, environment)
-          .forEach(output::error);
+      Journals.leftUndone(context.log(), options.journal(), connection).forEach(output::error);
+      elections.warn(recall.notices());
       ElectionWorkflow workflow =
           ElectionWorkflow.propose(
-              context, plan, snapshot, decisions, options.maxLoss(), BrokerWait.NONE);
+                  context, plan, snapshot, decisions, options.maxLoss(), BrokerWait.NONE)
+              .reviewed(recall.choices());
+      elections.record(recall);
       Proposal proposal = workflow.withClients();
       if (!proposal.plan().elections().isEmpty()) {
         output.title(
@@ -154,7 +159,7 @@ public final class ElectLeadersCommand implements Callable<Integer> {
       }
       elections.warn(LostBrokerText.warnings(plan.declaredLost(), snapshot));
       elections.run(workflow, BrokerWait.NONE);
-      elections.conclude(context, connection);
+      elections.conclude(recall, connection);
     }
     return elections.finish();
   }

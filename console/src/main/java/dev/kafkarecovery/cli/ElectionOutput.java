@@ -1,8 +1,6 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
-import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionListener;
@@ -67,13 +65,21 @@ final class ElectionOutput {
   }
 
   /** See {@link OperationRunner#admit}. */
-  RecoveryContext context(Cluster cluster, ClusterSnapshot seen) {
-    return runner.admit(options.context(environment, cluster, seen));
+  RecoveryContext admit(RecoveryContext context) {
+    return runner.admit(context);
   }
 
   void warn(List<String> sentences) {
     sentences.forEach(report::warn);
     sentences.forEach(output::error);
+  }
+
+  /**
+   * Journals what a review rests on, before its question can be interrupted. The election reports
+   * an unusable journal.
+   */
+  void record(Recall recall) {
+    var unused = options.yes() ? recall.recordLogs() : recall.recordReview();
   }
 
   /** Reports elections that {@code --max-loss} leaves out. */
@@ -212,10 +218,12 @@ final class ElectionOutput {
   }
 
   /** After a change: writes the incident report, and says what still blocks applications. */
-  void conclude(RecoveryContext context, ConnectionOptions connection) throws InterruptedException {
+  void conclude(Recall recall, ConnectionOptions connection) throws InterruptedException {
+    RecoveryContext context = recall.context();
     if (journal.isEmpty()) {
       return;
     }
+    recall.recordLogs().ifPresent(output::error);
     output.line("journal: " + journal.get());
     Optional<FindingsOutput> findings = Optional.empty();
     try {
@@ -229,7 +237,7 @@ final class ElectionOutput {
       warn(
           List.of(
               "Applications were not checked (%s). Next: bin/kafka-repair check %s"
-                  .formatted(e.getMessage(), connection.asTyped())));
+                  .formatted(e.getMessage(), connection.asTyped(options.journal()))));
     }
     context
         .report()

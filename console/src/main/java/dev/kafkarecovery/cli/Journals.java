@@ -1,16 +1,20 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.JournalStore;
-import dev.kafkarecovery.files.UnfinishedRun;
+import dev.kafkarecovery.history.Declarations;
+import dev.kafkarecovery.history.IncidentHistory;
 import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.text.OrderText;
 import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.workflow.IncidentLog;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Where this user's journals are, and what the commands say about them. */
@@ -28,22 +32,41 @@ final class Journals {
         environment.clock());
   }
 
+  /** What could not be read of the journals, and a chosen one that does not exist. */
+  static List<String> notices(IncidentLog log, IncidentHistory history) {
+    return Stream.concat(
+            log.journals().missing().map(MemoryText::missing).stream(),
+            Stream.concat(history.unreadable().stream(), log.witness().unread().stream())
+                .map(MemoryText::unread))
+        .toList();
+  }
+
+  static List<String> notices(IncidentLog log) {
+    return notices(log, log.history());
+  }
+
   /** What earlier runs on this cluster left undone, each with the command that helps. */
   static List<String> leftUndone(
-      @Nullable Path asked,
-      String clusterId,
-      ConnectionOptions connection,
-      Environment environment) {
-    List<String> sentences = new ArrayList<>();
-    for (UnfinishedRun run : store(asked, environment).unfinished(clusterId, sentences::add)) {
-      sentences.add(
-          OrderText.leftChanged(
-              run.journal().equals(asked),
-              run.orders().size(),
-              connection.asTyped(),
-              run.journal()));
-    }
-    return sentences;
+      IncidentLog log, @Nullable Path asked, ConnectionOptions connection) {
+    return log.unfinishedRuns().stream()
+        .map(
+            run ->
+                OrderText.leftChanged(
+                    run.journal().equals(asked),
+                    run.orders().size(),
+                    connection.asTyped(),
+                    run.journal()))
+        .toList();
+  }
+
+  /** Suggests the declarations of earlier runs that these options lack. */
+  static Optional<String> declaredEarlier(
+      IncidentHistory history, ClusterSnapshot now, Set<Integer> given) {
+    List<Declarations.Lost> lost =
+        history.declarations(now).holding(now).stream()
+            .filter(one -> !given.contains(one.broker()) && now.broker(one.broker()).isPresent())
+            .toList();
+    return lost.isEmpty() ? Optional.empty() : Optional.of(MemoryText.suggestLost(lost, given));
   }
 
   /** Writes the incident report and names its file. A failure to do so is only a warning. */

@@ -17,6 +17,7 @@ import dev.kafkarecovery.text.ComputedList;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.OverrideText;
+import dev.kafkarecovery.text.ReplicaText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.workflow.election.Proposal;
@@ -80,7 +81,7 @@ final class JsonReport {
           log.map(ReplicaLog::startOffset),
           log.map(ReplicaLog::endOffset),
           log.map(ReplicaLog::lastEpoch),
-          replica.log().why().map(DecisionText::unknown));
+          ReplicaText.unknown(replica));
     }
   }
 

@@ -107,6 +107,7 @@ final class ProduceRun {
       OperationRunner runner = change.runner(environment, output);
       RecoveryContext context =
           runner.admit(change.contexts(environment, journal).connect(cluster));
+      Journals.notices(context.log()).forEach(output::error);
       RestoreProposal proposal = review(context, salvage, options, output);
       if (proposal.needsNewTimestamps()
           && !change.yes()

@@ -5,10 +5,12 @@ import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairRequest;
+import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.text.RateText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.repair.MoveWorkflow;
 import java.nio.file.Path;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -18,6 +20,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ScopeType;
 
 /** bin/kafka-repair: finds and repairs what blocks applications after the elections. */
@@ -36,7 +39,7 @@ import picocli.CommandLine.ScopeType;
     },
     versionProvider = Commands.Version.class,
     customSynopsis =
-        "bin/kafka-repair (check | replicas | min-isr | offsets | transactions | report)"
+        "bin/kafka-repair (check | replicas | min-isr | offsets | transactions | dismiss | report)"
             + RepairCommand.OPTIONS,
     scope = ScopeType.INHERIT,
     addMethodSubcommands = false,
@@ -48,6 +51,13 @@ public final class RepairCommand implements Callable<Integer> {
   enum Choice {
     rewind,
     keep
+  }
+
+  /** What {@code dismiss} takes. */
+  enum Work {
+    records,
+    settings,
+    journals
   }
 
   private final Environment environment;
@@ -73,7 +83,7 @@ public final class RepairCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     throw new UsageException(
-        "specify a command: check, replicas, min-isr, offsets, transactions or report (--help shows more)");
+        "specify a command: check, replicas, min-isr, offsets, transactions, dismiss or report (--help shows more)");
   }
 
   @Command(
@@ -280,8 +290,41 @@ public final class RepairCommand implements Callable<Integer> {
       name = "report",
       description = "Prints the incident report, with the repairs and a new check.",
       customSynopsis = "bin/kafka-repair report" + OPTIONS)
-  int report(@Mixin RepairTool run) throws InterruptedException {
-    return run.report(environment);
+  int report(
+      @Option(
+              names = "--topic",
+              paramLabel = "<topic>",
+              description = "Print only this topic's summary, for its owners.")
+          @Nullable String topic,
+      @Mixin RepairTool run)
+      throws InterruptedException {
+    return run.report(environment, topic);
+  }
+
+  @Command(
+      name = "dismiss",
+      description = "Leaves unfinished work as it is, so that check stops listing it.",
+      customSynopsis = "bin/kafka-repair dismiss (records | settings | journals)" + OPTIONS)
+  int dismiss(
+      @Parameters(
+              paramLabel = "records|settings|journals",
+              description = "Unrestored records, temporary settings, or damaged journals.")
+          Work work,
+      @Option(
+              names = "--only",
+              paramLabel = "<name>",
+              description = "A salvage directory, topic, broker ID or journal. Can be repeated.")
+          @Nullable Set<String> only,
+      @Mixin RepairTool run)
+      throws InterruptedException {
+    return run.repair(
+        environment,
+        Optional.of("dismissing findings"),
+        Optional.empty(),
+        new RepairRequest.Dismiss(
+            Unfinished.valueOf(work.name().toUpperCase(Locale.ROOT)), given(only)),
+        (repair, found, output) ->
+            warnUnmatched(only, any -> repair.planned() > 0, "No finding is about '%s'.", output));
   }
 
   private static Set<String> given(@Nullable Set<String> names) {

@@ -1,13 +1,16 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairRequest;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.text.FindingText;
+import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.ReportText;
@@ -20,6 +23,7 @@ import dev.kafkarecovery.workflow.repair.Repair;
 import dev.kafkarecovery.workflow.repair.RepairCheck;
 import dev.kafkarecovery.workflow.repair.Repaired;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -77,7 +81,9 @@ final class RepairTool {
   int check(Environment environment) throws InterruptedException {
     Output output = output(environment);
     try (Cluster cluster = connection.open(environment)) {
-      Findings found = new RepairCheck(context(environment, cluster, Optional.empty())).run();
+      RecoveryContext context = context(environment, cluster, Optional.empty(), output);
+      Findings found = new RepairCheck(context).run();
+      recall(context, found, found.downBrokers(), output);
       output.title(
           "%s on %s"
               .formatted(Words.count(found.health().partitions().size(), "partition"), name()));
@@ -91,11 +97,15 @@ final class RepairTool {
     }
   }
 
-  int report(Environment environment) throws InterruptedException {
+  /**
+   * @param topic the only one to print; null for all
+   */
+  int report(Environment environment, @Nullable String topic) throws InterruptedException {
     Output output = new Output(environment, format);
     try (Cluster cluster = connection.open(environment)) {
-      RecoveryContext context = context(environment, cluster, Optional.empty());
+      RecoveryContext context = context(environment, cluster, Optional.empty(), output);
       Findings found = new RepairCheck(context).run();
+      recall(context, found, found.downBrokers(), output);
       Optional<IncidentReport> report =
           context
               .report()
@@ -106,9 +116,12 @@ final class RepairTool {
                               found.health().cluster().takenAt(), found.rows())));
       if (report.isEmpty()) {
         output.error(
-            "No incident of %s is in this user's journals of the last 14 days. Name a journal with --journal."
+            "No incident of %s is in this user's journals. Name a journal with --journal."
                 .formatted(name()));
         return ExitStatus.FAILED;
+      }
+      if (topic != null) {
+        return reportOn(topic, report.get(), environment);
       }
       ReportText text = new ReportText(report.get(), name());
       switch (format) {
@@ -126,6 +139,50 @@ final class RepairTool {
       }
       return ExitStatus.FINE;
     }
+  }
+
+  private int reportOn(String topic, IncidentReport whole, Environment environment) {
+    IncidentReport report =
+        whole
+            .only(topic)
+            .orElseThrow(
+                () ->
+                    new UsageException(
+                        "--topic: the incident did not concern '%s'. It concerned: %s"
+                            .formatted(
+                                topic,
+                                Words.few(
+                                    whole.topics().stream()
+                                        .map(IncidentReport.Topic::topic)
+                                        .toList(),
+                                    20))));
+    Output output = new Output(environment, Output.Format.table);
+    if (format == Output.Format.json) {
+      output.rawDocument(report.json());
+    } else {
+      output.lines(new ReportText(report, name()).forOwners(format == Output.Format.markdown));
+    }
+    return ExitStatus.FINE;
+  }
+
+  /**
+   * Journals which brokers are down, and tells of the journals and of declarations that this run
+   * lacks.
+   */
+  private void recall(RecoveryContext context, Findings found, Set<Integer> lost, Output output) {
+    ClusterSnapshot cluster = context.log().witness().brokers(found.health().cluster());
+    List<String> notices =
+        new ArrayList<>(found.unreadJournals().stream().map(MemoryText::unread).toList());
+    if (!lost.containsAll(found.downBrokers())) {
+      Journals.declaredEarlier(context.log().history(), cluster, lost).ifPresent(notices::add);
+    }
+    try {
+      context.remember(List.of(), List.of());
+    } catch (FileException e) {
+      notices.add(MemoryText.notRecorded(e));
+    }
+    warnings.addAll(notices);
+    notices.forEach(output::error);
   }
 
   /**
@@ -148,12 +205,17 @@ final class RepairTool {
         new OperationRunner(environment, output, change.yes(), dryRun() || what.isEmpty());
     BrokerDisks disks = connection.disks();
     try (Cluster cluster = connection.open(environment, disks)) {
-      RecoveryContext context = runner.admit(context(environment, cluster, salvage));
+      RecoveryContext context = runner.admit(context(environment, cluster, salvage, output));
       if (what.isPresent()) {
         context.log().journals().check();
       }
       RepairCheck check = new RepairCheck(context);
       Findings found = check.afterChange();
+      recall(
+          context,
+          found,
+          request instanceof RepairRequest.Move move ? move.lost() : found.downBrokers(),
+          output);
       Repair repair =
           Repair.propose(
               context, found, request, salvage.isPresent() ? disks.partitions() : Set.of());
@@ -256,7 +318,8 @@ final class RepairTool {
     }
   }
 
-  private RecoveryContext context(Environment environment, Cluster cluster, Optional<Path> salvage)
+  private RecoveryContext context(
+      Environment environment, Cluster cluster, Optional<Path> salvage, Output output)
       throws InterruptedException {
     RecoveryContext context =
         change
@@ -269,6 +332,16 @@ final class RepairTool {
                                 directory, /* folderPerRun= */ true, /* bestEffort= */ false)))
             .connect(cluster);
     clusterId = context.log().clusterId();
+    context
+        .log()
+        .journals()
+        .missing()
+        .map(MemoryText::missing)
+        .ifPresent(
+            notice -> {
+              warnings.add(notice);
+              output.error(notice);
+            });
     return context;
   }
 

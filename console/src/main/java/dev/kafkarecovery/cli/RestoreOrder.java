@@ -62,6 +62,7 @@ final class RestoreOrder {
     checkCluster(snapshot.clusterId(), runs);
     RecoveryContext context =
         runner.admit(options.context(environment, cluster, snapshot)).appendingTo(journalFile);
+    Journals.notices(context.log()).forEach(output::error);
     OrderRestoreWorkflow workflow = new OrderRestoreWorkflow(context, journalFile, changes);
     Presenter presenter = new Presenter(workflow.dryRun());
     boolean sent = runner.run(workflow, presenter);

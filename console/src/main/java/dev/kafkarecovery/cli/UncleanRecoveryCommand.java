@@ -6,23 +6,21 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
-import dev.kafkarecovery.files.FileException;
-import dev.kafkarecovery.files.InputFile;
-import dev.kafkarecovery.files.PlanFile;
 import dev.kafkarecovery.files.SnapshotFile;
-import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LogRecoveryTable;
 import dev.kafkarecovery.text.LostBrokerText;
+import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.text.PartitionReport;
-import dev.kafkarecovery.text.PlanFileText;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.RecoveryText;
+import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.WarningText;
 import dev.kafkarecovery.workflow.Ahead;
@@ -31,13 +29,13 @@ import dev.kafkarecovery.workflow.election.BrokerWait;
 import dev.kafkarecovery.workflow.election.ElectionWorkflow;
 import dev.kafkarecovery.workflow.election.EmptyReplicasWorkflow;
 import dev.kafkarecovery.workflow.election.Proposal;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
@@ -79,32 +77,6 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
 
   @ArgGroup(exclusive = true, multiplicity = "0..1")
   private @Nullable TargetOptions target;
-
-  /** Which partitions: one of three. */
-  static final class TargetOptions {
-    // Without a file it is all of them; the option makes that a choice.
-    @SuppressWarnings("unused")
-    @Option(names = "--all-offline-partitions", description = "All partitions without a leader.")
-    private boolean allOffline;
-
-    @Option(
-        names = "--path-to-json-file",
-        paramLabel = "<file>",
-        converter = StandardInput.class,
-        description = "Format: {\"partitions\":[{\"topic\":\"foo\",\"partitions\":[0,3]}]}.")
-    private @Nullable Path input;
-
-    @ArgGroup(exclusive = false)
-    private @Nullable OnePartition one;
-
-    /** To be called once: the file may be a pipe. */
-    Targets targets() {
-      if (one != null) {
-        return Targets.of(Set.of(one.id()));
-      }
-      return input == null ? Targets.ALL_OFFLINE : Targets.of(InputFile.read(input));
-    }
-  }
 
   @Option(
       names = "--show-replica-info",
@@ -192,7 +164,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     wait = legacy.waitLimit(wait);
     check();
     Output output =
-        planToStandardOutput()
+        files().planToStandardOutput()
             ? Output.withoutResults(environment)
             : new Output(environment, options.format());
     Optional.ofNullable(wait).flatMap(WaitLimit::notice).ifPresent(output::error);
@@ -221,7 +193,8 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       ClusterSnapshot saved =
           SnapshotFile.read(snapshotFile)
               .only(one -> targets.listed().map(ids -> ids.contains(one.id())).orElse(true));
-      report(saved, targets, decide(saved, Map.of()), Map.of(), output, report, elections);
+      report(saved, targets, decide(saved, Map.of()), Map.of(), output, report, elections)
+          .ifPresent(plan -> writePlan(plan, output, report));
       return elections.finish();
     }
     BrokerDisks disks =
@@ -250,7 +223,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
 
   private int run(
       Cluster cluster,
-      ClusterSnapshot snapshot,
+      ClusterSnapshot seen,
       Targets targets,
       Output output,
       JsonReport report,
@@ -264,35 +237,56 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       if (!looksAtPartitions()) {
         return legacy.watch
             ? logRecovery.repeat(
-                snapshot, () -> cluster.snapshot(targets, timeLimit), connection.progressInterval())
-            : logRecovery.once(snapshot);
+                seen, () -> cluster.snapshot(targets, timeLimit), connection.progressInterval())
+            : logRecovery.once(seen);
       }
-      RecoveryContext context =
-          automated || createEmpty ? elections.context(cluster, snapshot) : null;
+      RecoveryContext context = options.context(environment, cluster, seen);
+      Recall recall =
+          new Recall(automated || createEmpty ? elections.admit(context) : context, seen, targets);
+      ClusterSnapshot snapshot = recall.snapshot();
       Map<Integer, BrokerRecovery> recovery = logRecovery.estimate(snapshot);
       List<Decision> decisions = decide(snapshot, recovery);
       Runnable print =
           () -> {
-            report(snapshot, targets, decisions, recovery, output, report, elections);
+            Optional<RecoveryPlan> plan =
+                report(snapshot, targets, decisions, recovery, output, report, elections);
+            Journals.leftUndone(context.log(), options.journal(), connection)
+                .forEach(output::error);
+            elections.warn(recall.notices());
+            elections.warn(recall.declaredEarlier(lostBrokers.ids()).stream().toList());
+            plan.ifPresent(
+                made -> {
+                  elections.warn(
+                      MemoryText.replaced(
+                          ElectionWorkflow.propose(
+                                  context,
+                                  made,
+                                  snapshot,
+                                  decisions,
+                                  OptionalLong.empty(),
+                                  BrokerWait.NONE)
+                              .reviewed(recall.choices())
+                              .proposal()));
+                  writePlan(made, output, report);
+                });
             warnings.start(recovery);
           };
-      if (context == null) {
+      if (automated || createEmpty) {
+        BrokerWait held =
+            wait == null || watch == null
+                ? BrokerWait.NONE
+                : new BrokerWait(awaited(decisions, recovery), wait.duration(), watch::latest);
+        change(recall, decisions, held, print, output, elections);
+      } else {
         print.run();
+        recall.recordReview().ifPresent(output::error);
         if (target != null
             && targets.listed().isEmpty()
             && planFile == null
             && options.format() == Output.Format.table
             && decisions.stream().anyMatch(one -> one.leader().isPresent())) {
-          output.error(
-              "Next, unless you wait for the brokers named above: bin/kafka-unclean-recovery.sh --all-offline-partitions --automated-recovery --salvage-dir salvage "
-                  + connection.asTyped(options.journal()));
+          output.error(RunText.electNext(lostBrokers.ids(), connection.asTyped(options.journal())));
         }
-      } else {
-        BrokerWait held =
-            wait == null || watch == null
-                ? BrokerWait.NONE
-                : new BrokerWait(awaited(decisions, recovery), wait.duration(), watch::latest);
-        change(context, snapshot, decisions, held, print, output, elections);
       }
     }
     return elections.finish();
@@ -306,8 +300,8 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
             .toList();
   }
 
-  /** Prints what was seen, and writes the files that were asked for. */
-  private void report(
+  /** Prints what was seen and saves the snapshot; gives the plan, if one was asked for. */
+  private Optional<RecoveryPlan> report(
       ClusterSnapshot snapshot,
       Targets targets,
       List<Decision> decisions,
@@ -343,8 +337,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       }
     }
     GapText.sentences(snapshot, details).forEach(output::error);
-    Journals.leftUndone(options.journal(), snapshot.clusterId(), connection, environment)
-        .forEach(output::error);
+
     if (snapshot.mayHidePartitions()) {
       elections.failed();
     }
@@ -365,18 +358,26 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     report.heldBack(awaited);
     if (!automated && !createEmpty) {
       elections.warn(WarningText.sentences(plan(snapshot, decisions).elections(), snapshot));
+      elections.warn(
+          WarningText.copy(
+                  decisions.stream()
+                      .flatMap(
+                          one -> RemoteRange.of(one.partition(), one.leader().orElse(-1)).stream())
+                      .toList(),
+                  "first")
+              .stream()
+              .toList());
     }
-    if (saveSnapshot != null && !options.dryRun()) {
-      SnapshotFile.write(saveSnapshot, snapshot, overwrite);
-      output.line("snapshot: " + saveSnapshot);
-    }
+    files().saveSnapshot(snapshot, output);
     if (planFile != null) {
       RecoveryPlan plan = plan(snapshot, decisions);
       Predicate<PlannedElection> within =
           one -> options.maxLoss().stream().allMatch(one.loss()::atMost);
       elections.leaveOut(plan.elections().stream().filter(within.negate()).toList());
-      writePlan(plan.with(plan.elections().stream().filter(within).toList()), output, report);
+      return Optional.of(
+          plan.with(plan.elections().stream().filter(within).toList()).withLogsOf(snapshot));
     }
+    return Optional.empty();
   }
 
   /** Partitions of the input that the snapshot does not have. */
@@ -400,31 +401,16 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     return ElectionWorkflow.plan(snapshot, decisions, lostBrokers.ids(), Map.of(), Map.of());
   }
 
-  private void writePlan(RecoveryPlan plan, Output output, JsonReport report) {
-    int size = plan.elections().size();
-    if (options.dryRun() || planFile == null) {
-      output.line(PlanFileText.dryRun(size));
-      return;
-    }
-    if (planToStandardOutput()) {
-      environment.out().print(PlanFile.text(plan));
-      return;
-    }
-    PlanFile.write(planFile, plan, overwrite);
-    report.planFile(planFile.toString());
-    output.line(PlanFileText.written(size, planFile));
-    output.line(PlanFileText.nextStep(connection.asTyped(), planFile));
-  }
-
   private void change(
-      RecoveryContext context,
-      ClusterSnapshot snapshot,
+      Recall recall,
       List<Decision> decisions,
       BrokerWait held,
       Runnable printSnapshot,
       Output output,
       ElectionOutput elections)
       throws InterruptedException {
+    RecoveryContext context = recall.context();
+    ClusterSnapshot snapshot = recall.snapshot();
     if (automated) {
       Ahead<ElectionWorkflow> proposed =
           new Ahead<>(
@@ -432,17 +418,20 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
               () -> {
                 ElectionWorkflow made =
                     ElectionWorkflow.propose(
-                        context,
-                        plan(snapshot, decisions),
-                        snapshot,
-                        decisions,
-                        options.maxLoss(),
-                        held);
+                            context,
+                            plan(snapshot, decisions),
+                            snapshot,
+                            decisions,
+                            options.maxLoss(),
+                            held)
+                        .reviewed(recall.choices());
                 var unused = made.withClients();
                 return made;
               });
       printSnapshot.run();
+      var unused = recall.recordLogs();
       ElectionWorkflow workflow = proposed.get();
+      elections.record(recall);
       Proposal proposal = workflow.proposal();
       if (!proposal.plan().elections().isEmpty() && (options.dryRun() || !options.yes())) {
         output.table(new ProposalText(proposal).table());
@@ -450,6 +439,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       elections.run(workflow, held);
     } else {
       printSnapshot.run();
+      elections.record(recall);
     }
     if (createEmpty && !environment.stop().requested()) {
       EmptyReplicasWorkflow empty =
@@ -462,17 +452,21 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       }
       elections.run(empty, BrokerWait.NONE);
     }
-    elections.conclude(context, connection);
-  }
-
-  private boolean planToStandardOutput() {
-    return planFile != null && planFile.toString().equals("-");
+    elections.conclude(recall, connection);
   }
 
   /** The partitions that {@code --wait} holds back. */
   private Set<TopicPartition> awaited(
       List<Decision> decisions, Map<Integer, BrokerRecovery> recovery) {
     return wait == null ? Set.of() : BrokerWait.worthwhile(decisions, recovery);
+  }
+
+  private RecoveryFiles files() {
+    return new RecoveryFiles(planFile, saveSnapshot, overwrite, options.dryRun());
+  }
+
+  private void writePlan(RecoveryPlan plan, Output output, JsonReport report) {
+    files().writePlan(plan, connection.asTyped(options.journal()), environment, output, report);
   }
 
   private boolean looksAtPartitions() {
@@ -544,32 +538,20 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
               ? "--automated-recovery"
               : createEmpty ? "--create-empty-replicas" : "--restore-order");
     }
-    if (planToStandardOutput()
+    if (files().planToStandardOutput()
         && (options.format() != Output.Format.table || showReplicaInfo || details)) {
       throw new UsageException(
           "standard output cannot have both the plan and what %s prints: write the plan to a file"
               .formatted(
                   showReplicaInfo ? "--show-replica-info" : details ? "--details" : "--output"));
     }
-    checkWritable(planToStandardOutput() ? null : planFile, "--manual-recovery-output-file");
-    checkWritable(saveSnapshot, "--save-snapshot");
+    files().check();
   }
 
   private void checkWaitHasSource() {
     if (wait != null && !connection.tellsOfRecovery()) {
       throw new UsageException(
           "--wait needs --jmx, --metrics-url or --addon to detect that a broker is starting");
-    }
-  }
-
-  private void checkWritable(@Nullable Path file, String option) {
-    if (file != null) {
-      try {
-        TextFile.checkWritable(file, overwrite);
-      } catch (FileException e) {
-        String hint = !overwrite && Files.isRegularFile(file) ? " (--overwrite replaces it)" : "";
-        throw new UsageException("%s: %s%s".formatted(option, e.getMessage(), hint), e);
-      }
     }
   }
 }

@@ -1,7 +1,9 @@
 package dev.kafkarecovery.presenter;
 
 import dev.kafkarecovery.workflow.RecoveryContext;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
@@ -10,6 +12,7 @@ public final class Connection {
   private final Optional<Function<String, RecoveryContext>> contexts;
   private final UnaryOperator<String> names;
   private final Optional<String> readOnly;
+  private final Map<String, RecoveryContext> opened = new ConcurrentHashMap<>();
   private Optional<String> clusterId = Optional.empty();
   private Optional<RecoveryContext> context = Optional.empty();
 
@@ -35,8 +38,13 @@ public final class Connection {
       return false;
     }
     clusterId = Optional.of(id);
-    context = contexts.map(open -> open.apply(id));
+    context = contexts.map(any -> open(id));
     return true;
+  }
+
+  /** The context of the live cluster with this ID. From any thread. */
+  public RecoveryContext open(String id) {
+    return opened.computeIfAbsent(id, contexts.orElseThrow());
   }
 
   public String name() {
@@ -45,6 +53,10 @@ public final class Connection {
 
   public Optional<String> readOnly() {
     return context.map(RecoveryContext::readOnly).orElse(readOnly);
+  }
+
+  Optional<RecoveryContext> live() {
+    return context;
   }
 
   RecoveryContext context() {

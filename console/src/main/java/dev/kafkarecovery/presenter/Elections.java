@@ -5,6 +5,7 @@ import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionListener;
 import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.ElectionPage;
@@ -75,13 +76,16 @@ public final class Elections {
   /** Opens the review of these partitions' elections. */
   public void review(Collection<TopicPartition> partitions) {
     review(
-        ElectionWorkflow.propose(
-            desk.context(),
-            incident.plan(partitions),
-            incident.snapshot().orElseThrow(),
-            incident.decisions(),
-            OptionalLong.empty(),
-            BrokerWait.NONE));
+        incident
+            .choices()
+            .review(
+                ElectionWorkflow.propose(
+                    desk.context(),
+                    incident.plan(partitions),
+                    incident.snapshot().orElseThrow(),
+                    incident.decisions(),
+                    OptionalLong.empty(),
+                    BrokerWait.NONE)));
   }
 
   private void review(LeaderWorkflow workflow) {
@@ -113,7 +117,7 @@ public final class Elections {
             incident.snapshot().orElseThrow(),
             incident.idle(partitions),
             Set.copyOf(incident.lostBrokers()),
-            incident.notes()));
+            incident.choices().notes()));
   }
 
   private List<Binding> options(Proposal proposal) {
@@ -166,11 +170,15 @@ public final class Elections {
   }
 
   private List<TopicPartition> electable(Stream<Decision> decisions) {
-    return decisions.filter(one -> incident.leader(one).isPresent()).map(Decision::id).toList();
+    return decisions.filter(incident::electable).map(Decision::id).toList();
   }
 
   private void apply(LeaderWorkflow workflow) {
 
+    if (workflow.proposal().newReplicas().isEmpty()) {
+      var unused =
+          incident.choices().agree(workflow.proposal().plan(), LeaderChoice.Source.APPROVAL);
+    }
     incident.electing(workflow.proposal().plan());
     Attempt attempt = new Attempt(workflow);
     last = Optional.of(attempt);
@@ -295,7 +303,7 @@ public final class Elections {
                     Key.of('c'),
                     "elect the rest (%s)".formatted(Words.number(left.size())),
                     "review the partitions that are still offline",
-                    () -> left)
+                    () -> incident.decisions().stream().map(Decision::id).toList())
                 .changing());
       }
       return Optional.of(

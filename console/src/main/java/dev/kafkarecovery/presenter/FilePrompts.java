@@ -4,8 +4,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.PlanFile;
 import dev.kafkarecovery.files.SnapshotFile;
-import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.App;
@@ -14,7 +13,6 @@ import dev.kafkarecovery.workflow.repair.MoveWorkflow;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -27,11 +25,13 @@ public final class FilePrompts {
 
   private final App app;
   private final Incident incident;
+  private final Connection connection;
   private final Path snapshotFolder;
 
-  public FilePrompts(App app, Incident incident, Path snapshotFolder) {
-    this.app = app;
-    this.incident = incident;
+  public FilePrompts(Desk desk, Path snapshotFolder) {
+    app = desk.app();
+    incident = desk.incident();
+    connection = desk.connection();
     this.snapshotFolder = snapshotFolder;
   }
 
@@ -44,13 +44,14 @@ public final class FilePrompts {
       app.say("No replica can be elected here, so there is no plan.");
       return;
     }
+    RecoveryPlan seen = plan.withLogsOf(incident.snapshot().orElseThrow());
     askFile(
         "Write a plan of " + Words.count(plan.elections().size(), "partition"),
         NEW_FILE,
         "plan.json",
         file -> {
-          PlanFile.write(file, plan, /* overwrite= */ false);
-          incident.saved(plan);
+          PlanFile.write(file, seen, /* overwrite= */ false);
+          var unused = incident.choices().agree(plan, LeaderChoice.Source.PLAN);
           return "Written: " + file.toAbsolutePath();
         });
   }
@@ -93,18 +94,10 @@ public final class FilePrompts {
           }
           plan.declaredLost().stream()
               .filter(broker -> !incident.lostBrokers().contains(broker))
-              .forEach(incident::toggleLost);
-          List<TopicPartition> taken = new ArrayList<>();
-          for (PlannedElection election : plan.elections()) {
-            Optional<Decision> decision = incident.decision(election.id());
-            if (decision.isPresent()) {
-              incident.choose(election.id(), election.leader());
-              incident.note(election.id(), election.note());
-              taken.add(election.id());
-            }
-          }
+              .forEach(incident.choices()::toggleLost);
+          connection.live().ifPresent(context -> context.log().witness().learn(plan));
+          List<TopicPartition> taken = incident.choices().agree(plan, LeaderChoice.Source.PLAN);
           select.accept(taken);
-          incident.saved(plan);
           return "Imported %d of %s from %s."
                   .formatted(taken.size(), Words.count(plan.elections().size(), "election"), file)
               + (plan.declaredLost().isEmpty()

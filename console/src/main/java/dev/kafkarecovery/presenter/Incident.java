@@ -6,11 +6,15 @@ import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
+import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Decision.Kind;
 import dev.kafkarecovery.plan.KeepDown;
+import dev.kafkarecovery.plan.LeaderChoice;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.Situation;
@@ -22,7 +26,6 @@ import dev.kafkarecovery.workflow.election.Proposal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -30,7 +33,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 
 /** What all screens share: what was seen, what is decided, and what the operator chose. */
@@ -51,8 +53,7 @@ public final class Incident {
   /** Null after the decisions have changed, until they are needed again. */
   private @Nullable Map<Integer, BrokerOutlook> outlooks;
 
-  private final Map<TopicPartition, Integer> chosenLeaders = new HashMap<>();
-  private final Map<TopicPartition, String> notes = new HashMap<>();
+  private final Choices choices = new Choices(this::decision, this::chosen);
   private final Map<TopicPartition, ElectionResult> results = new HashMap<>();
 
   /** As they were before the elections that are under way. */
@@ -60,13 +61,9 @@ public final class Incident {
 
   private final Map<TopicPartition, LedAgain> ledAgain = new TreeMap<>();
 
-  private final Set<Integer> lostBrokers = new TreeSet<>();
   private final List<String> events = new ArrayList<>();
   private Map<Integer, BrokerRecovery> recovery = Map.of();
   private @Nullable ClusterSnapshot snapshot;
-
-  /** Partitions with a choice or a note of the operator that is in no file. */
-  private final Set<TopicPartition> unsaved = new HashSet<>();
 
   private int changes;
 
@@ -103,7 +100,7 @@ public final class Incident {
         });
     ledAgain.keySet().removeAll(decisions.keySet());
     results.keySet().removeIf(id -> !decisions.containsKey(id) && !ledAgain.containsKey(id));
-    chosenLeaders.keySet().retainAll(decisions.keySet());
+    choices.retainOffline();
     return returned;
   }
 
@@ -141,7 +138,7 @@ public final class Incident {
     List<Gap> gaps = snapshot().map(ClusterSnapshot::gaps).orElse(List.of());
     boolean sameEvidence =
         decisions.size() == decided.size()
-            && lostBrokers.equals(planner.declaredLost())
+            && lostBrokers().equals(planner.declaredLost())
             && gaps.equals(decidedGaps)
             && partitions.equals(decided);
     if (sameEvidence && recovery.equals(planner.recovery())) {
@@ -151,9 +148,9 @@ public final class Incident {
         sameEvidence
             ? planner.keepDown()
             : snapshot()
-                .map(seen -> KeepDown.brokers(seen.with(partitions), lostBrokers))
+                .map(seen -> KeepDown.brokers(seen.with(partitions), lostBrokers()))
                 .orElse(Set.of());
-    RecoveryPlanner next = new RecoveryPlanner(lostBrokers, recovery, keepDown);
+    RecoveryPlanner next = new RecoveryPlanner(lostBrokers(), recovery, keepDown);
     Map<TopicPartition, Decision> last = decisions;
     decisions = new LinkedHashMap<>();
 
@@ -235,64 +232,101 @@ public final class Incident {
     return Optional.ofNullable(ledAgain.get(id));
   }
 
-  public Set<Integer> lostBrokers() {
-    return lostBrokers;
+  /** What the operator has decided. */
+  public Choices choices() {
+    return choices;
   }
 
-  /** A broker will not come back with its data; or it will, after all. */
-  public void toggleLost(int broker) {
-    if (!lostBrokers.remove(broker)) {
-      lostBrokers.add(broker);
-    }
+  private void chosen() {
+    changes++;
     decideAgain();
   }
 
-  /** Whom to elect: the operator's choice, else the recommended leader. */
+  public Set<Integer> lostBrokers() {
+    return choices.lostBrokers();
+  }
+
+  /** Whom to elect: the designated leader, else the recommended one. */
   public OptionalInt leader(Decision decision) {
-    Integer chosen = chosenLeaders.get(decision.id());
-    return chosen == null ? decision.leader() : OptionalInt.of(chosen);
+    Optional<LeaderChoice.Named> named = choices.designated(decision.id());
+    return named.isEmpty() ? decision.leader() : OptionalInt.of(named.get().leader());
   }
 
-  public boolean isChosen(TopicPartition id) {
-    return chosenLeaders.containsKey(id);
+  /** The designated leader, if it is not the recommended one. */
+  public Optional<LeaderChoice.Named> override(Decision decision) {
+    return choices
+        .designated(decision.id())
+        .filter(named -> named.leader() != decision.leader().orElse(-1));
   }
 
-  /** The operator's choice in words, if it is not the recommended leader. */
+  /** Why the designated leader cannot lead now. The partition is then left out of elections. */
+  public Optional<ElectionResult> obstacle(Decision decision) {
+    return override(decision)
+        .flatMap(
+            named ->
+                Preconditions.notElectable(named.leader(), decision.partition())
+                    .map(
+                        code ->
+                            ElectionResult.unsent(
+                                new PlannedElection(
+                                    decision.id(), named.leader(), Optional.empty(), ""),
+                                code,
+                                Optional.of(decision.partition()),
+                                "")));
+  }
+
+  /** Whether a review would include its election. */
+  public boolean electable(Decision decision) {
+    return leader(decision).isPresent()
+        && !isBeingElected(decision.id())
+        && obstacle(decision).isEmpty();
+  }
+
+  /** The designated leader in words, if it is not the recommended one. */
   public Optional<String> choice(Decision decision) {
-    return Optional.ofNullable(chosenLeaders.get(decision.id()))
-        .map(leader -> OverrideText.chosen(leader, loss(decision)));
-  }
-
-  public void choose(TopicPartition id, int leader) {
-    unsaved.add(id);
-    changes++;
-    Decision decision = decisions.get(id);
-    if (decision != null && decision.leader().equals(OptionalInt.of(leader))) {
-      chosenLeaders.remove(id);
-    } else if (decision != null) {
-      chosenLeaders.put(id, leader);
-    }
+    return override(decision)
+        .map(
+            named ->
+                obstacle(decision)
+                    .map(why -> OverrideText.stuck(named, why))
+                    .orElseGet(() -> OverrideText.chosen(named, loss(decision))));
   }
 
   /** What electing the leader of {@link #leader} loses. */
   public DataLoss loss(Decision decision) {
-    Integer chosen = chosenLeaders.get(decision.id());
-    return chosen == null
+    Optional<LeaderChoice.Named> named = choices.designated(decision.id());
+    return named.isEmpty()
         ? decision.loss()
-        : DataLoss.of(decision.partition(), chosen, lostBrokers);
+        : decision.lossIfElected(named.get().leader(), lostBrokers());
   }
 
   public String note(TopicPartition id) {
-    return notes.getOrDefault(id, "");
+    return choices.note(id);
   }
 
-  public void note(TopicPartition id, String words) {
-    unsaved.add(id);
-    if (words.isEmpty()) {
-      notes.remove(id);
-    } else {
-      notes.put(id, words);
-    }
+  /**
+   * Takes over how earlier consoles and tools left the partitions.
+   *
+   * @param led those of the outages' partitions that have a leader
+   */
+  void resume(Map<TopicPartition, Outage> outages, Map<TopicPartition, PartitionState> led) {
+    changes++;
+    outages.forEach(
+        (id, outage) -> {
+          PartitionState state = led.get(id);
+          if (state != null) {
+            ledAgain.put(id, LedAgain.earlier(state, outage));
+          } else {
+            decision(id)
+                .filter(
+                    one ->
+                        outage.state().open()
+                            && PartitionState.sameOutage(
+                                outage.leaderEpoch(), one.partition().leaderEpoch()))
+                .flatMap(one -> outage.asResult(id))
+                .ifPresent(result -> results.put(id, result));
+          }
+        });
   }
 
   /** Leaders of these partitions are being elected from here. */
@@ -354,22 +388,10 @@ public final class Incident {
     return result(id).filter(one -> !one.code().outcome().success());
   }
 
-  /** True if the operator made choices about partitions without a leader that are in no file. */
-  public boolean hasUnsavedChoices() {
-    return unsaved.stream()
-        .filter(decisions::containsKey)
-        .anyMatch(id -> chosenLeaders.containsKey(id) || notes.containsKey(id));
-  }
-
-  /** The choices about the partitions of this plan are in a file. */
-  void saved(RecoveryPlan plan) {
-    plan.elections().forEach(one -> unsaved.remove(one.id()));
-  }
-
   /** Elections of these partitions, but for those without a candidate or already under way. */
   RecoveryPlan plan(Collection<TopicPartition> ids) {
     return ElectionWorkflow.plan(
-        snapshot().orElseThrow(), idle(ids), lostBrokers, chosenLeaders, notes);
+        snapshot().orElseThrow(), idle(ids), lostBrokers(), choices.leaders(), choices.notes());
   }
 
   /** The decisions about those of these partitions that are offline and not being changed. */
@@ -378,9 +400,5 @@ public final class Incident {
         .filter(id -> !isBeingElected(id))
         .flatMap(id -> decision(id).stream())
         .toList();
-  }
-
-  Map<TopicPartition, String> notes() {
-    return notes;
   }
 }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.presenter;
 
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.execute.ElectionResult;
+import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.text.ResultText;
@@ -19,6 +20,15 @@ public record LedAgain(Decision decision, String how, boolean alarm) {
   static LedAgain of(PartitionState now, ElectionResult result, String how) {
     return new LedAgain(
         RecoveryPlanner.SNAPSHOT_ONLY.decide(now), how, !result.code().outcome().success());
+  }
+
+  /** Got its leader before this console was started. */
+  static LedAgain earlier(PartitionState now, Outage outage) {
+    return new LedAgain(
+        RecoveryPlanner.SNAPSHOT_ONLY.decide(now),
+        ResultText.clause(now.id(), outage),
+        !outage.state().open()
+            && outage.result().filter(code -> !code.outcome().success()).isPresent());
   }
 
   /** Got its leader without an election from here. */

@@ -42,17 +42,7 @@ public final class OrderStep {
     left.clear();
     desk.jobs()
         .start(
-            () ->
-                log.journals()
-                    .unfinished(
-                        log.clusterId(),
-                        warning ->
-                            desk.jobs()
-                                .post(
-                                    () -> {
-                                      desk.incident().event(warning);
-                                      desk.app().say(warning);
-                                    })),
+            log::unfinishedRuns,
             runs ->
                 runs.stream()
                     .collect(Collectors.groupingBy(UnfinishedRun::journal))

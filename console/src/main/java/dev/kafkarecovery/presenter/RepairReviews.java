@@ -71,7 +71,7 @@ record RepairReviews(
                   "Only replicas of lost brokers are moved. Declare %s lost, and review the move? If some may come back, answer no and choose with b."
                       .formatted(Words.brokers(move.lost())),
                   () -> {
-                    move.lost().forEach(incident::toggleLost);
+                    move.lost().forEach(incident.choices()::toggleLost);
                     review.run();
                   }));
     }

@@ -4,6 +4,8 @@ import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Finding.Kind;
 import dev.kafkarecovery.repair.NextStep;
+import dev.kafkarecovery.repair.RepairRequest;
+import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
@@ -38,6 +40,7 @@ public final class Repairs {
         () -> {
           Set<Kind> gone = EnumSet.allOf(Kind.class);
           checks.steps().forEach(step -> gone.remove(step.kind()));
+          gone.remove(Kind.NOT_RESTORED);
           gone.forEach(kind -> operations.resolved(kind.name()));
         });
   }
@@ -54,11 +57,16 @@ public final class Repairs {
     for (Checks.Step step : checks.steps()) {
       if (step.kind() != Kind.OFFLINE
           && step.kind() != Kind.NOT_RESTORED
-          && (!early || step.kind().severity() == Finding.Severity.BLOCKING)) {
+          && (!early
+              || step.kind().severity() == Finding.Severity.BLOCKING
+              || dismissible(step.kind()).isPresent())) {
         rows.put(step.kind(), operations.withFailure(row(step), "incomplete: see below"));
       }
     }
     for (Running one : running) {
+      if (one.kind() == Kind.NOT_RESTORED) {
+        continue;
+      }
       Optional<MoveProgress> progress = one.run().progress();
       StepRow row =
           rows.getOrDefault(
@@ -123,6 +131,33 @@ public final class Repairs {
                 checks.notWritable() > 0
                     ? Optional.empty()
                     : Optional.of("No partition is below its minimum ISR."));
+  }
+
+  private Optional<Unfinished> dismissible(Kind kind) {
+    return checks.findings().flatMap(found -> found.dismissible(kind));
+  }
+
+  public Binding dismiss(Optional<StepRow> cursor) {
+    Optional<Kind> kind =
+        checks.steps().stream()
+            .map(Checks.Step::kind)
+            .filter(
+                one ->
+                    cursor.filter(row -> row.key().equals(one.name())).isPresent()
+                        && dismissible(one).isPresent())
+            .findFirst();
+    return Binding.of(
+            'x',
+            kind.isPresent() ? "dismiss" : "",
+            "leave unrestored records, temporary settings or a damaged journal as they are",
+            () ->
+                reviews.open(
+                    kind.orElseThrow(),
+                    new RepairRequest.Dismiss(
+                        kind.flatMap(this::dismissible).orElseThrow(), Set.of()),
+                    ""))
+        .unless(
+            () -> kind.isPresent() ? Optional.empty() : Optional.of("This cannot be dismissed."));
   }
 
   private void apply(Kind kind, RepairReview review) {

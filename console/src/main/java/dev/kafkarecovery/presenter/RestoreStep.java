@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 
 /** The step that writes the incident's salvaged records back. */
 public final class RestoreStep {
-  private static final String KEY = "RESTORE";
+  private static final String KEY = Finding.Kind.NOT_RESTORED.name();
 
   private final Desk desk;
   private final Checks checks;

@@ -168,15 +168,17 @@ public final class ConsoleProgram {
 
   private void start(LanternaDisplay display) {
     setup.snapshot().ifPresent(saved -> see(new Watcher.Look(saved, Map.of()), display));
-    Optional<Cluster> cluster = setup.cluster();
-    cluster.ifPresent(
-        live ->
-            background.execute(
-                new Watcher(
-                    live,
-                    setup.settings(),
-                    look -> app.post(() -> see(look, display)),
-                    trouble -> app.post(() -> session.trouble(Optional.of(trouble))))));
+    setup
+        .cluster()
+        .ifPresent(
+            live ->
+                background.execute(
+                    new Watcher(
+                        live,
+                        setup,
+                        session::context,
+                        look -> app.post(() -> see(look, display)),
+                        trouble -> app.post(() -> session.trouble(Optional.of(trouble))))));
   }
 
   private void see(Watcher.Look look, LanternaDisplay display) {
@@ -206,6 +208,13 @@ public final class ConsoleProgram {
       onTerminal(() -> shell.println("Stopping; changes in flight are being verified ..."));
     }
     awaitOperations(VERIFY);
+    session
+        .memory()
+        .flush()
+        .ifPresent(
+            problem ->
+                onTerminal(
+                    () -> shell.println(Sanitizer.printable(problem, setup.traits().ascii()))));
     background.shutdownNow();
     // What was interrupted writes down how far it came.
     awaitOperations(Duration.ofSeconds(1));

@@ -105,7 +105,7 @@ final class LeaderScreen extends Screen {
       app.say(OverrideText.cannotLead(broker));
       return;
     }
-    possible.forEach(decision -> incident.choose(decision.id(), broker));
+    incident.choices().choose(possible, broker);
     app.close(this);
     if (possible.size() < decisions.size()) {
       app.say(OverrideText.partlyChosen(broker, possible.size(), decisions.size()));

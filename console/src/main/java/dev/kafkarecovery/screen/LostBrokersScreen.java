@@ -101,7 +101,7 @@ final class LostBrokersScreen extends Screen {
   private void toggle() {
     marked = true;
     if (!brokers.isEmpty()) {
-      incident.toggleLost(brokers.get(cursor).id());
+      incident.choices().toggleLost(brokers.get(cursor).id());
     }
   }
 

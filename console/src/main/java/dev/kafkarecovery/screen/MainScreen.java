@@ -108,6 +108,7 @@ final class MainScreen extends Screen {
     }
     whole.step().ifPresent(step -> whole.bindStep(app, step, bindings));
     bindings.add(session.repairs().lowerMinIsr(whole.step()));
+    bindings.add(session.repairs().dismiss(whole.step()));
     bindings.add(Binding.of('?', "help", "this help", () -> app.open(HelpScreen.of(app, this))));
     bindings.add(Binding.of('q', "quit", "quit", session::quit));
     bindings.add(
@@ -196,7 +197,11 @@ final class MainScreen extends Screen {
                     ? Optional.of(
                         table.targets().stream().anyMatch(incident::isBeingElected)
                             ? "A leader is being elected: wait for the result."
-                            : "No replica can be elected here yet: see the next step.")
+                            : table.targets().stream()
+                                    .flatMap(id -> incident.decision(id).stream())
+                                    .anyMatch(one -> incident.obstacle(one).isPresent())
+                                ? "The designated leader cannot lead: wait, or press o to choose another."
+                                : "No replica can be elected here yet: see the next step.")
                     : Optional.empty());
   }
 
@@ -232,7 +237,7 @@ final class MainScreen extends Screen {
             "Why this election? It is written to the plan and the journal.",
             first,
             text -> {
-              ids.forEach(id -> incident.note(id, text));
+              incident.choices().note(ids, text);
               return Optional.empty();
             }));
   }
@@ -340,6 +345,15 @@ final class MainScreen extends Screen {
       if (x + Text.width(all) + 3 < canvas.width() - Text.width(state)) {
         canvas.put(x, 0, all, Role.DIM);
       }
+    }
+    String resumed =
+        session
+            .memory()
+            .resumedFrom()
+            .map(since -> "resumed from " + Words.time(since, app.clock().instant()))
+            .orElse("");
+    if (canvas.width() - x - Text.width(state) > Text.width(resumed) + 28) {
+      canvas.putRight(canvas.width() - Text.width(state) - 4, 0, resumed, Role.NOTICE);
     }
     state = Text.cut(state, canvas.width() - x - 2);
     canvas.putRight(

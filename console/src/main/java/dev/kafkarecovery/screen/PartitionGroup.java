@@ -30,7 +30,7 @@ record PartitionGroup(
       OptionalInt leader = led ? decision.partition().leader() : incident.leader(decision);
       if (leader.isPresent()) {
         leaders.add(leader.getAsInt());
-        electable += led || incident.isBeingElected(decision.id()) ? 0 : 1;
+        electable += !led && incident.electable(decision) ? 1 : 0;
       }
       alarms += led && incident.ledAgain(decision.id()).filter(LedAgain::alarm).isPresent() ? 1 : 0;
       losses.add(incident.loss(decision));

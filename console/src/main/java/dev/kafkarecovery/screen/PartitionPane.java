@@ -144,7 +144,7 @@ final class PartitionPane {
             ReplicaText.lastRecord(replica, now),
             leader.isPresent()
                 ? ReplicaText.ifLeads(
-                    decision.partition(), leader.getAsInt(), incident.loss(decision), replica)
+                    decision.partition(), leader.getAsInt(), incident.loss(decision), replica, now)
                 : ""),
         leads ? Role.STRONG : Role.TEXT,
         replica.online() ? Role.DONE : coming ? Role.WAITING : Role.OFFLINE);

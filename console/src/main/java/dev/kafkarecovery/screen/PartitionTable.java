@@ -116,8 +116,7 @@ final class PartitionTable {
   }
 
   private boolean electable(TopicPartition id) {
-    return !incident.isBeingElected(id)
-        && incident.decision(id).filter(one -> incident.leader(one).isPresent()).isPresent();
+    return incident.decision(id).filter(incident::electable).isPresent();
   }
 
   private static Duration timeLeft(Decision decision) {

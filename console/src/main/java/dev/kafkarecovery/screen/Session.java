@@ -10,6 +10,7 @@ import dev.kafkarecovery.presenter.Desk;
 import dev.kafkarecovery.presenter.Elections;
 import dev.kafkarecovery.presenter.FilePrompts;
 import dev.kafkarecovery.presenter.Incident;
+import dev.kafkarecovery.presenter.Memory;
 import dev.kafkarecovery.presenter.Operations;
 import dev.kafkarecovery.presenter.OrderStep;
 import dev.kafkarecovery.presenter.Repairs;
@@ -26,6 +27,7 @@ import dev.kafkarecovery.ui.Jobs;
 import dev.kafkarecovery.ui.QuestionScreen;
 import dev.kafkarecovery.ui.Screen;
 import dev.kafkarecovery.ui.TextScreen;
+import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
 import dev.kafkarecovery.workflow.repair.Repair;
 import java.io.File;
@@ -49,6 +51,7 @@ final class Session {
   private final Connection connection;
   private final Checks checks;
   private final ReportKeeper reports;
+  private final Memory memory;
   private final Operations operations;
   private final FilePrompts files;
   private final Elections elections;
@@ -78,15 +81,16 @@ final class Session {
     Desk desk = new Desk(app, jobs, incident, connection);
     checks = new Checks(desk);
     reports = new ReportKeeper(desk);
+    memory = new Memory(desk, setup.disks());
     operations = new Operations(desk, checks, reports);
-    files = new FilePrompts(app, incident, setup.settings().snapshotFolder());
+    files = new FilePrompts(desk, setup.settings().snapshotFolder());
     elections = new Elections(desk, operations, reports, files, () -> !steps().isEmpty());
     repairs = new Repairs(desk, checks, operations, files, setup.disks());
     collect = new CollectStep(desk, checks, operations, setup.disks());
     restore = new RestoreStep(desk, checks, operations, collect::open);
     orders = new OrderStep(desk, operations);
     progress = new ProgressMonitor(app, incident, setup.progress(), jobs);
-    setup.lostBrokers().forEach(incident::toggleLost);
+    setup.lostBrokers().forEach(incident.choices()::toggleLost);
     app.ownedBy(new App.Owner(() -> leave(130), operations::running, connection::readOnly));
   }
 
@@ -98,6 +102,15 @@ final class Session {
 
   Incident incident() {
     return incident;
+  }
+
+  Memory memory() {
+    return memory;
+  }
+
+  /** See {@link Connection#open}. */
+  RecoveryContext context(String clusterId) {
+    return connection.open(clusterId);
   }
 
   Jobs jobs() {
@@ -160,6 +173,8 @@ final class Session {
     if (setup.cluster().isEmpty()) {
       return;
     }
+    look.resumed().ifPresent(memory::resume);
+    memory.see(look.snapshot());
     if (first) {
       checks.connect();
       orders.connect();
@@ -263,6 +278,7 @@ final class Session {
               : Stream.concat(problems.stream(), Stream.of("", counted)).toList();
         },
         lines -> {
+          memory.record();
           if (lines.size() == 1) {
             app.say(lines.get(0));
           } else {
@@ -288,7 +304,7 @@ final class Session {
                             || operations.running(OrderRestoreWorkflow.class)
                         ? "A repair is running. If you quit, nothing new is sent. Kafka continues the copies under way. The remaining moves and temporary settings wait until you come back. Quit?"
                         : "Records are being saved or restored. If you quit, that stops, and you can continue later. Quit?")
-                : incident.hasUnsavedChoices()
+                : incident.choices().unsaved() && !memory.keeps()
                     ? Optional.of("Quit without saving your overrides and notes?")
                     : Optional.empty();
     // Who presses Ctrl-C again at the question means it.

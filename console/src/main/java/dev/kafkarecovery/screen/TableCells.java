@@ -1,10 +1,10 @@
 package dev.kafkarecovery.screen;
 
-import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.presenter.LedAgain;
@@ -126,13 +126,12 @@ final class TableCells {
   private Cells offline(Row row, Cell name, Decision decision) {
     OptionalInt chosen = incident.leader(decision);
     Cell leader = new Cell(chosen.isEmpty() ? "-" : "" + chosen.getAsInt(), Role.TEXT);
-    if (incident.isChosen(decision.id())) {
-      boolean up =
-          decision.partition().replica(chosen.orElse(-1)).filter(Replica::online).isPresent();
+    Optional<LeaderChoice.Named> named = incident.override(decision);
+    if (named.isPresent()) {
       leader =
-          up
-              ? new Cell(leader.text() + " (yours)", Role.OVERRIDE)
-              : new Cell(leader.text() + " (down)", Role.LOSS);
+          new Cell(
+              "%s (%s)".formatted(leader.text(), OverrideText.origin(named.get())),
+              incident.obstacle(decision).isEmpty() ? Role.OVERRIDE : Role.LOSS);
     }
     return new Cells(
         row,
@@ -146,6 +145,10 @@ final class TableCells {
   private Cell remark(TopicPartition id) {
     if (incident.isBeingElected(id)) {
       return new Cell(RunText.BEING_ELECTED, Role.WAITING);
+    }
+    Optional<ElectionResult> obstacle = incident.decision(id).flatMap(incident::obstacle);
+    if (obstacle.isPresent()) {
+      return new Cell("✖ cannot lead: " + ResultText.clause(obstacle.get()), Role.LOSS);
     }
     Optional<ElectionResult> failure = incident.failure(id);
     if (failure.isPresent()) {

@@ -6,10 +6,15 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.presenter.Memory;
+import dev.kafkarecovery.workflow.RecoveryContext;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Looks at the cluster again and again, on a thread of its own. */
@@ -19,18 +24,40 @@ final class Watcher implements Runnable {
    * What was seen.
    *
    * @param led partitions that were offline the last time and have a leader now
+   * @param resumed set at the first look at a cluster
    */
-  record Look(ClusterSnapshot snapshot, Map<TopicPartition, PartitionState> led) {}
+  record Look(
+      ClusterSnapshot snapshot,
+      Map<TopicPartition, PartitionState> led,
+      Optional<Memory.Resumed> resumed) {
+    Look(ClusterSnapshot snapshot, Map<TopicPartition, PartitionState> led) {
+      this(snapshot, led, Optional.empty());
+    }
+  }
 
   private final Cluster cluster;
   private final ConsoleSettings settings;
+  private final BrokerDisks disks;
+  private final Function<String, RecoveryContext> contexts;
+  private Optional<String> clusterId = Optional.empty();
+
+  /** Until a look has carried it. */
+  private Optional<Memory.Resumed> resumed = Optional.empty();
+
   private final Consumer<Look> seen;
   private final Consumer<String> failed;
   private Map<TopicPartition, PartitionState> offline = Map.of();
 
-  Watcher(Cluster cluster, ConsoleSettings settings, Consumer<Look> seen, Consumer<String> failed) {
+  Watcher(
+      Cluster cluster,
+      ConsoleProgram.Setup setup,
+      Function<String, RecoveryContext> contexts,
+      Consumer<Look> seen,
+      Consumer<String> failed) {
     this.cluster = cluster;
-    this.settings = settings;
+    settings = setup.settings();
+    disks = setup.disks();
+    this.contexts = contexts;
     this.seen = seen;
     this.failed = failed;
   }
@@ -52,21 +79,26 @@ final class Watcher implements Runnable {
   }
 
   private void look() throws InterruptedException {
-    ClusterSnapshot snapshot =
-        known(cluster.snapshot(Targets.ALL_OFFLINE, settings.logTimeLimit()));
+    ClusterSnapshot read = cluster.snapshot(Targets.ALL_OFFLINE, settings.logTimeLimit());
+    RecoveryContext context = contexts.apply(read.clusterId());
+    if (!clusterId.equals(Optional.of(read.clusterId()))) {
+      resumed = Optional.of(Memory.read(context, read, disks, settings.logTimeLimit()));
+      clusterId = Optional.of(read.clusterId());
+      if (!resumed.get().disks().isEmpty()) {
+        look();
+        return;
+      }
+    }
+    ClusterSnapshot snapshot = known(context.log().witness().recall(read, Targets.ALL_OFFLINE));
     Map<TopicPartition, PartitionState> now =
         snapshot.partitions().stream()
             .collect(Collectors.toMap(PartitionState::id, partition -> partition));
     Set<TopicPartition> gone = new TreeSet<>(offline.keySet());
     gone.removeAll(now.keySet());
-    Map<TopicPartition, PartitionState> led =
-        gone.isEmpty()
-            ? Map.of()
-            : cluster.snapshot(Targets.of(gone), settings.logTimeLimit()).partitions().stream()
-                .filter(partition -> !partition.offline())
-                .collect(Collectors.toMap(PartitionState::id, partition -> partition));
+    Look look = new Look(snapshot, Memory.led(cluster, gone, settings.logTimeLimit()), resumed);
     offline = now;
-    seen.accept(new Look(snapshot, led));
+    resumed = Optional.empty();
+    seen.accept(look);
   }
 
   /** Takes the same object again for each partition that is as before: it is compared quickly. */

@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /** The report's account of a topic's lost records: saved, restored and gone. */
@@ -34,10 +35,8 @@ public final class BalanceText {
     };
   }
 
-  /**
-   * @param named how many partitions or ranges a sentence names
-   */
-  static List<String> facts(List<SalvageBalance> balances, int named) {
+  /** The totals. */
+  static List<String> facts(List<SalvageBalance> balances) {
     if (balances.isEmpty()) {
       return List.of();
     }
@@ -47,13 +46,18 @@ public final class BalanceText {
             one.fates().forEach(range -> totals.merge(range.fate(), range.records(), Long::sum)));
     boolean interrupted = balances.stream().anyMatch(SalvageBalance::interrupted);
     List<String> facts = new ArrayList<>();
+    boolean untracked = balances.stream().anyMatch(one -> one.untracked().isPresent());
     facts.add(
-        "Saved: %s. Restored: %s%s. Gone: %s."
-            .formatted(
-                Words.count(totals.values().stream().mapToLong(Long::longValue).sum(), "record"),
-                interrupted ? "at least " : "",
-                Words.count(totals.getOrDefault(Fate.RESTORED, 0L), "record"),
-                gone(balances.stream().flatMap(one -> one.gone().stream()).toList())));
+        untracked && totals.isEmpty()
+            ? "Saved and restored: unknown.%s".formatted(untracked(balances))
+            : "Saved: %s%s. Restored: %s%s. Not salvaged: %s."
+                .formatted(
+                    untracked ? "at least " : "",
+                    Words.count(
+                        totals.values().stream().mapToLong(Long::longValue).sum(), "record"),
+                    interrupted || untracked ? "at least " : "",
+                    Words.count(totals.getOrDefault(Fate.RESTORED, 0L), "record"),
+                    gone(balances.stream().flatMap(one -> one.gone().stream()).toList())));
     totals.remove(Fate.RESTORED);
     if (!totals.isEmpty()) {
       facts.add(
@@ -61,7 +65,38 @@ public final class BalanceText {
               .map(one -> Words.number(one.getValue()) + " " + fate(one.getKey()))
               .collect(Collectors.joining(", ", "Saved but not restored: ", ".")));
     }
-    if (interrupted) {
+    return facts;
+  }
+
+  private static String untracked(List<SalvageBalance> balances) {
+    Map<String, Long> begun = new TreeMap<>();
+    balances.stream()
+        .flatMap(one -> one.untracked().stream())
+        .forEach(
+            one ->
+                one.directory()
+                    .ifPresent(
+                        directory -> begun.merge(directory, one.offsets().orElse(0), Long::sum)));
+    return begun.entrySet().stream()
+        .map(
+            one ->
+                " Before the election, %s were to be saved in %s."
+                    .formatted(Words.count(one.getValue(), "offset"), one.getKey()))
+        .collect(Collectors.joining());
+  }
+
+  /**
+   * What is left to do.
+   *
+   * @param named how many partitions a sentence names
+   */
+  static List<String> open(List<SalvageBalance> balances, int named) {
+    List<String> facts = new ArrayList<>();
+    WarningText.copy(
+            balances.stream().flatMap(one -> one.remote().stream()).toList(),
+            "unless Kafka has deleted them")
+        .ifPresent(facts::add);
+    if (balances.stream().anyMatch(SalvageBalance::interrupted)) {
       facts.add(
           "A restore was cut short or is still running. Repeat kafka-salvage produce to finish and count it.");
     }
@@ -119,9 +154,13 @@ public final class BalanceText {
             gone.offsets().isPresent()
                 ? "up to " + Words.number(gone.offsets().getAsLong())
                 : "unknown",
-            gone.unreadBrokers().isEmpty()
-                ? "gone: not saved"
-                : "gone unless collected from " + Words.brokers(gone.unreadBrokers()));
+            balance.remote(gone) > 0
+                ? "not salvaged; may still be in remote storage"
+                : balance.untracked().isPresent()
+                    ? "not journalled"
+                    : gone.unreadBrokers().isEmpty()
+                        ? "not salvaged"
+                        : "lost unless collected from " + Words.brokers(gone.unreadBrokers()));
       }
     }
     return table;

@@ -91,6 +91,7 @@ public final class DecisionText {
                   ? "Broker %d leads.".formatted(decision.partition().leader().getAsInt())
                   : "It has a leader that is not visible on this listener.");
     }
+    sentences.addAll(MemoryText.lastSeen(decision));
     if (diskOffline(decision)) {
       sentences.add(
           "A log directory is offline: repair it, then restart the broker with it."
@@ -156,7 +157,7 @@ public final class DecisionText {
               known ->
                   sentences.add(
                       "Broker %d restarted %s during its recovery: check the liveness probe or operator that restarts it."
-                          .formatted(broker, times(known.restarts()))));
+                          .formatted(broker, Words.times(known.restarts()))));
     }
     decision
         .leader()
@@ -167,12 +168,13 @@ public final class DecisionText {
                         .formatted(leader, loss(decision.loss()))));
   }
 
-  private static String times(int count) {
-    return count == 1 ? "once" : count + " times";
-  }
-
   private static void newest(Decision decision, List<String> sentences) {
     DataLoss loss = decision.loss();
+    if (!decision.better().isEmpty()) {
+      sentences.add(
+          "Wait for %s, which may have more records than any electable replica."
+              .formatted(Words.brokers(decision.better())));
+    }
     sentences.add(
         "Broker %d has the newest log of the electable replicas."
             .formatted(decision.leader().orElseThrow()));

@@ -8,10 +8,12 @@ import dev.kafkarecovery.repair.Finding.Kind;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.NextStep;
 import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.repair.Unfinished;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -118,7 +120,7 @@ public record FindingText(NextStep step, Findings all) {
   /** What it means, then who is affected. */
   public List<String> details() {
     List<String> lines =
-        new ArrayList<>(List.of(explanation() + hiddenCommits() + followerAdvice()));
+        new ArrayList<>(List.of(explanation() + hiddenCommits() + followerAdvice() + dismissal()));
     switch (finding().kind()) {
       case GROUPS_WILL_SKIP, GROUPS_UNCERTAIN ->
           rewinds()
@@ -148,6 +150,7 @@ public record FindingText(NextStep step, Findings all) {
           lines.addAll(GapText.sentences(all.health().cluster()));
         }
         lines.addAll(all.unknown());
+        all.unreadJournals().stream().map(MemoryText::unread).forEach(lines::add);
       }
       case GROUPS_SET_BACK -> all.setBack().forEach((group, what) -> lines.add(group + " " + what));
       case GROUPS_MOVED_ON ->
@@ -171,6 +174,19 @@ public record FindingText(NextStep step, Findings all) {
                                   Words.few(numbers, 8))));
     }
     return lines;
+  }
+
+  private String dismissal() {
+    return all.dismissible(finding().kind())
+        .map(
+            work ->
+                " %s: kafka-repair dismiss %s, or x in the console."
+                    .formatted(
+                        work == Unfinished.JOURNALS
+                            ? "Replace a damaged journal with a copy, or dismiss it"
+                            : "To leave them as they are",
+                        work.name().toLowerCase(Locale.ROOT)))
+        .orElse("");
   }
 
   private String hiddenCommits() {
@@ -238,7 +254,7 @@ public record FindingText(NextStep step, Findings all) {
       case NOT_RESTORED ->
           "Restore them after the rewinds, once their partitions accept acks=all writes.";
       case TEMPORARY_SETTINGS -> "This tool changed them. A move restores them when it completes.";
-      case UNKNOWN -> "Problems may be hidden until these can be read:";
+      case UNKNOWN -> "Problems may be hidden until these can be read.";
       case GROUPS_SET_BACK ->
           "__consumer_offsets was elected with possible data loss. A group that lost all its commits starts where auto.offset.reset says.";
       case GROUPS_MOVED_ON ->

@@ -1,6 +1,8 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.LeaderChoice;
 
 /** Messages about choosing another leader than the recommended one. */
 public final class OverrideText {
@@ -14,8 +16,29 @@ public final class OverrideText {
         .formatted(broker, DecisionText.loss(loss));
   }
 
-  public static String chosen(int leader, DataLoss loss) {
-    return "You chose broker %d. Data loss: %s.".formatted(leader, DecisionText.loss(loss));
+  public static String chosen(LeaderChoice.Named named, DataLoss loss) {
+    return "%s broker %d. Data loss: %s."
+        .formatted(
+            named.source() == LeaderChoice.Source.OVERRIDE
+                ? "You chose"
+                : DecisionText.capital(MemoryText.source(named.source())) + " names",
+            named.leader(),
+            DecisionText.loss(loss));
+  }
+
+  /** For a designated leader that cannot lead. */
+  public static String stuck(LeaderChoice.Named named, ElectionResult why) {
+    return "The leader in %s cannot lead: %s. It stays out of elections: wait, or press o to choose another."
+        .formatted(MemoryText.source(named.source()), ResultText.clause(why));
+  }
+
+  /** {@code yours}, after a leader that is not the recommended one. */
+  public static String origin(LeaderChoice.Named named) {
+    return switch (named.source()) {
+      case OVERRIDE -> "yours";
+      case PLAN -> "plan";
+      case APPROVAL, REVIEW -> "approved";
+    };
   }
 
   public static String cannotLead(int broker) {

@@ -141,7 +141,11 @@ public final class PartitionReport {
             chosen ? "" + decision.leader().getAsInt() : "-",
             chosen
                 ? ReplicaText.ifLeads(
-                    decision.partition(), decision.leader().getAsInt(), decision.loss(), replica)
+                    decision.partition(),
+                    decision.leader().getAsInt(),
+                    decision.loss(),
+                    replica,
+                    now)
                 : "-",
             ReplicaText.size(replica),
             ReplicaText.logDir(replica));

@@ -42,7 +42,7 @@ public final class PlanSummary {
       unknown += loss.lost().isEmpty() ? 1 : 0;
       lost += loss.lost().orElse(0);
       abandoned += loss.abandoned();
-      removed += loss.lost().orElse(0) - loss.older() + loss.abandoned();
+      removed += loss.removed();
     }
     lossy = count;
     total = DataLoss.sum(elections.stream().map(PlannedElection::loss).toList());
@@ -72,7 +72,7 @@ public final class PlanSummary {
   }
 
   /** What is saved in this directory first, and what cannot be; empty if nothing is removed. */
-  public Optional<String> saved(Path directory, long offloaded) {
+  public Optional<String> saved(Path directory, long offloaded, long lastSeen) {
     if (removed == 0) {
       return unknown == 0
           ? Optional.empty()
@@ -82,6 +82,9 @@ public final class PlanSummary {
     if (offloaded > 0) {
       not.add(DecisionText.records(total, offloaded, "record") + " in tiered storage");
     }
+    if (lastSeen > 0) {
+      not.add(DecisionText.records(total, lastSeen, "record") + " that can no longer be read");
+    }
     if (unknown > 0) {
       not.add("an unknown number of records in " + Words.count(unknown, "partition"));
     }
@@ -89,7 +92,7 @@ public final class PlanSummary {
         "Salvaged first to %s: %s on other replicas, where readable.%s"
             .formatted(
                 Words.place(directory),
-                DecisionText.records(total, Math.max(0, removed - offloaded), "record"),
+                DecisionText.records(total, Math.max(0, removed - offloaded - lastSeen), "record"),
                 not.isEmpty() ? "" : " Cannot be salvaged: %s.".formatted(String.join(", ", not))));
   }
 
@@ -135,11 +138,15 @@ public final class PlanSummary {
     Set<Integer> startable = new TreeSet<>();
     Set<Integer> partly = new TreeSet<>();
     Set<Integer> keepDown = new TreeSet<>();
+    Set<Integer> better = new TreeSet<>();
+    int improved = 0;
     int canWait = 0;
     int saved = 0;
     for (Decision decision : decisions) {
       if (planned.contains(decision.id())) {
         keepDown.addAll(decision.keepDown());
+        better.addAll(decision.better());
+        improved += decision.better().isEmpty() ? 0 : 1;
         KeepDown.wipedLastLeader(decision.partition())
             .map(RestartAdvice::stopFirst)
             .filter(sentence -> !sentences.contains(sentence))
@@ -168,6 +175,15 @@ public final class PlanSummary {
                       : " %s of these can wait for a restart after that, and may then lose nothing."
                           .formatted(Words.number(canWait))));
     }
+    if (!better.isEmpty()) {
+      sentences.add(
+          "Wait for %s if you can: %s may have more records than the new leaders of %s."
+              .formatted(
+                  Words.brokers(better),
+                  better.size() == 1 ? "it" : "they",
+                  Words.count(improved, "partition")));
+    }
+    partly.removeAll(better);
     partly.removeAll(keepDown);
     startable.removeAll(coming);
     if (!coming.isEmpty()) {

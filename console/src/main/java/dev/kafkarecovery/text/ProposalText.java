@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
@@ -66,7 +67,9 @@ public final class ProposalText {
 
   /** What needs attention besides the loss. */
   public List<String> warnings() {
-    List<String> warnings = new ArrayList<>(WarningText.sentences(elections, proposal.snapshot()));
+    List<String> warnings = new ArrayList<>(MemoryText.replaced(proposal));
+    warnings.addAll(WarningText.sentences(elections, proposal.snapshot()));
+    WarningText.copy(proposal.remote(), "first").ifPresent(warnings::add);
     if (proposal.lossy() > 0 && proposal.clients().isPresent()) {
       warnings.addAll(clients());
     }
@@ -171,7 +174,8 @@ public final class ProposalText {
     summary.abandoned().ifPresent(remarks::add);
     proposal
         .salvageDirectory()
-        .flatMap(directory -> summary.saved(directory, proposal.offloaded()))
+        .flatMap(
+            directory -> summary.saved(directory, proposal.offloaded(), proposal.onlyLastSeen()))
         .ifPresent(remarks::add);
     if (proposal.salvageDirectory().isEmpty() && summary.salvageable()) {
       remarks.add(
@@ -185,7 +189,10 @@ public final class ProposalText {
     return proposal.newReplicas().getOrDefault(election.id(), List.of(election.leader())).stream()
             .map(String::valueOf)
             .collect(Collectors.joining(","))
-        + (proposal.overrides(election).isPresent() ? " (override)" : "");
+        + (proposal.overrides(election).isPresent() ? " (override)" : "")
+        + Optional.ofNullable(proposal.replaced().get(election.id()))
+            .map(earlier -> " (was %d)".formatted(earlier.leader()))
+            .orElse("");
   }
 
   public String loss(PlannedElection election) {

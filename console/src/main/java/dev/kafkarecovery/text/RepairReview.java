@@ -7,6 +7,7 @@ import dev.kafkarecovery.repair.MovePlanner;
 import dev.kafkarecovery.repair.ReplicaMove;
 import dev.kafkarecovery.repair.Rewind;
 import dev.kafkarecovery.workflow.repair.AbandonWorkflow;
+import dev.kafkarecovery.workflow.repair.DismissWorkflow;
 import dev.kafkarecovery.workflow.repair.MinIsrWorkflow;
 import dev.kafkarecovery.workflow.repair.MoveWorkflow;
 import dev.kafkarecovery.workflow.repair.OffsetsWorkflow;
@@ -41,6 +42,9 @@ public record RepairReview(
     }
     if (repair instanceof OffsetsWorkflow offsets) {
       return of(offsets);
+    }
+    if (repair instanceof DismissWorkflow dismiss) {
+      return of(dismiss);
     }
     return repair instanceof TransactionsWorkflow transactions
         ? of(transactions)
@@ -306,5 +310,22 @@ public record RepairReview(
         List.of(
             "This repairs nothing. Confirm it only after their applications were given a new transactional.id."),
         List.of("The check stops listing them, and the report names them."));
+  }
+
+  private static RepairReview of(DismissWorkflow dismiss) {
+    return new RepairReview(
+        dismiss,
+        "Dismiss " + Words.count(dismiss.planned(), "finding"),
+        List.of(
+            switch (dismiss.work()) {
+              case RECORDS ->
+                  "These records stay missing from their topics. The files are kept, and kafka-salvage produce can still restore them.";
+              case SETTINGS ->
+                  "These settings stay in force, and this tool will no longer revert them.";
+              case JOURNALS ->
+                  "What these lines recorded stays unknown. It may be a lowered min.insync.replicas, a throttle, unrestored records or commits that need a rewind: check those by hand.";
+            }),
+        List.of(
+            "Nothing is sent to the cluster. The check stops listing them, and the report names them."));
   }
 }

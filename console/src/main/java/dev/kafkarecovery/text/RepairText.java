@@ -74,12 +74,13 @@ public final class RepairText {
     return switch (action) {
       case MOVE -> "Replica moves";
       case SET -> "Settings changed temporarily";
-      case RESTORE_SETTING -> "Settings restored";
+      case RESTORE_SETTING -> "Settings reverted";
       case ADVANCE -> "High watermarks advanced";
       case REWIND -> "Offset rewinds, by partition";
       case KEEP -> "Positions kept";
       case ABORT -> "Aborts, by partition";
       case ABANDON -> "Transactional IDs abandoned";
+      case DISMISS -> "Dismissals";
       case FENCE -> "Aborts by fencing, by partition";
     };
   }

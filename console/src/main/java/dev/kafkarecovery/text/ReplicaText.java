@@ -1,6 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.LastSeen;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -9,6 +10,7 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.ReplicaRanking;
 import dev.kafkarecovery.plan.Truncation;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -46,23 +48,46 @@ public final class ReplicaText {
                     : state(replica.state()));
   }
 
+  /** {@code 500}, or {@code was 500} for a log that cannot be read any more. */
   public static String endOffset(Replica replica) {
     return replica
-        .log()
-        .asOptional()
-        .map(log -> Words.number(log.endOffset()))
+        .latestLog()
+        .map(log -> (replica.lastSeen().isPresent() ? "was " : "") + Words.number(log.endOffset()))
         .orElse(Words.UNKNOWN);
   }
 
   /** The leader epoch of the last record; {@code none} for a log that knows none. */
   public static String epoch(Replica replica) {
+    return replica.latestLog().map(ReplicaText::epoch).orElse(Words.UNKNOWN);
+  }
+
+  static String epoch(ReplicaLog log) {
+    return log.lastEpoch() == ReplicaLog.NO_EPOCH ? "none" : String.valueOf(log.lastEpoch());
+  }
+
+  /** {@code 40 s ago}. */
+  public static String ago(LastSeen seen, Instant now) {
+    return Words.duration(Duration.between(seen.at(), now)) + " ago";
+  }
+
+  /** Why its log is unknown, and what was last seen of it. */
+  public static Optional<String> unknown(Replica replica) {
     return replica
         .log()
-        .asOptional()
+        .why()
         .map(
-            log ->
-                log.lastEpoch() == ReplicaLog.NO_EPOCH ? "none" : String.valueOf(log.lastEpoch()))
-        .orElse(Words.UNKNOWN);
+            why ->
+                DecisionText.unknown(why)
+                    + replica
+                        .lastSeen()
+                        .map(
+                            seen ->
+                                "; last seen at %s with log end %d, epoch %s"
+                                    .formatted(
+                                        Words.moment(seen.at()),
+                                        seen.log().endOffset(),
+                                        epoch(seen.log())))
+                        .orElse(""));
   }
 
   /** The size of the local segments. */
@@ -79,8 +104,7 @@ public final class ReplicaText {
 
   public static String lastRecord(Replica replica, Instant now) {
     return replica
-        .log()
-        .asOptional()
+        .latestLog()
         .map(
             log ->
                 log.lastTimestampMs().isPresent()
@@ -95,8 +119,26 @@ public final class ReplicaText {
    * @param loss what electing it loses
    */
   public static String ifLeads(
-      PartitionState partition, int leader, DataLoss loss, Replica replica) {
-    boolean newest = ReplicaRanking.rank(partition).get(0).broker() == leader;
+      PartitionState partition, int leader, DataLoss loss, Replica replica, Instant now) {
+    boolean newest =
+        ReplicaRanking.rank(partition).get(0).broker() == leader
+            && partition.log(leader).stream()
+                .allMatch(
+                    log ->
+                        partition.replicas().stream()
+                            .noneMatch(one -> ReplicaRanking.hasMore(one, log)));
+    if (replica.lastSeen().isPresent()) {
+      return (replica.broker() == leader
+              ? "cannot lead, "
+              : partition
+                      .log(leader)
+                      .filter(log -> ReplicaRanking.hasMore(replica, log))
+                      .isPresent()
+                  ? "had more, "
+                  : "")
+          + "seen "
+          + ago(replica.lastSeen().get(), now);
+    }
     if (replica.broker() == leader) {
       return newest ? "newest log, leads" : "leads";
     }

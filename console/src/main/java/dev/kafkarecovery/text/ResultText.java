@@ -3,10 +3,12 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
+import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.plan.ControllerRule;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -56,10 +58,16 @@ public final class ResultText {
       case LOG_SHORTER ->
           "the log of broker %d has fewer records than in the plan; review it again"
               .formatted(designated);
-      case LOSS_GREW -> lossGrew(result);
+      case LOSS_GREW ->
+          result.detail().isEmpty() ? lossGrew(result) : result.detail() + "; review it again";
       case IN_SYNC_ONLINE ->
-          "broker %s was in sync and is up: the controller elects it; review it again"
-              .formatted(result.seen().map(ControllerRule::preferred).map(Words::ids).orElse("?"));
+          "%s was in sync and is up: the controller elects it; review it again"
+              .formatted(
+                  result
+                      .seen()
+                      .map(ControllerRule::preferred)
+                      .map(Words::brokers)
+                      .orElse("another broker"));
       case ELR_UNKNOWN -> "the ELR is unknown, so the controller could elect another replica";
       case REASSIGNMENT ->
           result.seen().filter(seen -> ControllerRule.removes(seen, designated)).isPresent()
@@ -92,6 +100,24 @@ public final class ResultText {
     return replicas != null && result.code() == ResultCode.ELECTED
         ? "recreated empty on " + Words.brokers(replicas) + cost(result)
         : clause(result);
+  }
+
+  /** How an outage ended, by the journal alone. */
+  public static String clause(TopicPartition id, Outage outage) {
+    return outage
+        .asResult(id)
+        .filter(
+            result -> outage.state() == Outage.State.ELECTED && result.code() == ResultCode.ELECTED)
+        .map(ResultText::clause)
+        .orElseGet(
+            () ->
+                outage.state().open()
+                    ? "has a leader again"
+                    : TopicText.outcome(id.topic(), outage)
+                        + outage
+                            .impact()
+                            .map(impact -> "; lost: " + DecisionText.loss(impact.loss()))
+                            .orElse(""));
   }
 
   /** {@code 43 elected, 0 had a leader, 0 failed}. An unverified election is not called failed. */
@@ -189,6 +215,9 @@ public final class ResultText {
   }
 
   private static String lossGrew(ElectionResult result) {
+    if (result.seen().isEmpty()) {
+      return "it would have lost more than was approved; review it again";
+    }
     Optional<DataLoss> before = result.election().basis().map(Basis::loss);
     String accepted = before.map(DecisionText::loss).orElse("unknown");
     Set<Integer> gone = Set.copyOf(before.map(DataLoss::gone).orElse(List.of()));
@@ -242,6 +271,7 @@ public final class ResultText {
       case UNREGISTERED ->
           "A reassignment removes the unregistered %s. Add replicas to restore the replication factor."
               .formatted(note.detail());
+      case DISMISSED -> note.detail() + ".";
       case FAULT -> "The run ended with an internal error: %s.".formatted(note.detail());
     };
   }

@@ -11,6 +11,7 @@ import dev.kafkarecovery.workflow.election.Proposal;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Set;
 
 /** The progress and outcome of a run, in the tools and the console. */
 public final class RunText {
@@ -68,6 +69,13 @@ public final class RunText {
 
   public static String salvaged(Path directory) {
     return "salvaged records: bin/kafka-salvage list " + Words.path(directory);
+  }
+
+  /** What follows a look at the replicas. */
+  public static String electNext(Set<Integer> lost, String connection) {
+    return "Next, unless you wait for the brokers named above: bin/kafka-unclean-recovery.sh --all-offline-partitions --automated-recovery --salvage-dir salvage "
+        + (lost.isEmpty() ? "" : MemoryText.lostOption(lost) + " ")
+        + connection;
   }
 
   public static String running(Proposal proposal) {

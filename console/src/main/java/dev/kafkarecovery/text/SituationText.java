@@ -17,6 +17,10 @@ public final class SituationText {
           case IN_SYNC_UP -> "in-sync replica is up";
           case IN_SYNC_WITH_LESS -> "in-sync replica lost records";
           case LAST_IN_SYNC -> "last in sync on " + Words.ids(brokers);
+          case SEEN_WITH_MORE -> "newer log last seen on " + Words.ids(brokers);
+          case STARTING_WITH_MORE ->
+              "%s %s starting, may have more"
+                  .formatted(Words.ids(brokers), Words.are(brokers.size()));
           case LIVE_HAVE_ALL -> "live replicas have all records";
           case RECORDS_LOST -> "records lost on " + Words.ids(brokers);
           case UNREADABLE -> Words.brokers(brokers) + " cannot be read";
@@ -68,6 +72,7 @@ public final class SituationText {
               ? "wait for " + brokers
               : "wait%s: no loss if intact"
                   .formatted(timeLeft.asOptional().map(time -> " " + Words.about(time)).orElse(""));
+      case WAIT_FOR_MORE -> "wait for " + brokers;
       case START ->
           switch (situation.evidence()) {
             case READ -> "start " + brokers + orElect;

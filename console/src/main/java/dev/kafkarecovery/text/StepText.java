@@ -179,6 +179,11 @@ public record StepText(NextStep step, Findings all) {
               : " --uncertain " + offsets.uncertain().name().toLowerCase(Locale.ROOT))
           + each("--group", offsets.groups());
     }
+    if (request instanceof RepairRequest.Dismiss dismiss) {
+      return "dismiss "
+          + dismiss.work().name().toLowerCase(Locale.ROOT)
+          + each("--only", dismiss.only());
+    }
     return "transactions"
         + (request instanceof RepairRequest.Transactions transactions
             ? each("--fence", transactions.fence())

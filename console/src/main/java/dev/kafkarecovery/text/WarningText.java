@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogDirectory;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -9,10 +10,12 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.ElectionWarning;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.plan.Truncation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** The warnings of an election review, each with its remedy. */
 public final class WarningText {
@@ -20,7 +23,19 @@ public final class WarningText {
 
   public static List<String> sentences(List<PlannedElection> elections, ClusterSnapshot snapshot) {
     return ElectionWarning.of(elections, snapshot).entrySet().stream()
-        .map(one -> sentence(one.getKey(), one.getValue()))
+        .map(
+            one ->
+                sentence(one.getKey(), one.getValue())
+                    + snapshot
+                        .broker(one.getKey().broker())
+                        .flatMap(Broker::uptime)
+                        .filter(any -> one.getKey().kind() == ElectionWarning.Kind.LEADER_UNSTABLE)
+                        .map(
+                            uptime ->
+                                " It was %s, and is back since %s."
+                                    .formatted(
+                                        MemoryText.drops(uptime), Words.moment(uptime.since())))
+                        .orElse(""))
         .toList();
   }
 
@@ -47,6 +62,9 @@ public final class WarningText {
       case MAY_REMOVE_UNREGISTERED ->
           "If broker %d was unregistered, which cannot be checked from here, %s will be reassigned to the registered replicas first."
               .formatted(broker, partitions);
+      case LEADER_UNSTABLE ->
+          "Broker %d, the new leader of %s, has been unstable. If it fails again before followers catch up, they are offline again."
+              .formatted(broker, partitions);
       case DISK_NEARLY_FULL ->
           "Broker %d, the new leader of %s, has only %s free in %s. A full disk takes its partitions offline again."
               .formatted(
@@ -67,7 +85,7 @@ public final class WarningText {
           "Some records that broker %d truncates from %s are only in tiered storage and cannot be salvaged from its disk."
               .formatted(broker, partitions);
       case OFFLOADED_AT_RISK ->
-          "More may be lost than shown in %s: broker %d has records only in tiered storage, and Kafka deletes remote segments that reach beyond its log. Copy them in your object store first (docs/elections.md)."
+          "More may be lost than shown in %s: broker %d has records only in tiered storage, and Kafka deletes remote segments that reach beyond its log. "
               .formatted(partitions, broker);
       case NO_LEADER_EPOCHS ->
           "Logs of %s are in message format v0 or v1, without leader epochs. They are compared by length; if they diverged, more is lost than shown."
@@ -76,6 +94,22 @@ public final class WarningText {
           "Free disk space is unknown for the new %s of %s."
               .formatted(ids.size() == 1 ? "leader" : "leaders", partitions);
     };
+  }
+
+  /** Names every range, because none can be copied once Kafka has deleted it. */
+  public static Optional<String> copy(List<RemoteRange> ranges, String when) {
+    return Optional.of(ranges)
+        .filter(any -> !ranges.isEmpty())
+        .map(
+            all ->
+                "Copy the remote segments of these offsets in your object store %s: %s."
+                    .formatted(
+                        when,
+                        all.stream()
+                            .map(
+                                range ->
+                                    "%s %d-%d".formatted(range.id(), range.from(), range.to() - 1))
+                            .collect(Collectors.joining(", "))));
   }
 
   /** How to make the controller accept assignments that name a cordoned broker. */
@@ -104,6 +138,7 @@ public final class WarningText {
                     Words.count(offloaded, "record"), replica.broker(), Words.are(offloaded)));
       }
     }
+    copy(RemoteRange.of(partition, leader), "first").ifPresent(sentences::add);
     if (partition.replicas().stream()
         .flatMap(replica -> replica.log().asOptional().stream())
         .anyMatch(ReplicaLog::legacyFormat)) {

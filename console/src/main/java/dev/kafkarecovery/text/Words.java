@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -7,9 +8,12 @@ import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
 import java.util.Collection;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** Values as short text. What is unknown is {@link #UNKNOWN}, never 0. */
@@ -152,5 +156,29 @@ public final class Words {
     return minutes < 90
         ? "%d min".formatted(minutes)
         : "%d h %02d min".formatted(minutes / 60, minutes % 60);
+  }
+
+  /** {@code once}, {@code twice}, {@code 3 times}. */
+  public static String times(int count) {
+    return count == 1 ? "once" : count == 2 ? "twice" : count + " times";
+  }
+
+  /** All of them, with each topic named once: {@code audit-0; orders: 1, 3}. */
+  public static String partitions(Collection<TopicPartition> ids) {
+    Map<String, List<String>> topics = new LinkedHashMap<>();
+    ids.stream()
+        .sorted()
+        .forEach(
+            id ->
+                topics
+                    .computeIfAbsent(id.topic(), any -> new ArrayList<>())
+                    .add(String.valueOf(id.partition())));
+    return topics.entrySet().stream()
+        .map(
+            one ->
+                one.getKey()
+                    + (one.getValue().size() == 1 ? "-" : ": ")
+                    + String.join(", ", one.getValue()))
+        .collect(Collectors.joining("; "));
   }
 }

@@ -57,9 +57,11 @@ final class DryRunTest {
           WorkflowRig.with(choices[random.nextInt(choices.length)], "--output", "json");
       Function<String[], Rig.Run> command = random.nextInt(4) == 0 ? rig::recover : rig::elect;
 
+      List<String> before = rig.tools.files().stream().map(rig.tools::sized).toList();
       Rig.Run dry = command.apply(WorkflowRig.with(options, "--dry-run"));
       assertThat(rig.tools.nothingSent()).isTrue();
-      assertThat(rig.tools.files()).containsExactly("plan.json");
+      assertThat(rig.tools.files().stream().map(rig.tools::sized))
+          .containsExactlyElementsOf(before);
       Rig.Run real = command.apply(options);
 
       assertThat(dry.status())

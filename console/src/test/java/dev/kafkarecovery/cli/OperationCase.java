@@ -19,6 +19,7 @@ import dev.kafkarecovery.workflow.election.ElectionWorkflow;
 import dev.kafkarecovery.workflow.election.EmptyReplicasWorkflow;
 import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
 import dev.kafkarecovery.workflow.repair.AbandonWorkflow;
+import dev.kafkarecovery.workflow.repair.DismissWorkflow;
 import dev.kafkarecovery.workflow.repair.MinIsrWorkflow;
 import dev.kafkarecovery.workflow.repair.MoveWorkflow;
 import dev.kafkarecovery.workflow.repair.OffsetsWorkflow;
@@ -151,6 +152,12 @@ enum OperationCase {
                                 Set.of(),
                                 /* stuck= */ true)))));
       }),
+  DISMISS(
+      DismissWorkflow.class,
+      "kafka-repair dismiss settings",
+      "temporary setting",
+      "dismiss 1",
+      OperationCase::lowerMinIsrAndRecover),
   COLLECT(
       CollectWorkflow.class,
       "kafka-salvage collect @saved/20261129T120431Z-0 --log-dirs @disk",
@@ -250,7 +257,7 @@ enum OperationCase {
     if (!row.isEmpty()) {
       console.select(row);
     }
-    console.press(this == LOWER_MIN_ISR ? "m" : "c", consent);
+    console.press(this == LOWER_MIN_ISR ? "m" : this == DISMISS ? "x" : "c", consent);
     if (!consent.equals("y")) {
       console.press("enter");
     }

@@ -82,14 +82,22 @@ final class ParityTest {
     assertThat(console.report()).isEqualTo(tools.report());
   }
 
-  /** Requests and events in their order. The console notes outages sooner, so those form a set. */
+  /**
+   * Requests and events in their order. The console notes outages and declarations sooner, so those
+   * form a set. What only serves a later run is left out.
+   */
   private static List<Collection<JsonNode>> events(WorkflowRig rig) throws IOException {
     List<JsonNode> ordered = new ArrayList<>();
     Set<JsonNode> outages = new HashSet<>();
     for (String text : rig.state(".jsonl").lines().toList()) {
       JsonNode line = new ObjectMapper().readTree(text);
       for (JsonNode event : line.has("events") ? line.get("events") : List.of(line)) {
-        (event.path("type").asText().equals("offline") ? outages : ordered).add(event);
+        String type = event.path("type").asText();
+        if (Set.of("offline", "declared").contains(type)) {
+          outages.add(event);
+        } else if (!Set.of("broker", "disk", "logs", "unchanged", "chose").contains(type)) {
+          ordered.add(event);
+        }
       }
     }
     return List.of(ordered, outages);
@@ -210,7 +218,7 @@ final class ParityTest {
     return events(rig).get(0).stream()
         .filter(
             event ->
-                !Set.of("checked", "examined", "commit-seen")
+                !Set.of("checked", "groups-stored", "examined", "commit-seen")
                     .contains(event.path("event").path("type").asText()))
         .map(event -> ((ObjectNode) event).<JsonNode>without(List.of("user", "host")))
         .toList();

@@ -104,7 +104,7 @@ final class RecoveryTest {
         .containsPattern(
             "1 +last in sync on 1 +3 +unknown .broker 1. +start 1 if intact, or elect");
     assertThat(rig.nothingSent()).isTrue();
-    assertThat(rig.files()).isEmpty();
+    assertThat(rig.files()).singleElement().asString().endsWith(".jsonl");
   }
 
   @Test

@@ -359,6 +359,7 @@ record ReleaseCase(Path release, String line) {
         .filter(row -> row.startsWith("|"))
         .map(row -> row.replaceAll("\\D+", " ").strip())
         .filter(numbers -> !numbers.isEmpty())
+        .sorted()
         .toList();
   }
 

@@ -32,7 +32,7 @@ import java.util.stream.Stream;
  * plain JSON, so that a fault in the product's reader cannot cancel out.
  */
 final class ReleasedIncident {
-  /** Soon after the incident: journals are read for 14 days. */
+  /** Soon after the incident: elections are evidence for 14 days. */
   static final Clock CLOCK = Clock.fixed(Instant.parse("2026-12-25T20:00:00Z"), ZoneOffset.UTC);
 
   private static final String STATE = "state/kafka-recovery-console/";

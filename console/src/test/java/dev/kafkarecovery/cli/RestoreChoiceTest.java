@@ -78,7 +78,7 @@ final class RestoreChoiceTest {
     assertThat(incident.restored()).isEqualTo("b");
     assertThat(incident.report())
         .contains(
-            "Saved: 3 records. Restored: 1 record. Gone: nothing.",
+            "Saved: 3 records. Restored: 1 record. Not salvaged: nothing.",
             "| 11-12 | 2 | resent by their producer");
   }
 
@@ -269,7 +269,8 @@ final class RestoreChoiceTest {
     incident.elect(pay().alive(1, "0:10").onDisk(2, "0:12").dead(3).isr(3));
     incident.produce();
 
-    assertThat(incident.report()).contains("Gone: unknown (broker 3).", "| from 12 | unknown |");
+    assertThat(incident.report())
+        .contains("Not salvaged: unknown (broker 3).", "| from 12 | unknown |");
   }
 
   @Test

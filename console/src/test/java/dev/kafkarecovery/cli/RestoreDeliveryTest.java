@@ -105,7 +105,7 @@ final class RestoreDeliveryTest {
     incident.produce();
 
     assertThat(incident.rig.console("--read-only").press("l"))
-        .contains("Restored: at least 1 record.");
+        .contains("at least 1 restored, at most 2 still to restore");
     incident.produce();
     assertThat(incident.report()).contains("Restored: 3 records.");
   }

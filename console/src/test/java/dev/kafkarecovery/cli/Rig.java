@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.fake.FakeCluster;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
@@ -62,6 +63,15 @@ final class Rig {
     /** Standard output as the one document that it must be. */
     JsonNode json() {
       return JsonDocument.read(out);
+    }
+
+    /** The same for a document that is not one of the election tools. */
+    JsonNode tree() {
+      try {
+        return new ObjectMapper().readTree(out);
+      } catch (IOException e) {
+        throw new AssertionError(out, e);
+      }
     }
   }
 
@@ -152,11 +162,12 @@ final class Rig {
     return name + " " + folder.resolve(name).toFile().length();
   }
 
-  /** The names of all files in the folder and below. */
+  /** The names of all files in the folder and below, without the end marks of journals. */
   List<String> files() {
     try (Stream<Path> files = Files.walk(folder)) {
       return files
           .filter(Files::isRegularFile)
+          .filter(file -> !file.toString().endsWith(".end"))
           .map(file -> folder.relativize(file).toString())
           .toList();
     } catch (IOException failure) {

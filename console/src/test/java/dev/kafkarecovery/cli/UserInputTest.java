@@ -29,7 +29,7 @@ final class UserInputTest {
       "{partitions:[{topic:\"a-b\",partition:0,designatedLeader:2}]}";
   private static final String ELECT = "--all-offline-partitions --automated-recovery --yes";
   private static final String STARTED =
-      "{\"at\":\"\",\"event\":\"run-started\",\"clusterId\":\"fake-cluster\"}\n";
+      "{\"at\":\"2026-11-29T12:00:00Z\",\"event\":\"run-started\",\"clusterId\":\"fake-cluster\"}\n";
 
   @TempDir private Path folder;
   private Rig rig;
@@ -136,7 +136,7 @@ final class UserInputTest {
   @CsvSource({
     "--show-replica-info --snapshot @f,f,320",
     "--show-replica-info --path-to-json-file @f,f,128",
-    "--yes --restore-order @f,f,256",
+    "--yes --restore-order @f, f, 512",
     "--show-replica-info --command-config @f,f,1",
     "--show-replica-info," + CONFIG + ",1"
   })
@@ -174,7 +174,7 @@ final class UserInputTest {
   void unknown_journal_content_is_no_all_clear(String line) {
     rig.file("j", STARTED + line + "\n");
     assertRefused(recovery("--restore-order @j --yes"), "Line 2 of j is not understood");
-    assertThat(recovery("--show-replica-info --journal @j").err()).contains("Line 2 of j");
+    assertThat(recovery("--show-replica-info --journal @j").err()).contains("j, line 2");
   }
 
   @Test

@@ -14,6 +14,9 @@ import dev.kafkarecovery.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
@@ -31,13 +34,16 @@ final class WorkflowRig {
               Path.of(System.getProperty("recovery.home"), "docs", "incident-report.schema.json")
                   .toUri());
 
+  /** The clock of the commands, which stands still. */
+  volatile Instant now = Instant.parse("2026-11-29T12:04:31Z");
+
   final Rig tools;
   final FakeCluster cluster;
   private final Path folder;
 
   WorkflowRig(Path folder) throws IOException {
     this.folder = Files.createDirectories(folder);
-    tools = new Rig(folder);
+    tools = new Rig(folder, ((InstantSource) () -> now).withZone(ZoneOffset.UTC));
     cluster = tools.fake;
     cluster.logs(
         (id, broker, offset, bytes) ->
@@ -95,7 +101,7 @@ final class WorkflowRig {
     return tools
         .read(files.get(0))
         .replace(folder.toString(), "")
-        .replaceAll("/\\d{8}T\\d{6}Z-\\d+|,\"run\":\"\\w+\"", "");
+        .replaceAll("/\\d{8}T\\d{6}Z-\\d+|,\"(run|after|sum)\":\"\\w+\"", "");
   }
 
   /** The incident report, checked against its schema. */

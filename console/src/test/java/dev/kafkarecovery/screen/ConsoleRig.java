@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery.State;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.fake.FakeCluster;
@@ -29,7 +30,11 @@ import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.SalvageTarget;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
@@ -90,6 +95,7 @@ class ConsoleRig implements Display {
   Optional<String> readOnlyById = Optional.empty();
 
   private final Watcher watcher;
+  private final boolean live;
 
   private Size size = new Size(100, 30);
   private Canvas shown = new Canvas(0, 0, /* ascii= */ false);
@@ -103,8 +109,9 @@ class ConsoleRig implements Display {
   ConsoleRig(Path folder, boolean live, String readOnly, boolean ascii) {
     Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
     cluster = new FakeCluster(clock);
+    this.live = live;
     journal = folder.resolve("journal.jsonl");
-    watcher = new Watcher(cluster, ConsoleSettings.DEFAULT, this::see, this::fail);
+
     ConsoleProgram.Setup setup =
         new ConsoleProgram.Setup(
             live ? Optional.of(cluster) : Optional.empty(),
@@ -118,7 +125,9 @@ class ConsoleRig implements Display {
                 new RecoveryContext(
                     opened,
                     new IncidentLog(
-                        new JournalStore(Optional.of(journal), folder, folder, clock), id),
+                        new JournalStore(Optional.empty(), folder, folder, clock)
+                            .preferring(created(journal)),
+                        id),
                     Optional.of(readOnly).filter(why -> !why.isEmpty()).or(() -> readOnlyById),
                     salvage.map(
                         directory ->
@@ -137,6 +146,7 @@ class ConsoleRig implements Display {
             /* job= */ null);
     app = new App(clock, ascii);
     session = new Session(app, setup, this::execute);
+    watcher = new Watcher(cluster, setup, session::context, this::see, this::fail);
     app.open(new MainScreen(app, session));
   }
 
@@ -144,10 +154,21 @@ class ConsoleRig implements Display {
   ConsoleRig(ConsoleProgram.Setup setup) {
     cluster = (FakeCluster) setup.cluster().orElseThrow();
     journal = Path.of("");
-    watcher = new Watcher(cluster, setup.settings(), this::see, this::fail);
+    live = true;
+
     app = new App(setup.clock(), /* ascii= */ false);
     session = new Session(app, setup, this::execute);
+    watcher = new Watcher(cluster, setup, session::context, this::see, this::fail);
     app.open(new MainScreen(app, session));
+  }
+
+  private static Path created(Path journal) {
+    try {
+      return Files.write(
+          journal, new byte[0], StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
   }
 
   /** Brings about {@link #night} and looks at it. */
@@ -231,15 +252,19 @@ class ConsoleRig implements Display {
   /** Looks at the cluster once more. */
   void look() {
     // Whoever is told of the look ends the run by an interrupt.
-    CompletableFuture.runAsync(watcher, threads).join();
+    CompletableFuture.runAsync(live ? watcher : this::open, threads).join();
     turn();
+  }
+
+  private void open() {
+    see(new Watcher.Look(cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO), Map.of()));
   }
 
   private void see(Watcher.Look look) {
     app.post(
         () -> {
           session.trouble(Optional.empty());
-          session.see(new Watcher.Look(large(look.snapshot()), look.led()));
+          session.see(new Watcher.Look(large(look.snapshot()), look.led(), look.resumed()));
           session.incident().recovery(Map.copyOf(recovery));
         });
     Thread.currentThread().interrupt();
@@ -266,7 +291,9 @@ class ConsoleRig implements Display {
                         one.port(),
                         "rack-" + (char) ('a' + one.id() % 3),
                         one.state(),
-                        one.logDirs()))
+                        one.logDirs(),
+                        one.unreachable(),
+                        one.uptime()))
             .toList(),
         104_216,
         seen.partitions(),

@@ -188,6 +188,7 @@ class KeysTest {
   void leaving_asks_only_where_something_would_be_lost() {
     assertThat(show(Scene.MAIN).press("q").status()).hasValue(0);
     assertThat(show(Scene.MAIN).press("^c").status()).hasValue(130);
+    assertThat(show(Scene.LEADER_CHOSEN).press("q").status()).as("journalled").hasValue(0);
     ConsoleRig chosen = show(Scene.QUIT).press("n");
     assertThat(chosen.status()).isEmpty();
     assertThat(chosen.press("q", "y").status()).hasValue(0);
@@ -344,13 +345,13 @@ class KeysTest {
 
     ConsoleRig other = ledger("enter", "i", "^u", plan, "enter");
     assertThat(other.text()).contains("Imported 1 of 1 election from " + plan);
-    assertThat(other.row("ledger-0")).contains("✔", "101 (yours)", "note: Ann said so");
+    assertThat(other.row("ledger-0")).contains("✔", "101 (plan)", "note: Ann said so");
     assertThat(other.press("q").status()).hasValue(0);
   }
 
   @Test
   void a_plan_saves_only_the_choices_that_are_in_it() {
-    ConsoleRig console = show(Scene.LEADER_CHOSEN).press("down", "o", "up", "up", "enter", "e");
+    ConsoleRig console = show(Scene.QUIT).press("n", "down", "o", "up", "up", "enter", "e");
     console.press("^u", folder.resolve("plan.json").toString(), "enter", "q");
     assertThat(console.text()).contains("Quit without saving your overrides and notes?");
   }

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /** What is on the screen at some moment of an incident. */
 enum Scene {
@@ -173,7 +174,15 @@ enum Scene {
    */
   ConsoleRig show(Path folder, boolean ascii) {
     String readOnly =
-        this == SAVED ? "A saved snapshot." : this == READ_ONLY ? "Started with --read-only." : "";
+        this == SAVED
+            ? "A saved snapshot."
+            : this == READ_ONLY || this == QUIT ? "Started with --read-only." : "";
+    // Nothing is resumed from an earlier scene.
+    Stream.of("journal.jsonl", ".journal.jsonl.end")
+        .forEach(
+            name -> {
+              var unused = folder.resolve(name).toFile().delete();
+            });
     ConsoleRig console = new ConsoleRig(folder, this != SAVED, readOnly, ascii);
     script.accept(console);
     return console;

@@ -20,6 +20,7 @@ import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.plan.Situation;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -126,7 +127,9 @@ class SentencesTest {
         .contains(
             "Broker 4 may have some of the lost records, and truncates them if another"
                 + " replica is elected.");
-    assertThat(ReplicaText.ifLeads(lossy, 1, decision.loss(), lossy.replica(4).orElseThrow()))
+    assertThat(
+            ReplicaText.ifLeads(
+                lossy, 1, decision.loss(), lossy.replica(4).orElseThrow(), Instant.EPOCH))
         .isEqualTo("may have some records");
     PlannedElection election = PlannedElection.of(lossy, 1, Set.of(), "");
     assertThat(String.join(" ", new PlanSummary(List.of(election)).sentences(List.of(decision))))

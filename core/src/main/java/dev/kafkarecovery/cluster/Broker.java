@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cluster;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 
@@ -11,6 +12,7 @@ import java.util.Optional;
  * @param rack empty where none is set
  * @param logDirs empty if unknown
  * @param unreachable set if the metadata lists it as live, but it did not answer from here
+ * @param uptime set if it was seen to go down lately
  */
 public record Broker(
     int id,
@@ -19,7 +21,27 @@ public record Broker(
     String rack,
     State state,
     Optional<List<LogDirectory>> logDirs,
-    Optional<Unreachable> unreachable) {
+    Optional<Unreachable> unreachable,
+    Optional<Uptime> uptime) {
+  /**
+   * The record of an unstable broker.
+   *
+   * @param since when it was first seen in its present state
+   * @param drops how often it was seen to go down within {@link Uptimes#WINDOW}
+   */
+  public record Uptime(Instant since, int drops) {}
+
+  public Broker(
+      int id,
+      String host,
+      int port,
+      String rack,
+      State state,
+      Optional<List<LogDirectory>> logDirs,
+      Optional<Unreachable> unreachable) {
+    this(id, host, port, rack, state, logDirs, unreachable, Optional.empty());
+  }
+
   /**
    * No answer came from the advertised address.
    *
@@ -71,7 +93,11 @@ public record Broker(
   }
 
   public Broker with(Unreachable why) {
-    return new Broker(id, host, port, rack, state, logDirs, Optional.of(why));
+    return new Broker(id, host, port, rack, state, logDirs, Optional.of(why), uptime);
+  }
+
+  Broker with(Uptime record) {
+    return new Broker(id, host, port, rack, state, logDirs, unreachable, Optional.of(record));
   }
 
   /** Whether it may be recovering its logs, and no source is set up to show it. */

@@ -78,4 +78,22 @@ public record ClusterSnapshot(
   public boolean mayHidePartitions() {
     return has(Gap.Kind.CONTROLLER) || bootstrapOnly() || has(Gap.Kind.HIDDEN_TOPICS);
   }
+
+  public ClusterSnapshot withBrokers(List<Broker> others) {
+    return new ClusterSnapshot(
+        clusterId, takenAt, others, totalPartitions, partitions, gaps, quorum, extras);
+  }
+
+  /** Whether a broker serves, and was not silent when it was asked about its logs. */
+  public boolean responds(Broker broker) {
+    return broker.serving()
+        && (gaps.stream()
+                .noneMatch(
+                    gap ->
+                        gap.kind() == Gap.Kind.BROKER_LOGS
+                            && gap.subject().equals(String.valueOf(broker.id())))
+            || partitions.stream()
+                .flatMap(one -> one.replica(broker.id()).stream())
+                .anyMatch(one -> one.online() && !one.silent()));
+  }
 }

@@ -143,4 +143,22 @@ public record PartitionState(
     changed.replaceAll(change);
     return withReplicas(changed);
   }
+
+  /**
+   * Whether a partition that was offline at both epochs had no leader in between. Gaining and
+   * losing one takes two epochs; with ZooKeeper, adding a replica takes one.
+   */
+  public static boolean sameOutage(int earlierEpoch, int laterEpoch) {
+    return laterEpoch == earlierEpoch || laterEpoch == earlierEpoch + 1;
+  }
+
+  /** Whether any of its logs is known only as it was last seen. */
+  public boolean remembers() {
+    for (Replica replica : replicas) {
+      if (replica.lastSeen().isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

@@ -9,13 +9,24 @@ import java.util.Optional;
  * @param log what its log holds, or why that is unknown
  * @param storage where its broker keeps it; empty if unknown
  * @param restriction why a reassignment may not be able to name its broker
+ * @param lastSeen an earlier reading in this outage, if the log is unknown now
  */
 public record Replica(
     int broker,
     State state,
     Observed<ReplicaLog> log,
     Optional<Storage> storage,
-    Optional<Restriction> restriction) {
+    Optional<Restriction> restriction,
+    Optional<LastSeen> lastSeen) {
+  public Replica(
+      int broker,
+      State state,
+      Observed<ReplicaLog> log,
+      Optional<Storage> storage,
+      Optional<Restriction> restriction) {
+    this(broker, state, log, storage, restriction, Optional.empty());
+  }
+
   public Replica(int broker, State state, Observed<ReplicaLog> log) {
     this(broker, state, log, Optional.empty(), Optional.empty());
   }
@@ -74,19 +85,40 @@ public record Replica(
   }
 
   public Replica withLog(State newState, Observed<ReplicaLog> newLog) {
-    return new Replica(broker, newState, newLog, storage, restriction);
+    return new Replica(
+        broker,
+        newState,
+        newLog,
+        storage,
+        restriction,
+        newLog.isKnown() ? Optional.empty() : lastSeen);
   }
 
   public Replica withStorage(Optional<Storage> newStorage) {
-    return new Replica(broker, state, log, newStorage, restriction);
+    return new Replica(broker, state, log, newStorage, restriction, lastSeen);
   }
 
   public Replica withRestriction(Optional<Restriction> newRestriction) {
-    return new Replica(broker, state, log, storage, newRestriction);
+    return new Replica(broker, state, log, storage, newRestriction, lastSeen);
   }
 
   public boolean is(Restriction wanted) {
     return restriction.orElse(state == State.NOT_REGISTERED ? Restriction.UNREGISTERED : null)
         == wanted;
+  }
+
+  public Replica withLastSeen(Optional<LastSeen> seen) {
+    return new Replica(broker, state, log, storage, restriction, seen);
+  }
+
+  /** The log as it is, or else as it was last seen. */
+  public Optional<ReplicaLog> latestLog() {
+    return lastSeen.isPresent() ? lastSeen.map(LastSeen::log) : log.asOptional();
+  }
+
+  /** Whether its broker is live in the metadata, and does not answer. */
+  public boolean silent() {
+    return log.isUnknown(Observed.Reason.NOT_RESPONDING)
+        || log.isUnknown(Observed.Reason.UNREACHABLE);
   }
 }

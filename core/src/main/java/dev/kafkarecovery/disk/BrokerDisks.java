@@ -186,6 +186,17 @@ public final class BrokerDisks {
     return disk.broker();
   }
 
+  /** The broker of each directory, by its absolute path. */
+  public Map<String, Integer> directories() {
+    return disks()
+        .collect(
+            Collectors.toMap(
+                disk -> disk.directory().toAbsolutePath().normalize().toString(),
+                BrokerDisk::broker,
+                (one, same) -> one,
+                TreeMap::new));
+  }
+
   public Set<Integer> brokers() {
     return new TreeSet<>(byBroker.keySet());
   }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.execute;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.DataLoss;
@@ -54,7 +55,7 @@ public record ElectionResult(
         leader.isEmpty()
             ? Observed.unknown(Reason.NOT_REQUESTED, "")
             : now.replica(leader.getAsInt()).orElseThrow().log();
-    if (log.isUnknown(Reason.NOT_RESPONDING) || log.isUnknown(Reason.UNREACHABLE)) {
+    if (now.replica(leader.orElse(-1)).filter(Replica::silent).isPresent()) {
       return new ElectionResult(election, ResultCode.LEADER_NOT_RESPONDING, leader, before, "");
     }
     if (leader.isEmpty() || before.isEmpty()) {

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /** The partitions of a plan as they are now: read again when the last snapshot is too old. */
@@ -26,6 +27,7 @@ final class FreshSnapshot {
   private final Cluster cluster;
   private final Clock clock;
   private final Duration readTimeout;
+  private UnaryOperator<ClusterSnapshot> recall = UnaryOperator.identity();
   private Map<TopicPartition, PartitionState> partitions = Map.of();
 
   /** Partitions as they were seen first without a leader. */
@@ -40,6 +42,10 @@ final class FreshSnapshot {
     this.clock = clock;
     this.readTimeout = readTimeout;
     freshUntil = cluster.ticker().after(Duration.ZERO);
+  }
+
+  void remembering(UnaryOperator<ClusterSnapshot> memory) {
+    recall = memory;
   }
 
   /** Takes one that was read before. */
@@ -66,7 +72,7 @@ final class FreshSnapshot {
       return;
     }
     Set<TopicPartition> next = Set.copyOf(coming.subList(0, Math.min(AHEAD, coming.size())));
-    take(cluster.snapshot(Targets.of(next), readTimeout));
+    take(recall.apply(cluster.snapshot(Targets.of(next), readTimeout)));
     covered = next;
     // A broker that is not responding takes all the time: that must not make it too old at once.
     freshUntil = cluster.ticker().after(MAX_AGE);

@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
 /**
@@ -83,6 +84,12 @@ public final class PlanExecutor {
     reordering = new Reordering(cluster, orders, settings.readTimeout(), this::settle);
     sent = new SentElections(cluster, settings, this::settle);
     snapshots = new FreshSnapshot(cluster, clock, settings.readTimeout());
+  }
+
+  /** Adds what was last seen of unreadable logs to each snapshot that this run takes. */
+  public PlanExecutor remembering(UnaryOperator<ClusterSnapshot> memory) {
+    snapshots.remembering(memory);
+    return this;
   }
 
   /**

@@ -28,7 +28,9 @@ public record RecoveryReport(
       /** An unregistered broker was removed from assignments. */
       UNREGISTERED,
       /** A fault of this tool ended the run. */
-      FAULT
+      FAULT,
+      /** The operator dismissed unfinished work. */
+      DISMISSED
     }
   }
 

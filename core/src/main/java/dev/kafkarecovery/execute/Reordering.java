@@ -33,6 +33,8 @@ final class Reordering {
     void of(PlannedElection election, ResultCode code, String detail);
   }
 
+  private static final String RETURNED = "a broker returned after its log was found unknown";
+
   private final Cluster cluster;
   private final AssignmentOrder orders;
   private final Duration readTimeout;
@@ -131,6 +133,9 @@ final class Reordering {
       Leadership shown = leaders.get(one.id());
       if (shown == null || !shown.replicas().equals(one.partition().assignment())) {
         retry.of(one.election(), ResultCode.REPLICAS_CHANGED, "");
+      } else if (!one.partition().brokers(Replica::online).containsAll(shown.online())) {
+        // Its log was not compared, and may be the newest.
+        retry.of(one.election(), ResultCode.LOSS_GREW, RETURNED);
       } else if (now instanceof Observed.Unknown<Reassignment> why) {
         // An election can complete a reassignment, and so remove the new leader.
         if (why.reason() == Reason.NOT_AUTHORIZED && !needsReorder(one)) {

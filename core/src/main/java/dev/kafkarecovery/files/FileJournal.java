@@ -28,6 +28,9 @@ public final class FileJournal implements Journal, AutoCloseable {
   private final boolean made;
   private boolean written;
 
+  /** The checksum of the line before the next. */
+  private String after;
+
   /** Tells the runs of a file apart: several can write to it at once. */
   private final String run = HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextInt());
 
@@ -40,6 +43,10 @@ public final class FileJournal implements Journal, AutoCloseable {
     this.output = output;
     this.forced = Files.isRegularFile(file);
     this.made = made;
+    if (made) {
+      JournalSeal.forgetEnd(file);
+    }
+    after = JournalSeal.end(file);
   }
 
   /**
@@ -106,11 +113,14 @@ public final class FileJournal implements Journal, AutoCloseable {
       line.put("user", System.getProperty("user.name", ""));
     }
     written = true;
+    String sealed = JournalSeal.sealed(Json.line(line), after);
     try {
       // Not a FileChannel: an interrupt, which is how a run is hurried along, would close it.
-      output.write((Json.line(line) + "\n").getBytes(StandardCharsets.UTF_8));
+      output.write((sealed + "\n").getBytes(StandardCharsets.UTF_8));
+      after = JournalSeal.sumOf(sealed);
       if (forced) {
         output.getFD().sync();
+        var unused = JournalSeal.keepEnd(file, after);
       }
     } catch (IOException failure) {
       throw new UncheckedIOException(

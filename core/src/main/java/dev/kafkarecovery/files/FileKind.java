@@ -7,7 +7,7 @@ import java.util.Locale;
 public enum FileKind {
   PLAN("a plan or partition list", 128, "split it into several files"),
   SNAPSHOT("a snapshot", 320, "save fewer partitions with --path-to-json-file"),
-  JOURNAL("a journal", 256, "split it before a run-started line"),
+  JOURNAL("a journal", 512, "split it before a run-started line"),
   MANIFEST("a salvage manifest", 256, "restore it from a copy"),
   SETTINGS("a settings file", 1, "remove what is not a setting");
 

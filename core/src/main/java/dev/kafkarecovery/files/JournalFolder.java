@@ -1,9 +1,14 @@
 package dev.kafkarecovery.files;
 
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.time.DateTimeException;
@@ -11,13 +16,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.function.BiPredicate;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -29,14 +30,15 @@ public final class JournalFolder {
   private static final DateTimeFormatter TIME =
       DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-  private static final int MOST_FILES = 20;
-  private static final long MOST_BYTES = 64L * 1024 * 1024;
-  private static final Duration OLDEST = Duration.ofDays(14);
-
   /** A name holds whole seconds, and a process starts a little before its journal. */
   private static final Duration SLACK = Duration.ofSeconds(2);
 
-  private record Named(Path file, Instant begun, long pid) {}
+  private static final Pattern REPORT = Pattern.compile("report-[0-9]{8}T[0-9]{6}Z\\.(md|json)");
+  private static final Pattern LINE =
+      Pattern.compile("(?m)^(?=.{0,200}\"at\" *: *\"[0-9]{4}-).{0,200}\"event\" *: *\"");
+  private static final int SNIFFED = 64 * 1024;
+
+  private record Named(Instant begun, long pid) {}
 
   private JournalFolder() {}
 
@@ -49,55 +51,63 @@ public final class JournalFolder {
     return "journal-%s-%d.jsonl".formatted(TIME.format(begun), pid);
   }
 
-  /**
-   * What runs of processes that live no more left unfinished, newest journal first. Looks at no
-   * more than the newest 20 journals of the last 14 days and at 64 MiB of them.
-   *
-   * @param warnings told of each of these journals that was not read in full
-   */
-  public static List<UnfinishedRun> unfinished(
-      Path folder, Instant now, Consumer<String> warnings) {
-    return unfinished(folder, now, warnings, JournalFolder::lives);
-  }
-
-  /**
-   * @param lives whether the process with this id that began a journal at this time still lives
-   */
-  static List<UnfinishedRun> unfinished(
-      Path folder, Instant now, Consumer<String> warnings, BiPredicate<Long, Instant> lives) {
-    List<UnfinishedRun> runs = new ArrayList<>();
-    long left = MOST_BYTES;
-    for (Named journal : newest(folder, now).stream().limit(MOST_FILES).toList()) {
-      try {
-        long size = Files.size(journal.file());
-        if (size == 0 || lives.test(journal.pid(), journal.begun())) {
-          continue;
-        }
-        if (size > left) {
-          warnings.accept(
-              "%s is too large to check at every start: check it with --restore-order."
-                  .formatted(journal.file()));
-          continue;
-        }
-        left -= size;
-        JournalReader.Findings findings = JournalReader.read(journal.file());
-        runs.addAll(findings.unfinished());
-        findings.warning().ifPresent(warnings);
-      } catch (IOException | FileException e) {
-        warnings.accept("An earlier journal was not checked: " + e.getMessage());
-      }
-    }
-    return runs;
-  }
-
   /** A moment as it is written in file names: {@code 20261130T040431Z}. */
   public static String stamp(Instant moment) {
     return TIME.format(moment);
   }
 
-  /** The journals of the last 14 days. */
-  static List<Path> recent(Path folder, Instant now) {
-    return newest(folder, now).stream().map(Named::file).sorted().toList();
+  /**
+   * The journals in a folder, by name.
+   *
+   * @param anyName whether files that this tool did not name count too: those with a journal's
+   *     content, and those that are called one or cannot be opened, so that they are reported
+   * @throws FileException if the folder exists and cannot be listed
+   */
+  static List<Path> journals(Path folder, boolean anyName) {
+    try (Stream<Path> files = Files.list(folder)) {
+      return files
+          .filter(file -> named(file).isPresent() || (anyName && mayBeJournal(file)))
+          .filter(
+              file -> (Files.isRegularFile(file) || !Files.exists(file)) && trusted(folder, file))
+          .sorted()
+          .toList();
+    } catch (NoSuchFileException | NotDirectoryException none) {
+      return List.of();
+    } catch (IOException e) {
+      throw FileContent.unreadable(folder, e);
+    } catch (UncheckedIOException e) {
+      throw FileContent.unreadable(folder, new IOException(e.getMessage(), e));
+    }
+  }
+
+  private static boolean mayBeJournal(Path file) {
+    String name = file.getFileName().toString().toLowerCase(Locale.ROOT);
+    if (name.startsWith(".")
+        || REPORT.matcher(file.getFileName().toString()).matches()
+        || !Files.isRegularFile(file)) {
+      return false;
+    }
+    if (name.contains("journal") || name.contains(".jsonl")) {
+      return true;
+    }
+    try (InputStream input = new FileInputStream(file.toFile())) {
+      // Without its zero bytes, UTF-16 reads the same.
+      return LINE.matcher(
+              new String(input.readNBytes(SNIFFED), StandardCharsets.ISO_8859_1).replace("\0", ""))
+          .find();
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  /** Whether one process wrote this journal, by its name. */
+  public static boolean ofOneProcess(Path file) {
+    return named(file).isPresent();
+  }
+
+  /** Whether the process that began this journal still runs, by its name. */
+  public static boolean inUse(Path file) {
+    return named(file).filter(name -> lives(name.pid(), name.begun())).isPresent();
   }
 
   /** In a folder that anybody can write to, such as /tmp, only this user's files count. */
@@ -116,19 +126,6 @@ public final class JournalFolder {
     }
   }
 
-  private static List<Named> newest(Path folder, Instant now) {
-    try (Stream<Path> files = Files.list(folder)) {
-      return files
-          .flatMap(file -> named(file).stream())
-          .filter(journal -> journal.begun().isAfter(now.minus(OLDEST)))
-          .filter(journal -> Files.isRegularFile(journal.file()) && trusted(folder, journal.file()))
-          .sorted(Comparator.comparing(Named::begun).reversed())
-          .toList();
-    } catch (IOException | UncheckedIOException none) {
-      return List.of();
-    }
-  }
-
   private static Optional<Named> named(Path file) {
     Matcher name = NAME.matcher(file.getFileName().toString());
     if (!name.matches()) {
@@ -136,7 +133,7 @@ public final class JournalFolder {
     }
     try {
       Instant begun = TIME.parse(name.group(1), Instant::from);
-      return Optional.of(new Named(file, begun, Long.parseLong(name.group(2))));
+      return Optional.of(new Named(begun, Long.parseLong(name.group(2))));
     } catch (DateTimeException notATime) {
       return Optional.empty();
     }

@@ -24,6 +24,9 @@ public final class JournalReader {
   /** The name of the events that the incident report is computed from. */
   public static final String HISTORY = "incident";
 
+  /** The name of the events that hold what was last seen and chosen. */
+  public static final String MEMORY = "memory";
+
   private static final int VERSION = 2;
   private static final Pattern PARTITION = Pattern.compile("(.+)-(\\d{1,9})");
   private static final Set<String> NO_ORDER_CHANGE =
@@ -34,7 +37,8 @@ public final class JournalReader {
           "replicas-answered",
           "cancel-sent",
           "cancel-answered",
-          HISTORY);
+          HISTORY,
+          MEMORY);
 
   /**
    * What a journal says.
@@ -61,7 +65,8 @@ public final class JournalReader {
   private int tornLine;
   private Optional<String> warning = Optional.empty();
 
-  private JournalReader(Path file) {
+  /** Begins a journal, for a caller that parses the lines and hands them to {@link #accept}. */
+  public JournalReader(Path file) {
     this.file = file;
   }
 
@@ -76,12 +81,25 @@ public final class JournalReader {
     if (!reader.hasEvents) {
       throw reader.notAJournal();
     }
-    return new Findings(
-        reader.runs.stream()
-            .filter(run -> !run.orders.isEmpty())
-            .map(run -> new UnfinishedRun(file, run.clusterId, run.orders))
-            .toList(),
-        reader.warning);
+    return new Findings(reader.unfinished(), reader.warning);
+  }
+
+  /** The runs so far that left orders changed, oldest first. */
+  public List<UnfinishedRun> unfinished() {
+    return runs.stream()
+        .filter(run -> !run.orders.isEmpty())
+        .map(run -> new UnfinishedRun(file, run.clusterId, run.orders))
+        .toList();
+  }
+
+  /**
+   * Takes the next line.
+   *
+   * @throws IllegalArgumentException if it is not understood
+   */
+  public void accept(JsonNode line) {
+    checkVersion(file, line);
+    JournalV1.convert(line).ifPresent(this::take);
   }
 
   /**
@@ -98,7 +116,7 @@ public final class JournalReader {
   }
 
   /** Throws a {@link FileException} for a line that a newer release wrote. */
-  public static void checkVersion(Path file, JsonNode line) {
+  private static void checkVersion(Path file, JsonNode line) {
     if (line.has("version") && !line.path("partitions").isArray()) {
       FileKind.JOURNAL.checkVersion(file, line.path("version").asText(), VERSION);
     }
@@ -122,8 +140,7 @@ public final class JournalReader {
         warn(tornLine, "it is truncated");
       }
       tornLine = 0;
-      checkVersion(file, line);
-      JournalV1.convert(line).ifPresent(this::take);
+      accept(line);
     } catch (IllegalArgumentException e) {
       if (!hasEvents && number > 1_000) {
         throw notAJournal();
@@ -240,13 +257,21 @@ public final class JournalReader {
     }
     Map<TopicPartition, JsonNode> partitions = new HashMap<>();
     for (Map.Entry<String, JsonNode> entry : named.properties()) {
-      Matcher name = PARTITION.matcher(entry.getKey());
-      if (!name.matches()) {
-        throw new IllegalArgumentException("'%.60s' is not a partition".formatted(entry.getKey()));
-      }
-      partitions.put(
-          new TopicPartition(name.group(1), Integer.parseInt(name.group(2))), entry.getValue());
+      partitions.put(partition(entry.getKey()), entry.getValue());
     }
     return partitions;
+  }
+
+  /**
+   * A partition by its name.
+   *
+   * @throws IllegalArgumentException if it is none
+   */
+  public static TopicPartition partition(String text) {
+    Matcher name = PARTITION.matcher(text);
+    if (!name.matches()) {
+      throw new IllegalArgumentException("'%.60s' is not a partition".formatted(text));
+    }
+    return new TopicPartition(name.group(1), Integer.parseInt(name.group(2)));
   }
 }

@@ -4,14 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 
 /**
  * Where journals are written and found.
@@ -60,43 +59,32 @@ public record JournalStore(Optional<Path> chosen, Path folder, Path fallback, Cl
         clock);
   }
 
-  /** The chosen journal and those of the last 14 days. */
-  public List<Path> recent() {
-    Set<Path> seen = new HashSet<>();
-    return Stream.concat(
-            Stream.of(folder, fallback)
-                .flatMap(one -> JournalFolder.recent(one, clock.instant()).stream()),
-            written().stream())
-        .filter(file -> seen.add(file.toAbsolutePath().normalize()))
-        .toList();
-  }
-
-  private Optional<Path> written() {
-    return chosen.filter(file -> Files.isRegularFile(file) && file.toFile().length() > 0);
-  }
-
   /**
-   * The runs on this cluster that left replica orders changed.
+   * The chosen journal and those in both folders.
    *
-   * @param warnings told of each journal that was not read in full
+   * @param unread told of each place that cannot be looked at
    */
-  public List<UnfinishedRun> unfinished(String clusterId, Consumer<String> warnings) {
-    Set<UnfinishedRun> runs = new LinkedHashSet<>();
-    Stream.of(folder, fallback)
-        .forEach(one -> runs.addAll(JournalFolder.unfinished(one, clock.instant(), warnings)));
-    try {
-      written()
-          .map(JournalReader::read)
-          .ifPresent(
-              findings -> {
-                runs.addAll(findings.unfinished());
-                findings.warning().ifPresent(warnings);
-              });
-    } catch (FileException e) {
-      warnings.accept("An earlier journal was not checked: " + e.getMessage());
+  public List<Path> all(Consumer<String> unread) {
+    List<Path> found = new ArrayList<>();
+    for (Path place : List.of(folder, fallback)) {
+      try {
+        found.addAll(JournalFolder.journals(place, /* anyName= */ place.equals(folder)));
+      } catch (FileException e) {
+        if (place.equals(folder)) {
+          unread.accept(String.valueOf(e.getMessage()));
+        }
+      }
     }
-    return runs.stream()
-        .filter(run -> run.clusterId().isEmpty() || run.clusterId().equals(clusterId))
-        .toList();
+    chosen.filter(Files::isRegularFile).ifPresent(found::add);
+    chosen
+        .filter(Files::isDirectory)
+        .ifPresent(file -> unread.accept(file + " is a directory, not a journal"));
+    Set<Path> seen = new HashSet<>();
+    return found.stream().filter(file -> seen.add(file.toAbsolutePath().normalize())).toList();
+  }
+
+  /** The chosen journal if there is no such file, as after a typing mistake. */
+  public Optional<Path> missing() {
+    return chosen.filter(file -> !Files.exists(file));
   }
 }

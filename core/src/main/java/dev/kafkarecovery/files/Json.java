@@ -34,6 +34,7 @@ import com.fasterxml.jackson.databind.type.LogicalType;
 import com.fasterxml.jackson.databind.util.RawValue;
 import com.fasterxml.jackson.datatype.jdk8.Jdk8Module;
 import com.fasterxml.jackson.datatype.jsr310.JavaTimeModule;
+import dev.kafkarecovery.cluster.LastSeen;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.plan.DataLoss;
 import java.io.IOException;
@@ -119,6 +120,7 @@ public final class Json {
                   .addDeserializer(Instant.class, new InstantReader())
                   .addDeserializer(Observed.class, new ObservedReader()))
           .addMixIn(DataLoss.class, DataLossForm.class)
+          .addMixIn(LastSeen.class, LastSeenForm.MixIn.class)
           .defaultPropertyInclusion(
               JsonInclude.Value.construct(
                   JsonInclude.Include.NON_ABSENT, JsonInclude.Include.ALWAYS))

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.files;
 
 import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.kafkarecovery.cluster.SeenLogs;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.legacy.PlanV1;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -28,7 +29,8 @@ public final class PlanFile {
       Optional<String> clusterId,
       Optional<Instant> created,
       Optional<Set<Integer>> lostBrokers,
-      @JsonProperty(required = true) List<Entry> partitions) {}
+      @JsonProperty(required = true) List<Entry> partitions,
+      Optional<List<SeenLogs>> seen) {}
 
   /**
    * @param basisLeader the leader whom {@code basis} is about; who designates another has changed
@@ -86,7 +88,8 @@ public final class PlanFile {
         document.clusterId().map(PastedText::name),
         document.created(),
         document.lostBrokers().orElse(Set.of()),
-        elections);
+        elections,
+        document.seen().orElse(List.of()));
   }
 
   /**
@@ -118,6 +121,7 @@ public final class PlanFile {
                         one.basis().map(any -> one.leader()),
                         one.basis(),
                         Optional.of(one.note()).filter(note -> !note.isEmpty())))
-            .toList());
+            .toList(),
+        Optional.of(plan.seen()).filter(seen -> !seen.isEmpty()));
   }
 }

@@ -6,36 +6,44 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.FileContent;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.FileKind;
+import dev.kafkarecovery.files.JournalFolder;
 import dev.kafkarecovery.files.JournalReader;
+import dev.kafkarecovery.files.JournalSeal;
 import dev.kafkarecovery.files.Json;
-import dev.kafkarecovery.history.IncidentEvent.Decided;
-import dev.kafkarecovery.history.IncidentEvent.Offline;
-import dev.kafkarecovery.history.IncidentEvent.Settled;
-import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.files.UnfinishedRun;
 import dev.kafkarecovery.plan.PlannedElection;
-import dev.kafkarecovery.plan.ResultCode;
+import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.time.DateTimeException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.TreeMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.stream.Stream;
 
-/**
- * Reads one cluster's events from a journal. Runs of release 0.2.0 have none, so theirs are derived
- * from their requests and results.
- */
+/** Reads one cluster's events from a journal of any release, and finds what is wrong with it. */
 final class HistoryReader {
+  /** A file with so many bad lines and no good one is not read to its end. */
+  private static final int HOPELESS = 1_000;
+
+  /** A line that another process is writing is complete within this time. */
+  private static final Duration WRITING = Duration.ofMillis(200);
+
   /**
    * What a line of a journal adds to the history.
    *
    * @param by {@code user@host}
+   * @param hash of its text, by which a copy of it is known
    * @param sent partitions whose election was sent
    * @param accepted partitions whose election the controller reported as done
    */
@@ -43,84 +51,158 @@ final class HistoryReader {
       Path journal,
       Instant at,
       String by,
+      int hash,
       List<IncidentEvent> events,
       Set<TopicPartition> sent,
-      Set<TopicPartition> accepted) {}
+      Set<TopicPartition> accepted) {
+    Line(Path journal, Instant at, String by, List<IncidentEvent> events) {
+      this(journal, at, by, 0, events, Set.of(), Set.of());
+    }
+  }
 
   private static final class Run {
     String clusterId = "";
     String by = "";
     boolean hasEvents;
-    boolean emptyReplicas;
-    final Map<TopicPartition, Integer> leaders = new HashMap<>();
+    EarlyRun early = new EarlyRun(/* emptyReplicas= */ false);
   }
 
   private final Path journal;
   private final String clusterId;
+  private final Instant skipUntil;
+  private Optional<JournalDigest.Stamp> stamp = Optional.empty();
   private final Map<String, Run> runs = new HashMap<>();
   private final List<Line> lines = new ArrayList<>();
-  private Optional<String> fault = Optional.empty();
+  private final List<Instant> times = new ArrayList<>();
+  private final Set<String> clusters = new HashSet<>();
+  private final JournalSeal seal = new JournalSeal();
+  private final JournalReader orders;
+  private final NavigableMap<Integer, String> faults = new TreeMap<>();
+  private Optional<String> failure = Optional.empty();
+  private boolean memory;
+  private boolean torn;
 
-  private long size = -1;
+  /** Whether an intact line names another cluster. */
+  private boolean foreign;
+
   private int parsed;
-
-  HistoryReader(Path journal, String clusterId) {
-    this.journal = journal;
-    this.clusterId = clusterId;
-  }
+  private int lastHash;
 
   /**
-   * Parses the lines that were appended since the last call, and gives all.
-   *
-   * @param unread told of the first thing in the journal that is left out
+   * @param skipUntil the events until then are not needed
    */
-  List<Line> read(Consumer<String> unread) {
-    long now = journal.toFile().length();
-    if (now != size) {
-      // An incomplete line may have been completed since.
-      if (now < size || fault.isPresent()) {
-        runs.clear();
-        lines.clear();
-        fault = Optional.empty();
-        parsed = 0;
-      }
-      try {
-        FileContent.of(journal, FileKind.JOURNAL)
-            .forEachLine(
-                (text, number) -> {
-                  if (number > parsed) {
-                    takeLine(text, number);
-                    parsed = number;
-                  }
-                });
-        size = now;
-      } catch (FileException e) {
-        unread.accept(String.valueOf(e.getMessage()));
-      }
+  HistoryReader(Path journal, String clusterId, Instant skipUntil) {
+    this.journal = journal;
+    this.clusterId = clusterId;
+    this.skipUntil = skipUntil;
+    orders = new JournalReader(journal);
+  }
+
+  /** Gives a reader that is up to date: this one, if the journal was only appended to. */
+  HistoryReader read() {
+    JournalDigest.Stamp now = JournalDigest.Stamp.of(journal);
+    if (stamp.equals(Optional.of(now)) && failure.isEmpty()) {
+      return this;
     }
-    fault.ifPresent(unread);
-    return lines;
+    boolean appended =
+        stamp.stream().allMatch(before -> before.size() < now.size()) && !torn && failure.isEmpty();
+    HistoryReader reader = appended && parse(now) ? this : anew();
+    if (reader.torn
+        && Math.abs(System.currentTimeMillis() - now.modifiedMs()) < WRITING.toMillis()) {
+      LockSupport.parkNanos(WRITING.toNanos());
+    }
+    return reader.torn && !reader.stamp().equals(JournalDigest.Stamp.of(journal)) ? anew() : reader;
+  }
+
+  private HistoryReader anew() {
+    HistoryReader reader = new HistoryReader(journal, clusterId, skipUntil);
+    var unused = reader.parse(JournalDigest.Stamp.of(journal));
+    return reader;
+  }
+
+  /** Parses the new lines; false if the last one that was parsed before is another now. */
+  private boolean parse(JournalDigest.Stamp now) {
+    stamp = Optional.of(now);
+    String end = JournalSeal.end(journal);
+    AtomicBoolean same = new AtomicBoolean(parsed == 0);
+    int before = parsed;
+    try {
+      FileContent.of(journal, FileKind.JOURNAL)
+          .forEachLine(
+              (text, number) -> {
+                if (number == before) {
+                  same.set(text.hashCode() == lastHash);
+                } else if (number > before && same.get()) {
+                  takeLine(text, number);
+                }
+              });
+      if (!seal.reached(end) && !faults.containsKey(parsed)) {
+        failure = Optional.of("%s: its last lines are missing".formatted(journal));
+      }
+    } catch (FileException e) {
+      // A journal that a run opened and did not need is deleted again.
+      failure =
+          Optional.of(String.valueOf(e.getMessage()))
+              .filter(any -> Files.exists(journal, LinkOption.NOFOLLOW_LINKS));
+    }
+    return same.get();
   }
 
   private void takeLine(String text, int number) {
+    parsed = number;
+    lastHash = text.hashCode();
+    torn = false;
+    Optional<String> broken = seal.verify(text);
+    broken.ifPresent(why -> faults.put(number, why));
     try {
-      List<IncidentEvent> events = new ArrayList<>();
-      Optional<JsonNode> outline =
-          Json.outline(text, "events", IncidentEvent.class, events::add)
-              .filter(this::ofRunWithEvents);
-      if (outline.isPresent()) {
-        take(outline.get(), events);
-        return;
+      Optional<LineHead> head = LineHead.of(text);
+      head.ifPresent(known -> times.add(known.at()));
+      if (head.isEmpty()
+          || broken.isPresent()
+          || !JournalSeal.isSealed(text)
+          || !skips(head.get())) {
+        parse(text, head.map(LineHead::event).orElse(""));
       }
-      Optional<JsonNode> line = Json.parse(text);
-      if (line.isEmpty()) {
-        throw new IllegalArgumentException("it is incomplete");
-      }
-      take(line.get(), new ArrayList<>());
+      foreign |=
+          broken.isEmpty()
+              && head.flatMap(LineHead::clusterId).filter(id -> !id.equals(clusterId)).isPresent();
     } catch (IllegalArgumentException | DateTimeException e) {
-      fault =
-          fault.or(() -> Optional.of("%s, line %d: %s".formatted(journal, number, e.getMessage())));
+      faults.put(number, String.valueOf(e.getMessage()));
+      if (clusters.isEmpty() && faults.size() > HOPELESS) {
+        throw new FileException("%s is not a journal of this tool".formatted(journal), e);
+      }
     }
+  }
+
+  /** Whether a line that is known to be intact need not be parsed. */
+  private boolean skips(LineHead head) {
+    head.clusterId().ifPresent(clusters::add);
+    boolean own =
+        head.clusterId().stream().allMatch(clusterId::equals) && head.at().isAfter(skipUntil);
+    if (head.event().equals(JournalReader.MEMORY)) {
+      memory |= own;
+      return true;
+    }
+    return !own && head.event().equals(JournalReader.HISTORY);
+  }
+
+  private void parse(String text, String event) {
+    List<IncidentEvent> events = new ArrayList<>();
+    Optional<JsonNode> outline =
+        event.endsWith("order-sent")
+            ? Optional.empty()
+            : Json.outline(text, "events", IncidentEvent.class, events::add)
+                .filter(this::ofRunWithEvents);
+    if (outline.isEmpty()) {
+      events.clear();
+    }
+    Optional<JsonNode> line = outline.or(() -> Json.parse(text));
+    if (line.isEmpty()) {
+      torn = true;
+      throw new IllegalArgumentException("it is incomplete");
+    }
+    orders.accept(line.get());
+    take(line.get(), events);
   }
 
   /** Of such a run's requests, only the partition names and the answers are needed. */
@@ -131,25 +213,37 @@ final class HistoryReader {
   }
 
   private void take(JsonNode line, List<IncidentEvent> events) {
-    JournalReader.checkVersion(journal, line);
+    String event = line.path("event").asText();
     Run run = runs.computeIfAbsent(line.path("run").asText(), id -> new Run());
-    run.clusterId = line.path("clusterId").asText(run.clusterId);
+    if (line.has("clusterId")) {
+      run.clusterId = line.path("clusterId").asText();
+      clusters.add(run.clusterId);
+    }
     if (line.has("user")) {
       String host = line.path("host").asText();
       run.by = line.path("user").asText() + (host.isEmpty() ? "" : "@" + host);
     }
-    if (!run.clusterId.equals(clusterId)) {
-      return;
+    if (!line.has("at")) {
+      throw new IllegalArgumentException("its time is missing");
     }
     Instant at = Instant.parse(line.path("at").asText());
+    if (!run.clusterId.equals(clusterId) || !at.isAfter(skipUntil)) {
+      return;
+    }
     Set<TopicPartition> sent = Set.of();
-    Set<TopicPartition> accepted = new HashSet<>();
-    switch (line.path("event").asText()) {
+    Set<TopicPartition> accepted = Set.of();
+    switch (event) {
       case JournalReader.HISTORY -> {
         run.hasEvents = true;
-        line.path("events").forEach(event -> events.add(Json.value(event, IncidentEvent.class)));
+        line.path("events").forEach(one -> events.add(Json.value(one, IncidentEvent.class)));
       }
-      case "run-started" -> run.emptyReplicas = line.has("emptyReplicas");
+      case JournalReader.MEMORY -> memory = true;
+      case "run-started" -> run.early = new EarlyRun(line.has("emptyReplicas"));
+      case "salvage-begun" -> run.early.salvaging(line);
+      case "elect-sent" -> {
+        sent = Set.copyOf(JournalReader.byPartition(line.path("designatedLeaders")).keySet());
+        events.addAll(run.early.decided(line, at));
+      }
       case "election-sent" -> {
         Map<TopicPartition, JsonNode> elections =
             JournalReader.byPartition(line.path("partitions"));
@@ -158,70 +252,85 @@ final class HistoryReader {
           elections
               .values()
               .forEach(
-                  node -> events.addAll(decided(Json.value(node, PlannedElection.class), run, at)));
+                  node ->
+                      events.addAll(
+                          run.early.decided(Json.value(node, PlannedElection.class), at)));
         }
       }
-      case "election-answered" ->
-          JournalReader.byPartition(line.path("partitions"))
-              .forEach(
-                  (id, answer) -> {
-                    if (Answer.errorIn(answer.asText()).equals(Answer.DONE.error())) {
-                      accepted.add(id);
-                    }
-                  });
-      case "run-ended" -> {
-        if (!run.hasEvents) {
-          events.addAll(settled(line, run, at));
-        }
-      }
-      case "elect-sent" ->
-          throw new IllegalArgumentException(
-              "the first release did not record what its elections lost");
+      case "elect-answered" -> accepted = done(line.path("answers"));
+      case "election-answered" -> accepted = done(line.path("partitions"));
+      case "run-ended" -> events.addAll(run.hasEvents ? List.of() : run.early.settled(line, at));
       default -> {
         // Other requests add nothing to the history.
       }
     }
     if (!events.isEmpty() || !sent.isEmpty() || !accepted.isEmpty()) {
-      lines.add(new Line(journal, at, run.by, events, sent, accepted));
+      lines.add(new Line(journal, at, run.by, lastHash, events, sent, accepted));
     }
   }
 
-  private static List<IncidentEvent> decided(PlannedElection election, Run run, Instant at) {
-    run.leaders.put(election.id(), election.leader());
-    return List.of(
-        new Offline(
-            election.id(), election.basis().map(PlannedElection.Basis::leaderEpoch).orElse(-1), at),
-        new Decided(
-            election.id(),
-            election.leader(),
-            OptionalInt.empty(),
-            election.note(),
-            run.emptyReplicas,
-            Impact.of(election.loss())));
+  private static Set<TopicPartition> done(JsonNode answers) {
+    Map<TopicPartition, JsonNode> all = JournalReader.byPartition(answers);
+    all.values().removeIf(answer -> !Answer.errorIn(answer.asText()).equals(Answer.DONE.error()));
+    return Set.copyOf(all.keySet());
   }
 
-  private static List<IncidentEvent> settled(JsonNode line, Run run, Instant at) {
-    List<IncidentEvent> events = new ArrayList<>();
-    run.leaders.forEach(
-        (id, leader) -> {
-          boolean served = run.emptyReplicas && !line.path("notServed").has(id.toString());
-          ResultCode code =
-              served
-                  ? ResultCode.ELECTED
-                  : ResultCode.valueOf(
-                      line.path("results")
-                          .path(id.toString())
-                          .asText(ResultCode.NO_LEADER_YET.name()));
-          events.add(
-              new Settled(
-                  id,
-                  at,
-                  code,
-                  code == ResultCode.ELECTED ? OptionalInt.of(leader) : OptionalInt.empty(),
-                  "",
-                  Optional.empty()));
-        });
-    run.leaders.clear();
-    return events;
+  Path journal() {
+    return journal;
+  }
+
+  JournalDigest.Stamp stamp() {
+    return stamp.orElseThrow();
+  }
+
+  List<Line> lines() {
+    return lines;
+  }
+
+  /** Whether it has {@link MemoryEvent}s. */
+  boolean hasMemory() {
+    return memory;
+  }
+
+  /** How many lines of any cluster it has until then. */
+  int linesUntil(Instant time) {
+    return (int) times.stream().filter(at -> !at.isAfter(time)).count();
+  }
+
+  /** Whether it tells nothing of this cluster after that time. */
+  boolean endsBy(Instant time) {
+    return unfinished().isEmpty()
+        && unread().isEmpty()
+        && (!clusters.contains(clusterId) || linesUntil(time) == times.size());
+  }
+
+  /** The runs on this cluster that left replica orders changed. */
+  List<UnfinishedRun> unfinished() {
+    return orders.unfinished().stream()
+        .filter(run -> run.clusterId().isEmpty() || run.clusterId().equals(clusterId))
+        .toList();
+  }
+
+  /**
+   * What could not be read. One process writes about one cluster, so its faults concern no other.
+   */
+  List<String> unread() {
+    if (JournalFolder.ofOneProcess(journal) && foreign && !clusters.contains(clusterId)) {
+      return List.of();
+    }
+    return Stream.concat(
+            Stream.ofNullable(faults.firstEntry())
+                .map(
+                    first ->
+                        "%s, line %d: %s%s"
+                            .formatted(
+                                journal,
+                                first.getKey(),
+                                first.getValue(),
+                                faults.size() == 1
+                                    ? ""
+                                    : " (%d lines are damaged)".formatted(faults.size()))),
+            failure.stream())
+        .toList();
   }
 }

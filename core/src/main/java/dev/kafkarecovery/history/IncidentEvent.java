@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.execute.Chunks;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.Journal;
@@ -15,18 +16,23 @@ import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.salvage.SavedContent;
 import java.io.UncheckedIOException;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** A fact about an incident. Events are appended to the journal and never changed. */
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
@@ -40,7 +46,13 @@ import java.util.Set;
   @JsonSubTypes.Type(name = "collected", value = IncidentEvent.Collected.class),
   @JsonSubTypes.Type(name = "repair", value = IncidentEvent.Repairs.class),
   @JsonSubTypes.Type(name = "order", value = IncidentEvent.Order.class),
-  @JsonSubTypes.Type(name = "noted", value = IncidentEvent.Noted.class)
+  @JsonSubTypes.Type(name = "noted", value = IncidentEvent.Noted.class),
+  @JsonSubTypes.Type(name = "broker", value = IncidentEvent.BrokerSeen.class),
+  @JsonSubTypes.Type(name = "declared", value = IncidentEvent.Declared.class),
+  @JsonSubTypes.Type(name = "disk", value = IncidentEvent.DiskSupplied.class),
+  @JsonSubTypes.Type(name = "remote", value = IncidentEvent.Remote.class),
+  @JsonSubTypes.Type(name = "untracked", value = IncidentEvent.Untracked.class),
+  @JsonSubTypes.Type(name = "dismissed", value = IncidentEvent.Dismissed.class)
 })
 public sealed interface IncidentEvent {
   /** A partition was seen without a leader. The leader epoch tells its outages apart. */
@@ -160,6 +172,37 @@ public sealed interface IncidentEvent {
   /** Something else that a run reported. */
   record Noted(Note note) implements IncidentEvent {}
 
+  /** A broker went down or came back. */
+  record BrokerSeen(Uptimes.Change change) implements IncidentEvent {}
+
+  /** The operator declared a broker lost, or took that back. */
+  record Declared(int broker, boolean lost) implements IncidentEvent {
+    public static List<Declared> lost(Collection<Integer> brokers) {
+      return brokers.stream()
+          .sorted()
+          .map(broker -> new Declared(broker, /* lost= */ true))
+          .toList();
+    }
+  }
+
+  /** A console was given a log directory of a stopped broker. */
+  record DiskSupplied(int broker, String directory) implements IncidentEvent {}
+
+  /** Offsets that an election or a disk has only in remote storage. */
+  record Remote(RemoteRange range) implements IncidentEvent {}
+
+  /**
+   * A release before 0.3.0 elected this partition. It did not journal restores.
+   *
+   * @param directory where it began to save records, if it journalled that
+   * @param offsets the most that one replica had to save
+   */
+  record Untracked(TopicPartition id, Optional<String> directory, OptionalLong offsets)
+      implements IncidentEvent {}
+
+  /** The operator no longer wants to be told of this. */
+  record Dismissed(Unfinished work, String subject) implements IncidentEvent {}
+
   /**
    * Appends events to a journal, in lines of bounded size.
    *
@@ -170,8 +213,12 @@ public sealed interface IncidentEvent {
       // Jackson writes the type names for an array, and not for a list of an erased type.
       journal.write(
           JournalReader.HISTORY,
-          Map.of(
-              "clusterId", clusterId, "events", Json.written(chunk.toArray(IncidentEvent[]::new))));
+          new TreeMap<>(
+              Map.of(
+                  "clusterId",
+                  clusterId,
+                  "events",
+                  Json.written(chunk.toArray(IncidentEvent[]::new)))));
     }
   }
 }

@@ -1,6 +1,9 @@
 package dev.kafkarecovery.history;
 
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.history.IncidentEvent.Decided;
@@ -8,19 +11,23 @@ import dev.kafkarecovery.history.IncidentEvent.Offline;
 import dev.kafkarecovery.history.IncidentEvent.Settled;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.salvage.Unrestored;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -30,8 +37,16 @@ public final class IncidentHistory {
   private static final Duration QUIET = Duration.ofHours(24);
 
   private final String clusterId;
-  private final List<String> unread;
-  private final RepairHistory repairs;
+  private final List<String> omitted = new ArrayList<>();
+  private final List<String> unreadable = new ArrayList<>();
+  private final RepairHistory repairs = new RepairHistory();
+  private final Uptimes uptimes = new Uptimes();
+  private final Declarations declarations = new Declarations();
+  private final Set<String> dismissedFaults = new TreeSet<>();
+
+  /** The last event of each earlier incident, and the time a day before the next incident. */
+  private final NavigableMap<Instant, Instant> breaks = new TreeMap<>();
+
   private final Map<TopicPartition, List<OutageTracker>> outages = new TreeMap<>();
   private final SalvageLedger salvage = new SalvageLedger();
   private final Map<TopicPartition, OrderResult> orders = new TreeMap<>();
@@ -41,22 +56,69 @@ public final class IncidentHistory {
   private Instant last = Instant.EPOCH;
   private int saves;
 
-  private IncidentHistory(String clusterId, List<String> unread, RepairHistory repairs) {
-    this.repairs = repairs;
-    repairs.newIncident();
+  private IncidentHistory(String clusterId) {
     this.clusterId = clusterId;
-    this.unread = new ArrayList<>(unread);
   }
 
-  static IncidentHistory of(List<HistoryReader.Line> lines, String clusterId, List<String> unread) {
-
-    IncidentHistory history = new IncidentHistory(clusterId, unread, new RepairHistory());
+  /**
+   * Folds lines.
+   *
+   * @param carried what the incidents before these lines have left unfinished
+   * @param recent earlier elections are no longer evidence about commits
+   * @param named the journals whose elections of the latest incident are, however old
+   */
+  static IncidentHistory of(
+      String clusterId,
+      List<IncidentEvent> carried,
+      List<HistoryReader.Line> lines,
+      Instant recent,
+      Predicate<Path> named) {
+    IncidentHistory history = new IncidentHistory(clusterId);
+    history.take(
+        new HistoryReader.Line(Path.of(""), Instant.EPOCH, "", carried), /* recent= */ false);
+    history.begin(Instant.EPOCH);
     for (HistoryReader.Line line : lines) {
-      history =
-          history.isOver(line) ? new IncidentHistory(clusterId, unread, history.repairs) : history;
-      history.take(line);
+      if (history.isOver(line)) {
+        history.begin(line.at().minus(QUIET));
+        history.repairs.forgetElections(recent);
+      }
+      history.take(line, line.at().isAfter(recent) || named.test(line.journal()));
     }
     return history;
+  }
+
+  /** Begins an incident. Unfinished work stays. */
+  private void begin(Instant since) {
+    if (!last.equals(Instant.EPOCH)) {
+      breaks.put(last, since);
+    }
+    repairs.newIncident();
+    salvage.newIncident();
+    declarations.forget(since);
+    outages.clear();
+    orders.clear();
+    notes.clear();
+    journals.clear();
+    first = Instant.MAX;
+  }
+
+  /** The latest time until this one that lies between two incidents. */
+  Optional<Instant> lastBreakBefore(Instant time) {
+    return Optional.ofNullable(breaks.floorEntry(time))
+        .map(rest -> rest.getValue().isBefore(time) ? rest.getValue() : time);
+  }
+
+  /** The events from which a later incident learns all that it needs of the ones so far. */
+  List<IncidentEvent> carried() {
+    salvage.newIncident();
+    return Stream.of(
+            IncidentEvent.Repairs.of(repairs.unfinished()),
+            salvage.earlierEvents(),
+            dismissedFaults.stream()
+                .map(fault -> new IncidentEvent.Dismissed(Unfinished.JOURNALS, fault))
+                .toList())
+        .<IncidentEvent>flatMap(List::stream)
+        .toList();
   }
 
   private boolean isOver(HistoryReader.Line next) {
@@ -70,24 +132,31 @@ public final class IncidentHistory {
 
   /** Takes in events that were just appended to a journal. */
   public void add(Path journal, Instant at, List<IncidentEvent> events) {
-    take(new HistoryReader.Line(journal, at, "", events, Set.of(), Set.of()));
+    take(new HistoryReader.Line(journal, at, "", events), /* recent= */ true);
   }
 
-  private void take(HistoryReader.Line line) {
-    journals.add(line.journal().toString());
-    first = line.at().isBefore(first) ? line.at() : first;
-    // A check that is run every day must not keep an incident open.
-    boolean onlyChecks =
-        !line.events().isEmpty()
-            && line.events().stream()
-                .allMatch(
-                    event ->
-                        event instanceof IncidentEvent.Repairs repair
-                            && repair.event() instanceof RepairEvent.Checked);
-    last = onlyChecks ? last : line.at();
+  private void take(HistoryReader.Line line, boolean recent) {
+    if (line.events().isEmpty() || !line.events().stream().allMatch(IncidentHistory::passive)) {
+      journals.add(line.journal().toString());
+      first = line.at().isBefore(first) ? line.at() : first;
+      // A check that is run every day must not keep an incident open.
+      if (line.events().isEmpty()
+          || !line.events().stream()
+              .allMatch(
+                  event ->
+                      event instanceof IncidentEvent.Repairs repair
+                          && repair.event() instanceof RepairEvent.Checked)) {
+        if (!line.at().isBefore(last.plus(QUIET)) && open().isEmpty()) {
+          declarations.end(line.at().minus(QUIET));
+        }
+        last = line.at();
+      }
+    }
     for (IncidentEvent event : line.events()) {
-      take(event, line.by());
-      if (event instanceof IncidentEvent.Repairs repair && !secondHand(repair.event())) {
+      take(event, line.at(), line.by());
+      if (event instanceof IncidentEvent.Repairs repair
+          && (recent || !(repair.event() instanceof RepairEvent.Diverged))
+          && !secondHand(repair.event())) {
         repairs.take(repair.event(), line.at(), line.by());
       } else if (event instanceof IncidentEvent.Saved saved) {
         saves++;
@@ -97,6 +166,15 @@ public final class IncidentHistory {
     }
     line.sent().forEach(id -> current(id).ifPresent(OutageTracker::sent));
     line.accepted().forEach(id -> current(id).ifPresent(OutageTracker::accepted));
+  }
+
+  /** Whether it may be recorded outside any incident. */
+  private static boolean passive(IncidentEvent event) {
+    return event instanceof IncidentEvent.BrokerSeen
+        || event instanceof IncidentEvent.Declared
+        || event instanceof IncidentEvent.DiskSupplied
+        || (event instanceof IncidentEvent.Repairs repair
+            && repair.event() instanceof RepairEvent.GroupsStored);
   }
 
   /** A console that only watched an election may know less than the run that sent it. */
@@ -111,15 +189,16 @@ public final class IncidentHistory {
                         && known.epoch() >= seen.divergence().epoch());
   }
 
-  private void take(IncidentEvent event, String by) {
+  private void take(IncidentEvent event, Instant at, String by) {
     salvage.take(event);
+    declarations.take(event, at, by);
     if (event instanceof Offline seen) {
       first = seen.since().isBefore(first) ? seen.since() : first;
       if (current(seen.id()).filter(outage -> outage.continues(seen)).isEmpty()) {
         outages.computeIfAbsent(seen.id(), any -> new ArrayList<>()).add(new OutageTracker(seen));
       }
     } else if (event instanceof Decided decided) {
-      current(decided.id()).ifPresent(outage -> outage.decide(decided, by));
+      current(decided.id()).ifPresent(outage -> outage.decide(decided, at, by));
     } else if (event instanceof Settled settled) {
       current(settled.id()).ifPresent(outage -> outage.settle(settled));
 
@@ -127,6 +206,14 @@ public final class IncidentHistory {
       orders.put(order.result().id(), order.result());
     } else if (event instanceof IncidentEvent.Noted noted) {
       notes.add(noted.note());
+    } else if (event instanceof IncidentEvent.BrokerSeen seen) {
+      var unused = uptimes.take(seen.change());
+    } else if (event instanceof IncidentEvent.Dismissed dismissed) {
+      if (dismissed.work() == Unfinished.JOURNALS) {
+        dismissedFaults.add(dismissed.subject());
+      }
+      notes.add(
+          new Note(Note.Kind.DISMISSED, "%s dismissed %s".formatted(by, dismissed.subject())));
     }
   }
 
@@ -175,7 +262,57 @@ public final class IncidentHistory {
 
   /** Names something that the report does not cover. */
   public void omits(String what) {
-    unread.add(what);
+    omitted.add(what);
+  }
+
+  void unreadable(String what) {
+    unreadable.add(what);
+  }
+
+  /** What could not be read of the journals, and was not dismissed. */
+  public List<String> unreadable() {
+    return unreadable.stream().filter(what -> !dismissedFaults.contains(what)).toList();
+  }
+
+  public Uptimes uptimes() {
+    return uptimes;
+  }
+
+  /** When the incident was first seen, if this snapshot is still about it. */
+  public Optional<Instant> continuedBy(ClusterSnapshot now) {
+    return Optional.of(first)
+        .filter(
+            begun ->
+                !begun.equals(Instant.MAX)
+                    && (now.takenAt().isBefore(last.plus(QUIET))
+                        || now.partitions().stream()
+                            .anyMatch(one -> one.offline() && knows(one.id(), one.leaderEpoch()))));
+  }
+
+  /** The declarations as of this snapshot. Those of an incident that is over have ended. */
+  public Declarations declarations(ClusterSnapshot now) {
+    if (continuedBy(now).isEmpty()) {
+      declarations.end(now.takenAt().minus(QUIET));
+    }
+    return declarations;
+  }
+
+  /** The last outage of each partition. */
+  public Map<TopicPartition, Outage> outages() {
+    Map<TopicPartition, Outage> latest = new HashMap<>();
+    outages.forEach((id, all) -> latest.put(id, all.get(all.size() - 1).outage()));
+    return latest;
+  }
+
+  /**
+   * The election that was agreed to in the outage that this partition is in, if not before this
+   * time.
+   */
+  public Optional<Decided> approved(PartitionState now, Instant since) {
+    return current(now.id())
+        .filter(outage -> outage.state().open() && outage.spans(now.leaderEpoch()))
+        .flatMap(outage -> outage.decidedSince(since))
+        .filter(decided -> !decided.empty());
   }
 
   /** Empty if no outage, salvage or repair is recorded. */
@@ -200,7 +337,7 @@ public final class IncidentHistory {
       SalvageBalance balance =
           ledger.balance(
               outages.getOrDefault(id, List.of()).stream().map(OutageTracker::outage).toList());
-      if (!balance.fates().isEmpty() || !balance.gone().isEmpty()) {
+      if (!balance.fates().isEmpty() || !balance.gone().isEmpty() || !balance.remote().isEmpty()) {
         topic.apply(id).saved().addAll(ledger.saved());
         topic.apply(id).restored().addAll(ledger.restored());
         topic.apply(id).balances().add(balance);
@@ -222,6 +359,8 @@ public final class IncidentHistory {
             repairs.results(),
             repairs.lastCheck(),
             List.copyOf(journals),
-            Stream.concat(unread.stream(), salvage.unfinished().stream()).toList()));
+            Stream.of(unreadable, omitted, salvage.unfinished()).flatMap(List::stream).toList(),
+            declarations.all(),
+            uptimes.changesAfter(first)));
   }
 }

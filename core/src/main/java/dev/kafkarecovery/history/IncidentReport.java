@@ -1,10 +1,13 @@
 package dev.kafkarecovery.history;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.files.Json;
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairHistory;
 import java.time.Instant;
 import java.util.Collection;
@@ -22,6 +25,7 @@ import java.util.TreeMap;
  * @param orders replica orders that were left changed
  * @param journals the files that it rests on
  * @param unread journals, or lines of them, that it does not cover
+ * @param brokers when they went down or came back during the incident
  */
 public record IncidentReport(
     int version,
@@ -34,7 +38,9 @@ public record IncidentReport(
     List<RepairHistory.Entry> repairs,
     Optional<RepairHistory.LastCheck> lastCheck,
     List<String> journals,
-    List<String> unread) {
+    List<String> unread,
+    @JsonIgnore List<Declarations.Lost> declaredLost,
+    @JsonIgnore List<Uptimes.Change> brokers) {
   static final int VERSION = 1;
 
   /** What the owners of a topic ask about. */
@@ -79,7 +85,37 @@ public record IncidentReport(
         repairs,
         Optional.of(check),
         journals,
-        unread);
+        unread,
+        declaredLost,
+        brokers);
+  }
+
+  /** The part about one topic; empty if the incident did not concern it. */
+  public Optional<IncidentReport> only(String name) {
+    return topics.stream()
+        .filter(topic -> topic.topic().equals(name))
+        .findFirst()
+        .map(
+            topic ->
+                new IncidentReport(
+                    version,
+                    clusterId,
+                    begunAt,
+                    ended(topic.latest()),
+                    List.of(topic),
+                    orders.stream().filter(order -> order.id().topic().equals(name)).toList(),
+                    List.of(),
+                    repairs.stream()
+                        .filter(
+                            entry ->
+                                entry.result().what() instanceof RepairChange.Reset reset
+                                    && reset.id().topic().equals(name))
+                        .toList(),
+                    Optional.empty(),
+                    journals,
+                    unread,
+                    declaredLost,
+                    List.of()));
   }
 
   /** The report as JSON. */
@@ -97,7 +133,9 @@ public record IncidentReport(
                 repairs,
                 lastCheck,
                 journals,
-                unread));
+                unread,
+                declaredLost,
+                brokers));
     for (Topic topic : topics) {
       ObjectNode node =
           Json.tree(new Topic(topic.topic, List.of(), topic.saved, topic.restored, List.of()));

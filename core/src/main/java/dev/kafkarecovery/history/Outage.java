@@ -1,8 +1,13 @@
 package dev.kafkarecovery.history;
 
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 
@@ -51,4 +56,22 @@ public record Outage(
    * @param by {@code user@host}
    */
   public record Choice(int leader, OptionalInt overrides, String note, String by) {}
+
+  /** Its last election as a result, without the logs that were seen then. */
+  public Optional<ElectionResult> asResult(TopicPartition id) {
+    int designated = choice.map(Choice::leader).orElse(leader.orElse(-1));
+    Optional<PlannedElection.Basis> basis =
+        impact.map(
+            known ->
+                new PlannedElection.Basis(
+                    "", leaderEpoch, List.of(), ReplicaLog.NO_EPOCH, 0, known.loss()));
+    return result.map(
+        code ->
+            new ElectionResult(
+                new PlannedElection(id, designated, basis, ""),
+                code,
+                leader,
+                Optional.empty(),
+                detail));
+  }
 }

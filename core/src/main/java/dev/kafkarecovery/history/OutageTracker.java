@@ -1,5 +1,6 @@
 package dev.kafkarecovery.history;
 
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.history.IncidentEvent.Decided;
 import dev.kafkarecovery.history.IncidentEvent.Offline;
 import dev.kafkarecovery.history.IncidentEvent.Settled;
@@ -19,6 +20,7 @@ final class OutageTracker {
   private State state = State.OFFLINE;
   private Optional<Decided> decided = Optional.empty();
   private String decidedBy = "";
+  private Instant decidedAt = Instant.MIN;
 
   /** The decision whose election may have taken effect. */
   private Optional<Decided> sent = Optional.empty();
@@ -46,12 +48,9 @@ final class OutageTracker {
     return state;
   }
 
-  /**
-   * Whether a partition that is offline at this epoch is in this outage. Gaining and losing a
-   * leader takes two epochs; with ZooKeeper, adding a replica takes one.
-   */
+  /** Whether a partition that is offline at this epoch is in this outage. */
   boolean spans(int epoch) {
-    return epoch == leaderEpoch || epoch == leaderEpoch + 1;
+    return PartitionState.sameOutage(leaderEpoch, epoch);
   }
 
   /** Whether a journalled election ended it with the leader that was decided on. */
@@ -71,8 +70,13 @@ final class OutageTracker {
     return true;
   }
 
-  void decide(Decided decision, String by) {
+  Optional<Decided> decidedSince(Instant time) {
+    return decided.filter(any -> !decidedAt.isBefore(time));
+  }
+
+  void decide(Decided decision, Instant at, String by) {
     if (state.open()) {
+      decidedAt = at;
       decided = Optional.of(decision);
       decidedBy = by;
       retry = false;

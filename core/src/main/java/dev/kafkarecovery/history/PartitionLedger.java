@@ -6,6 +6,7 @@ import dev.kafkarecovery.history.IncidentEvent.Saved;
 import dev.kafkarecovery.history.SalvageBalance.Gone;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.RecordSpan;
@@ -22,6 +23,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.stream.Stream;
 
 /** The salvage events of one partition, and what follows from them. */
 final class PartitionLedger {
@@ -36,6 +38,8 @@ final class PartitionLedger {
   /** Brokers whose disks were compared with the leader in full. */
   private final Set<Integer> collected = new HashSet<>();
 
+  private final Set<RemoteRange> remote = new LinkedHashSet<>();
+  private Optional<IncidentEvent.Untracked> untracked = Optional.empty();
   private int beforeElection;
 
   PartitionLedger(TopicPartition id) {
@@ -50,6 +54,39 @@ final class PartitionLedger {
   void add(IncidentEvent.Accounted event) {
     accounts.addFirst(event);
     directories.addAll(event.directories());
+  }
+
+  void add(RemoteRange range) {
+    remote.add(range);
+  }
+
+  void add(IncidentEvent.Untracked event) {
+    untracked = Optional.of(event);
+  }
+
+  /** Takes over the saved and restored records of a later incident. */
+  void addAll(PartitionLedger later) {
+    later.saved.forEach(this::add);
+    later.accounts.descendingIterator().forEachRemaining(this::add);
+    beforeElection = accounts.size() - later.accounts.size() + later.beforeElection;
+  }
+
+  /** The events that give the same fates. */
+  Stream<IncidentEvent> events() {
+    List<IncidentEvent> oldestFirst = new ArrayList<>(saved);
+    accounts.descendingIterator().forEachRemaining(oldestFirst::add);
+    return oldestFirst.stream();
+  }
+
+  /** Whether these are records that were saved here. */
+  boolean holds(FateRange range) {
+    return fates().stream()
+        .anyMatch(
+            own ->
+                own.fromOffset() < range.toOffset()
+                    && range.fromOffset() < own.toOffset()
+                    && (own.leaderEpoch() == range.leaderEpoch()
+                        || own.leaderEpoch() == FateLayers.ANY_EPOCH));
   }
 
   void add(Restored event) {
@@ -229,7 +266,9 @@ final class PartitionLedger {
         fates,
         gone,
         interrupted(),
-        last.flatMap(IncidentEvent.Accounted::stoppedBy));
+        last.flatMap(IncidentEvent.Accounted::stoppedBy),
+        List.copyOf(remote),
+        untracked());
   }
 
   /**
@@ -259,7 +298,8 @@ final class PartitionLedger {
         loss.unreadBrokers().stream().filter(broker -> !collected.contains(broker)).toList();
     OptionalLong none = OptionalLong.empty();
     if (impact.fromOffset().isEmpty()) {
-      OptionalLong offsets = unread.isEmpty() && covered.isEmpty() ? loss.lost() : none;
+      OptionalLong offsets =
+          unread.isEmpty() && covered.isEmpty() && untracked().isEmpty() ? loss.lost() : none;
       return unread.isEmpty() && loss.lost().equals(OptionalLong.of(0))
           ? List.of()
           : List.of(new Gone(none, none, offsets, unread));
@@ -309,5 +349,10 @@ final class PartitionLedger {
         .findFirst()
         .filter(IncidentEvent.Accounted::running)
         .isPresent();
+  }
+
+  /** Empty once a later salvage or restore has accounted for the records. */
+  Optional<IncidentEvent.Untracked> untracked() {
+    return untracked.filter(any -> saved.isEmpty() && accounts.isEmpty());
   }
 }

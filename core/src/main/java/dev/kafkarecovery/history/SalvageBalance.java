@@ -1,5 +1,7 @@
 package dev.kafkarecovery.history;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
 import java.util.List;
@@ -13,13 +15,17 @@ import java.util.OptionalLong;
  * @param gone lost offsets that were not saved
  * @param interrupted a restore began and did not record its end, so it may have written more
  * @param stoppedBy why the last restore did not finish
+ * @param remote what has to be copied in remote storage
+ * @param untracked set if a release that did not journal it may have saved and restored records
  */
 public record SalvageBalance(
     int partition,
     List<FateRange> fates,
     List<Gone> gone,
     boolean interrupted,
-    Optional<String> stoppedBy) {
+    Optional<String> stoppedBy,
+    @JsonIgnore List<RemoteRange> remote,
+    @JsonIgnore Optional<IncidentEvent.Untracked> untracked) {
   /**
    * Lost offsets that no salvage directory holds. What is unknown is empty.
    *
@@ -34,5 +40,18 @@ public record SalvageBalance(
 
   public long records(Fate fate) {
     return fates.stream().filter(range -> range.fate() == fate).mapToLong(FateRange::records).sum();
+  }
+
+  /** How many of these offsets were last seen in remote storage. */
+  public long remote(Gone lost) {
+    return remote.stream()
+        .filter(RemoteRange::lost)
+        .mapToLong(
+            range ->
+                Math.min(range.to(), lost.toOffset().orElse(0))
+                    - Math.max(range.from(), lost.fromOffset().orElse(0)))
+        .filter(overlap -> overlap > 0)
+        .max()
+        .orElse(0);
   }
 }

@@ -1,25 +1,39 @@
 package dev.kafkarecovery.history;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.Unrestored;
 import java.nio.file.Path;
+import java.util.Collections;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What the journals say about saved and restored records. */
 public final class SalvageLedger {
   private final Map<TopicPartition, PartitionLedger> partitions = new TreeMap<>();
+
+  /**
+   * Of earlier incidents, as far as their directories hold records that are still to be restored.
+   */
+  private final Map<TopicPartition, PartitionLedger> earlier = new TreeMap<>();
+
+  /** The directories whose records the operator does not want restored. */
+  private final Set<Path> dismissed = new HashSet<>();
+
   private final Set<Integer> collecting = new TreeSet<>();
 
   SalvageLedger() {}
@@ -27,12 +41,25 @@ public final class SalvageLedger {
   void take(IncidentEvent event) {
     if (event instanceof IncidentEvent.Saved saved) {
       open(saved.span().partition()).add(saved);
+      if (!dismissed.isEmpty()) {
+        dismissed.remove(Path.of(saved.directory()));
+      }
     } else if (event instanceof IncidentEvent.Restored restored) {
       open(restored.span().partition()).add(restored);
     } else if (event instanceof IncidentEvent.Accounted account) {
-      open(account.id()).add(account);
+      account(account);
+    } else if (event instanceof IncidentEvent.Remote remote) {
+      open(remote.range().id()).add(remote.range());
+    } else if (event instanceof IncidentEvent.Untracked old) {
+      open(old.id()).add(old);
+    } else if (event instanceof IncidentEvent.Dismissed done && done.work() == Unfinished.RECORDS) {
+      Path named = Path.of(done.subject());
+      restorable().stream()
+          .filter(one -> one.equals(named) || root(one).equals(named))
+          .forEach(dismissed::add);
     } else if (event instanceof IncidentEvent.Decided decided && !decided.impact().loss().none()) {
       of(decided.id()).elected();
+      Optional.ofNullable(earlier.get(decided.id())).ifPresent(PartitionLedger::elected);
     } else if (event instanceof IncidentEvent.Collected disk) {
       disk.complete().forEach(id -> open(id).collected(disk.broker()));
       if (disk.running()) {
@@ -41,6 +68,58 @@ public final class SalvageLedger {
         collecting.remove(disk.broker());
       }
     }
+  }
+
+  /** One restore can cover the records of this incident and of earlier ones. */
+  private void account(IncidentEvent.Accounted account) {
+    PartitionLedger old = earlier.get(account.id());
+    if (old == null || Collections.disjoint(old.directories(), account.directories())) {
+      open(account.id()).add(account);
+      return;
+    }
+    Map<Boolean, List<String>> directories =
+        account.directories().stream()
+            .collect(Collectors.partitioningBy(old.directories()::contains));
+    boolean onlyOld =
+        directories.getOrDefault(false, List.of()).isEmpty()
+            && Collections.disjoint(of(account.id()).directories(), account.directories());
+    Map<Boolean, List<FateRange>> fates =
+        account.fates().stream()
+            .collect(Collectors.partitioningBy(range -> onlyOld || old.holds(range)));
+    for (boolean isOld : onlyOld ? List.of(true) : List.of(true, false)) {
+      (isOld ? old : open(account.id()))
+          .add(
+              new IncidentEvent.Accounted(
+                  account.id(),
+                  account.topic(),
+                  directories.getOrDefault(isOld, List.of()),
+                  fates.getOrDefault(isOld, List.of()),
+                  account.running(),
+                  account.stoppedBy()));
+    }
+  }
+
+  /** Forgets all but the directories with records that are still to be restored. */
+  void newIncident() {
+    partitions.forEach(
+        (id, ledger) -> earlier.computeIfAbsent(id, PartitionLedger::new).addAll(ledger));
+    partitions.clear();
+    collecting.clear();
+    Set<Path> needed = pending().keySet();
+    earlier
+        .values()
+        .removeIf(
+            ledger -> ledger.directories().stream().map(Path::of).noneMatch(needed::contains));
+  }
+
+  /** The events that give the same unfinished work of earlier incidents. */
+  List<IncidentEvent> earlierEvents() {
+    return Stream.concat(
+            earlier.values().stream().flatMap(PartitionLedger::events),
+            directories(earlier).stream()
+                .filter(dismissed::contains)
+                .map(one -> new IncidentEvent.Dismissed(Unfinished.RECORDS, one.toString())))
+        .toList();
   }
 
   private PartitionLedger open(TopicPartition id) {
@@ -55,37 +134,69 @@ public final class SalvageLedger {
     return partitions.keySet();
   }
 
-  /** What a report cannot cover because a salvage did not record its end. */
+  /** What a report cannot cover because it was not journalled. */
   List<String> unfinished() {
-    return collecting.stream()
-        .map(
-            "the end of the salvage of broker %d, which was killed or is still running. Repeat kafka-salvage collect"
-                ::formatted)
+    return Stream.concat(
+            collecting.stream()
+                .map(
+                    "the end of the salvage of broker %d, which was killed or is still running. Repeat kafka-salvage collect"
+                        ::formatted),
+            partitions.values().stream()
+                .filter(one -> one.untracked().isPresent())
+                .limit(1)
+                .map(
+                    any ->
+                        "what a release before 0.3.0 saved and restored. kafka-salvage produce counts the records of its salvage directory"))
         .toList();
   }
 
   /** Every directory in which records of this incident were saved. */
   public List<Path> directories() {
-    return partitions.values().stream()
+    return directories(partitions);
+  }
+
+  private static List<Path> directories(Map<TopicPartition, PartitionLedger> ledgers) {
+    return ledgers.values().stream()
         .flatMap(one -> one.directories().stream())
         .distinct()
         .map(Path::of)
         .toList();
   }
 
-  /** The records of a partition that were restored to a topic since its last election. */
-  public List<FateRange> restored(TopicPartition source, String topic) {
-    return of(source).restoredSinceElection(topic);
+  /**
+   * Those, and the directories that earlier incidents left to restore, unless they are dismissed.
+   */
+  public List<Path> restorable() {
+    Set<Path> needed = earlier.isEmpty() ? Set.of() : pending().keySet();
+    return Stream.concat(
+            directories(earlier).stream().filter(needed::contains), directories().stream())
+        .distinct()
+        .filter(one -> !dismissed.contains(one))
+        .toList();
   }
 
-  /** How many records have each fate. */
+  /** The records of a partition that were restored to a topic since its last election. */
+  public List<FateRange> restored(TopicPartition source, String topic) {
+    return Stream.concat(Stream.ofNullable(earlier.get(source)), Stream.of(of(source)))
+        .flatMap(ledger -> ledger.restoredSinceElection(topic).stream())
+        .toList();
+  }
+
+  /** How many records of this incident have each fate, without those that are dismissed. */
   public Map<Fate, Long> totals() {
     Map<Fate, Long> totals = new EnumMap<>(Fate.class);
     partitions
         .values()
         .forEach(
             one ->
-                one.fates()
+                one.fates().stream()
+                    .filter(
+                        range ->
+                            dismissed.isEmpty()
+                                || one.directoryOf(range)
+                                    .map(Path::of)
+                                    .filter(dismissed::contains)
+                                    .isEmpty())
                     .forEach(range -> totals.merge(range.fate(), range.records(), Long::sum)));
     return totals;
   }
@@ -103,7 +214,7 @@ public final class SalvageLedger {
 
   /** The records still to restore. Several run folders are named by their parent. */
   List<Unrestored> unrestored() {
-    List<Path> all = directories();
+    List<Path> all = restorable();
     Map<Path, Long> siblings =
         new HashMap<>(
             all.stream()
@@ -111,26 +222,15 @@ public final class SalvageLedger {
     // A parent that also holds an earlier incident would restore too much.
     siblings.keySet().removeIf(root -> !all.containsAll(Salvage.runFolders(root)));
     Map<Path, Map<TopicPartition, Long>> pending = new LinkedHashMap<>();
-    partitions.forEach(
-        (id, ledger) -> {
-          for (FateRange range : ledger.fates()) {
-            if (range.fate() == Fate.PENDING) {
-              ledger
-                  .directoryOf(range)
-                  .map(Path::of)
-                  .map(
-                      directory ->
-                          siblings.getOrDefault(root(directory), 0L) > 1
-                              ? root(directory)
-                              : directory)
-                  .ifPresent(
-                      directory ->
-                          pending
-                              .computeIfAbsent(directory, any -> new TreeMap<>())
-                              .merge(id, range.records(), Long::sum));
-            }
-          }
-        });
+    pending()
+        .forEach(
+            (directory, records) -> {
+              Map<TopicPartition, Long> sums =
+                  pending.computeIfAbsent(
+                      siblings.getOrDefault(root(directory), 0L) > 1 ? root(directory) : directory,
+                      any -> new TreeMap<>());
+              records.forEach((id, count) -> sums.merge(id, count, Long::sum));
+            });
     return pending.entrySet().stream()
         .map(
             one ->
@@ -139,6 +239,29 @@ public final class SalvageLedger {
                     one.getValue().values().stream().mapToLong(Long::longValue).sum(),
                     one.getValue().keySet()))
         .toList();
+  }
+
+  private Map<Path, Map<TopicPartition, Long>> pending() {
+    Map<Path, Map<TopicPartition, Long>> pending = new LinkedHashMap<>();
+    for (Map<TopicPartition, PartitionLedger> ledgers : List.of(earlier, partitions)) {
+      ledgers.forEach(
+          (id, ledger) -> {
+            for (FateRange range : ledger.fates()) {
+              if (range.fate() == Fate.PENDING) {
+                ledger
+                    .directoryOf(range)
+                    .map(Path::of)
+                    .filter(directory -> !dismissed.contains(directory))
+                    .ifPresent(
+                        directory ->
+                            pending
+                                .computeIfAbsent(directory, any -> new TreeMap<>())
+                                .merge(id, range.records(), Long::sum));
+              }
+            }
+          });
+    }
+    return pending;
   }
 
   private static Path root(Path directory) {

@@ -170,11 +170,21 @@ final class MetadataReader {
   Map<TopicPartition, Leadership> leaders(Set<TopicPartition> partitions)
       throws BrokerException, InterruptedException {
     Map<TopicPartition, Leadership> leaders = new HashMap<>();
-    for (Found one : found(metadata(Optional.of(topics(partitions))), Targets.of(partitions))) {
+    MetadataResponseData metadata = metadata(Optional.of(topics(partitions)));
+    for (Found one : found(metadata, Targets.of(partitions))) {
+      MetadataResponsePartition partition = one.metadata();
       leaders.put(
           one.id(),
           new Leadership(
-              leader(one.metadata()), one.metadata().leaderEpoch(), one.metadata().replicaNodes()));
+              leader(partition),
+              partition.leaderEpoch(),
+              partition.replicaNodes(),
+              partition.replicaNodes().stream()
+                  .filter(
+                      id ->
+                          metadata.brokers().find(id) != null
+                              && !partition.offlineReplicas().contains(id))
+                  .toList()));
     }
     return leaders;
   }

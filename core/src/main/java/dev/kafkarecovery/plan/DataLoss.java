@@ -123,11 +123,44 @@ public record DataLoss(
   }
 
   /**
-   * The loss if this broker is elected.
+   * The loss if this broker is elected. Logs that were last seen can raise it, and never lower it.
    *
    * @param declaredLost brokers that will not come back with their data
    */
   public static DataLoss of(PartitionState partition, int broker, Set<Integer> declaredLost) {
+    DataLoss read = counted(partition, broker, declaredLost, /* remembered= */ false);
+    if (read.lost.isEmpty() || !partition.remembers()) {
+      return read;
+    }
+    DataLoss all = counted(partition, broker, declaredLost, /* remembered= */ true);
+    boolean worse =
+        all.lost.isPresent()
+            ? all.lost.getAsLong() >= read.lost.getAsLong()
+            : partition.replicas().stream()
+                .anyMatch(
+                    one ->
+                        one.lastSeen().isPresent()
+                            && ReplicaRanking.hasMore(one, partition.log(broker).orElseThrow()));
+    return worse ? all : read;
+  }
+
+  /** How many of the offsets that this election removes are only in logs that were last seen. */
+  public static long onlyLastSeen(PartitionState partition, int broker) {
+    return partition.remembers()
+        ? Math.max(
+            0,
+            of(partition, broker, Set.of()).removed()
+                - counted(partition, broker, Set.of(), /* remembered= */ false).removed())
+        : 0;
+  }
+
+  /** What the other replicas truncate, current or abandoned. */
+  public long removed() {
+    return lost.orElse(0) - older + abandoned;
+  }
+
+  private static DataLoss counted(
+      PartitionState partition, int broker, Set<Integer> declaredLost, boolean remembered) {
     List<Integer> unseen = unread(partition, broker, declaredLost);
     List<Integer> gone = new ArrayList<>(unseen);
     gone.retainAll(declaredLost);
@@ -142,9 +175,7 @@ public record DataLoss(
         !leader.empty() && partition.elr().asOptional().orElse(List.of()).contains(broker);
     List<ReplicaLog> logs = new ArrayList<>();
     for (Replica replica : partition.replicas()) {
-      replica
-          .log()
-          .asOptional()
+      (remembered ? replica.latestLog() : replica.log().asOptional())
           .map(log -> eligible && !log.equals(leader) ? committed(log) : log)
           .filter(log -> !log.empty())
           .ifPresent(logs::add);
@@ -190,7 +221,7 @@ public record DataLoss(
         newer + older + abandoned == 0
             ? Optional.empty()
             : partition.replicas().stream()
-                .flatMap(replica -> replica.log().asOptional().flatMap(ReplicaLog::sparse).stream())
+                .flatMap(replica -> replica.latestLog().flatMap(ReplicaLog::sparse).stream())
                 .findFirst());
   }
 
@@ -316,8 +347,13 @@ public record DataLoss(
   static boolean lacksCommitted(PartitionState partition, ReplicaLog log) {
     // A disk without a checkpoint only guesses its high watermark.
     return partition.replicas().stream()
-        .filter(other -> other.online() || (other.onDisk() && log.empty()))
-        .flatMap(other -> other.log().asOptional().stream())
+        .filter(
+            other ->
+                other
+                    .lastSeen()
+                    .map(seen -> !seen.onDisk() || log.empty())
+                    .orElse(other.online() || (other.onDisk() && log.empty())))
+        .flatMap(other -> other.latestLog().stream())
         .anyMatch(other -> lacksCommitted(log, other));
   }
 

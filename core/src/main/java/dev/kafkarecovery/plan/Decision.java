@@ -17,6 +17,8 @@ import java.util.Set;
  *     can return and no replica is up, any other
  * @param partly brokers that are down and were not in sync last: they may have a part of what is
  *     lost, and remove it once another leads
+ * @param better brokers besides {@code brokers} that are worth waiting for: they were last seen
+ *     with a newer log than the leader's, or are starting and may have one
  * @param timeLeft until they have loaded their logs; {@link Observed.Reason#NOT_REQUESTED} unless
  *     all of them are starting and nobody else can lead
  * @param keepDown brokers of its replicas that must not be started yet, because of this partition
@@ -29,6 +31,7 @@ public record Decision(
     DataLoss loss,
     List<Integer> brokers,
     List<Integer> partly,
+    List<Integer> better,
     Observed<Duration> timeLeft,
     List<Integer> keepDown) {
   /** The kinds of decisions, in the order in which they are best dealt with. */
@@ -50,6 +53,7 @@ public record Decision(
   public Decision {
     brokers = List.copyOf(brokers);
     partly = List.copyOf(partly);
+    better = List.copyOf(better);
     keepDown = List.copyOf(keepDown);
   }
 

@@ -1,6 +1,5 @@
 package dev.kafkarecovery.plan;
 
-import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -20,6 +19,9 @@ import java.util.stream.Stream;
  */
 public record Divergence(
     TopicPartition id, String topicId, int epoch, long leaderEnd, List<Branch> branches) {
+  /** The epoch of a divergence whose journal did not record it. Its topic ID is empty. */
+  public static final int NO_EPOCH = -1;
+
   /**
    * Offsets at which another log holds, or may hold, records that the leader lacks.
    *
@@ -42,10 +44,8 @@ public record Divergence(
     long end = kept.map(ReplicaLog::endOffset).orElse(0L);
     List<Branch> branches = new ArrayList<>();
     for (Replica replica : partition.replicas()) {
-      if (replica.broker() != leader
-          && kept.isPresent()
-          && replica.log() instanceof Observed.Known<ReplicaLog> known) {
-        ReplicaLog other = known.value();
+      if (replica.broker() != leader && kept.isPresent() && replica.latestLog().isPresent()) {
+        ReplicaLog other = replica.latestLog().get();
         long from = Truncation.divergence(kept.get(), other).orElse(end);
         if (from < other.endOffset()) {
           branches.add(

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.plan;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogDirectory;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -14,8 +15,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
 
 /**
  * Something to know before an election besides its loss. Warnings never change the ranking.
@@ -35,6 +38,8 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     /** The reorder removes an unregistered broker from the assignment. */
     REMOVES_UNREGISTERED,
     MAY_REMOVE_UNREGISTERED,
+    /** The new leader was seen to go down lately. */
+    LEADER_UNSTABLE,
     DISK_NEARLY_FULL,
     OTHER_DISK_OFFLINE,
     /** A reassignment in flight removes the new leader. */
@@ -57,6 +62,11 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
       List<PlannedElection> elections, ClusterSnapshot snapshot) {
     Map<TopicPartition, Integer> leaders = new HashMap<>();
     elections.forEach(election -> leaders.put(election.id(), election.leader()));
+    Set<Integer> unstable =
+        snapshot.brokers().stream()
+            .filter(one -> one.uptime().isPresent())
+            .map(Broker::id)
+            .collect(Collectors.toSet());
     Map<Integer, List<LogDirectory>> logDirs = new HashMap<>();
     snapshot
         .brokers()
@@ -73,6 +83,9 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
         Consumer<ElectionWarning> warn =
             warning -> all.computeIfAbsent(warning, any -> new ArrayList<>()).add(partition.id());
         int broker = leader.get().broker();
+        if (unstable.contains(broker)) {
+          warn.accept(new ElectionWarning(Kind.LEADER_UNSTABLE, broker));
+        }
         assignment(partition, broker, warn);
         logs(partition, broker, warn);
         disks(leader.get(), logDirs.getOrDefault(broker, List.of()), warn);

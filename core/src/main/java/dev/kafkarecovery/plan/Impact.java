@@ -55,7 +55,7 @@ public record Impact(
       return of(loss);
     }
     ReplicaLog kept = partition.log(leader).get();
-    ReplicaLog newest = ReplicaRanking.rank(partition).get(0).log().asOptional().orElse(kept);
+    ReplicaLog newest = ReplicaRanking.newestSeen(partition).orElse(kept);
     boolean truncates = loss.lost().orElse(0) > loss.older();
     boolean unread = !loss.unreadBrokers().isEmpty();
     boolean losesTail = loss.lost().isPresent() && (truncates || unread);
@@ -108,7 +108,7 @@ public record Impact(
       PartitionState partition, ReplicaLog kept, Map<String, Long> committed) {
     long furthest =
         partition.replicas().stream()
-            .flatMap(replica -> replica.log().asOptional().stream())
+            .flatMap(replica -> replica.latestLog().stream())
             .mapToLong(ReplicaLog::endOffset)
             .max()
             .orElse(0);

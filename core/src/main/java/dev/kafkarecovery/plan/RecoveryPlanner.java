@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.plan.Decision.Kind;
 import java.time.Duration;
 import java.util.List;
@@ -83,8 +84,8 @@ public record RecoveryPlanner(
         declaredLost.equals(by.declaredLost)
             && keepDown.equals(by.keepDown)
             && last.partition().equals(partition);
-    for (int broker : last.brokers()) {
-      same &= comingBack(broker) == by.comingBack(broker);
+    for (Replica replica : partition.replicas()) {
+      same &= comingBack(replica.broker()) == by.comingBack(replica.broker());
     }
     if (!same) {
       return decide(partition);
@@ -99,6 +100,7 @@ public record RecoveryPlanner(
             last.loss(),
             last.brokers(),
             last.partly(),
+            last.better(),
             time,
             last.keepDown());
   }
@@ -160,15 +162,33 @@ public record RecoveryPlanner(
         loss,
         awaited,
         loss.none() ? List.of() : partly(partition, loss),
+        best.isEmpty() || loss.none() ? List.of() : better(partition, best.get(), awaited),
         timeLeft(kind, awaited),
         keepDown.isEmpty()
             ? List.of()
             : partition.brokers(replica -> keepDown.contains(replica.broker())));
   }
 
+  private List<Integer> better(PartitionState partition, Replica leader, List<Integer> awaited) {
+    ReplicaLog elected = leader.log().asOptional().orElseThrow();
+    return partition.brokers(
+        replica -> {
+          int broker = replica.broker();
+          boolean starting = !replica.online() && comingBack(broker);
+          return (starting || replica.lastSeen().isPresent())
+              && !awaited.contains(broker)
+              && !declaredLost.contains(broker)
+              && !keepDown.contains(broker)
+              && (replica.latestLog().isEmpty()
+                  ? !replica.log().isUnknown(Reason.NO_REPLICA)
+                  : ReplicaRanking.hasMore(replica, elected));
+        });
+  }
+
   private List<Integer> partly(PartitionState partition, DataLoss loss) {
     List<Integer> inSync = partition.lastInSync();
     return partition.replicas().stream()
+        .filter(replica -> replica.lastSeen().isEmpty())
         .filter(
             replica ->
                 replica.log().isUnknown(Reason.NOT_LIVE)

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Orders the replicas of a partition by what their logs hold: the newest log first. A log is newer
@@ -44,5 +45,20 @@ public final class ReplicaRanking {
       }
     }
     return true;
+  }
+
+  /** The newest of the logs that are known or were last seen. */
+  static Optional<ReplicaLog> newestSeen(PartitionState partition) {
+    return partition.replicas().stream().flatMap(one -> one.latestLog().stream()).min(NEWEST_FIRST);
+  }
+
+  /** Whether a replica's log, as it is or was last seen, is newer than this one. */
+  public static boolean hasMore(Replica replica, ReplicaLog log) {
+    return replica
+        .latestLog()
+        .filter(
+            own ->
+                !own.empty() && (log.empty() || log.endsBefore(own.lastEpoch(), own.endOffset())))
+        .isPresent();
   }
 }

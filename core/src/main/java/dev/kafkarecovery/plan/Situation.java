@@ -31,6 +31,8 @@ public record Situation(
     IN_SYNC_UP,
     IN_SYNC_WITH_LESS,
     LAST_IN_SYNC,
+    SEEN_WITH_MORE,
+    STARTING_WITH_MORE,
     LIVE_HAVE_ALL,
     RECORDS_LOST,
     UNREADABLE,
@@ -74,6 +76,7 @@ public record Situation(
     ELECT,
     INSPECT,
     WAIT,
+    WAIT_FOR_MORE,
     START,
     REPAIR,
     KEEP_DOWN_AND_ELECT,
@@ -92,7 +95,7 @@ public record Situation(
               ? plain(decision, Cause.IN_SYNC_UP, Step.ELECT_WITHOUT_LOSS)
               : plain(decision, Cause.IN_SYNC_WITH_LESS, Step.INSPECT);
       case AWAIT_BROKER -> waiting(decision, Cause.LAST_IN_SYNC);
-      case ELECT_NEWEST -> newest(decision);
+      case ELECT_NEWEST -> orBetter(decision, newest(decision));
       case UNDECIDED -> plain(decision, undecided(decision.partition()), Step.INSPECT);
       case NO_REPLICA ->
           decision.allLost()
@@ -109,6 +112,24 @@ public record Situation(
   private static Situation naming(
       List<Integer> brokers, Decision decision, Cause cause, Step step) {
     return new Situation(decision.kind(), cause, brokers, Evidence.NOT_NEEDED, step, brokers);
+  }
+
+  /** A step that keeps a broker from doing harm comes before waiting for a better log. */
+  private static Situation orBetter(Decision decision, Situation otherwise) {
+    if (decision.better().isEmpty()
+        || !Set.of(Step.START, Step.ELECT, Step.REPAIR, Step.KEEP_DOWN_AND_ELECT)
+            .contains(otherwise.step())) {
+      return otherwise;
+    }
+    boolean seen =
+        decision.partition().replicas().stream()
+            .anyMatch(
+                one -> one.lastSeen().isPresent() && decision.better().contains(one.broker()));
+    return naming(
+        decision.better().stream().sorted().toList(),
+        decision,
+        seen ? Cause.SEEN_WITH_MORE : Cause.STARTING_WITH_MORE,
+        Step.WAIT_FOR_MORE);
   }
 
   private static Situation newest(Decision decision) {

@@ -315,7 +315,7 @@ public final class CommitAudit {
     private Optional<Rewind> byEpoch(int epoch, EpochEnd end) {
       List<Divergence> later =
           confirmed(history.elections(partition)).stream()
-              .filter(one -> one.epoch() >= epoch)
+              .filter(one -> one.epoch() >= epoch || one.epoch() == Divergence.NO_EPOCH)
               .toList();
       // If the leader lacks the epoch, its answer is only an upper bound.
       long to =

@@ -10,6 +10,7 @@ import dev.kafkarecovery.salvage.Unrestored;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
@@ -28,6 +29,7 @@ import java.util.stream.Stream;
  * @param setBack groups that lost commits, each with what is known about it
  * @param movedOn groups that committed again before they could be rewound
  * @param unknown what could not be checked, apart from the cluster's gaps
+ * @param unreadJournals what could not be read of the journals
  */
 public record Findings(
     ClusterHealth health,
@@ -42,7 +44,8 @@ public record Findings(
     long leftOut,
     Map<String, String> setBack,
     List<RepairResult> movedOn,
-    List<String> unknown) {
+    List<String> unknown,
+    List<String> unreadJournals) {
   /** In the order in which the repairs are safe. */
   public List<Finding> rows() {
     List<Finding> rows = new ArrayList<>();
@@ -86,7 +89,7 @@ public record Findings(
               health.cluster().gaps().stream()
                   .filter(any -> !noController())
                   .map(gap -> (gap.kind() + " " + gap.subject()).strip()),
-              unknown.stream());
+              Stream.concat(unknown.stream(), unreadJournals.stream()));
       case GROUPS_SET_BACK -> setBack.keySet().stream();
       case GROUPS_MOVED_ON -> movedOn.stream().map(RepairResult::subject);
     };
@@ -138,11 +141,15 @@ public record Findings(
         leftOut,
         setBack,
         movedOn,
-        unknown);
+        unknown,
+        unreadJournals);
   }
 
   /** Whether something that this repair is about could not be read, so that it may not be done. */
   public boolean hideWorkOf(RepairRequest request) {
+    if (request instanceof RepairRequest.Dismiss) {
+      return false;
+    }
     if (!health.cluster().gaps().isEmpty()) {
       return true;
     }
@@ -150,6 +157,7 @@ public record Findings(
       return false;
     }
     return !unknown.isEmpty()
+        || !unreadJournals.isEmpty()
         || (request instanceof RepairRequest.Offsets
             && health.topic(ClusterHealth.OFFSETS).stream()
                 .anyMatch(
@@ -170,6 +178,16 @@ public record Findings(
                 .map(one -> one.id().topic())
                 .collect(Collectors.toCollection(TreeSet::new))
             : Set.of());
+  }
+
+  /** What of a finding the operator can dismiss. */
+  public Optional<Unfinished> dismissible(Kind kind) {
+    return switch (kind) {
+      case NOT_RESTORED -> Optional.of(Unfinished.RECORDS);
+      case TEMPORARY_SETTINGS -> Optional.of(Unfinished.SETTINGS);
+      case UNKNOWN -> Optional.of(Unfinished.JOURNALS).filter(any -> !unreadJournals.isEmpty());
+      default -> Optional.empty();
+    };
   }
 
   /** That finding then carries all the gaps, since most of them follow from it. */

@@ -99,7 +99,7 @@ final class RepairCodec {
       case ADVANCE ->
           match(PARTITION, stored.subject()).map(id -> new RepairChange.Advance(partition(id, 1)));
       case ABANDON -> Optional.of(new RepairChange.Abandon(stored.subject()));
-      case SET, RESTORE_SETTING, KEEP, ABORT, FENCE -> Optional.empty();
+      case SET, RESTORE_SETTING, KEEP, ABORT, FENCE, DISMISS -> Optional.empty();
     };
   }
 

@@ -20,6 +20,7 @@ import java.util.Set;
   @JsonSubTypes.Type(name = "commit-seen", value = RepairEvent.CommitSeen.class),
   @JsonSubTypes.Type(name = "commit-closed", value = RepairEvent.CommitClosed.class),
   @JsonSubTypes.Type(name = "examined", value = RepairEvent.Examined.class),
+  @JsonSubTypes.Type(name = "groups-stored", value = RepairEvent.GroupsStored.class),
   @JsonSubTypes.Type(name = "accepted", value = RepairEvent.Accepted.class),
   @JsonSubTypes.Type(name = "setting", value = RepairEvent.Setting.class),
   @JsonSubTypes.Type(name = "setting-closed", value = RepairEvent.SettingClosed.class),
@@ -62,6 +63,9 @@ public sealed interface RepairEvent {
    */
   record Examined(List<TopicPartition> partitions, Set<String> groups, boolean all)
       implements RepairEvent {}
+
+  /** The groups of an elected partition of __consumer_offsets. Later ones lost nothing in it. */
+  record GroupsStored(TopicPartition coordinator, Set<String> groups) implements RepairEvent {}
 
   /** The operator accepted that a group cannot be checked. */
   record Accepted(String group) implements RepairEvent {}

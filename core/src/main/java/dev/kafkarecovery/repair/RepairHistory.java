@@ -9,6 +9,7 @@ import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.repair.RepairEvent.CommitSeen;
 import dev.kafkarecovery.repair.RepairEvent.Moving;
 import dev.kafkarecovery.repair.RepairEvent.Setting;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -24,6 +25,9 @@ import java.util.Set;
 
 /** The state that the repair events of a cluster add up to. */
 public final class RepairHistory {
+  /** For so long an election is evidence about commits, unless its journal is named. */
+  public static final Duration EVIDENCE = Duration.ofDays(14);
+
   /** A result, with when and by whom it was journalled. */
   public record Entry(Instant at, String by, RepairResult result) {}
 
@@ -54,12 +58,14 @@ public final class RepairHistory {
   private final Map<TopicPartition, Moving> moves = new HashMap<>();
   private final Map<RepairChange, Entry> results = new LinkedHashMap<>();
   private final Map<TopicPartition, RepairEvent.Swapping> swaps = new HashMap<>();
+  private final Map<TopicPartition, Set<String>> storedGroups = new HashMap<>();
   private Optional<LastCheck> lastCheck = Optional.empty();
 
   public void take(RepairEvent event, Instant at, String by) {
     if (event instanceof RepairEvent.Diverged one) {
       List<Election> known =
           elections.computeIfAbsent(one.divergence().id(), any -> new ArrayList<>(1));
+      storedGroups.remove(one.divergence().id());
       known.removeIf(old -> old.divergence().epoch() >= one.divergence().epoch());
       known.add(new Election(one.divergence(), at, new ArrayList<>()));
     } else if (event instanceof CommitSeen one) {
@@ -86,6 +92,8 @@ public final class RepairHistory {
     } else if (event instanceof RepairEvent.Examined one) {
       one.partitions()
           .forEach(id -> elections(id).forEach(election -> election.examined().add(one)));
+    } else if (event instanceof RepairEvent.GroupsStored one) {
+      storedGroups.putIfAbsent(one.coordinator(), one.groups());
     } else if (event instanceof RepairEvent.Accepted one) {
       accepted.add(one.group());
     } else if (event instanceof Setting one) {
@@ -160,6 +168,37 @@ public final class RepairHistory {
     lastCheck = Optional.empty();
   }
 
+  /** The events from which a later incident learns what is left to do, or was decided for good. */
+  public List<RepairEvent> unfinished() {
+    List<RepairEvent> events = new ArrayList<>(commits.values());
+    kept.forEach(
+        (key, commit) ->
+            events.add(new RepairEvent.CommitClosed(key.group(), key.id(), Optional.of(commit))));
+    abandoned.forEach(
+        id ->
+            events.add(
+                new RepairEvent.Reported(
+                    RepairResult.planned(new RepairChange.Abandon(id)).done())));
+    events.addAll(settings.values());
+    events.addAll(moves.values());
+    events.addAll(swaps.values());
+    return events;
+  }
+
+  /**
+   * The groups that a partition of __consumer_offsets stored when it first served after its
+   * election.
+   */
+  public Optional<Set<String>> storedGroups(TopicPartition coordinator) {
+    return Optional.ofNullable(storedGroups.get(coordinator));
+  }
+
+  /** Forgets the elections until this time. The commits that they put in doubt stay. */
+  public void forgetElections(Instant until) {
+    elections.values().forEach(all -> all.removeIf(one -> !one.at().isAfter(until)));
+    elections.values().removeIf(List::isEmpty);
+  }
+
   /** Oldest first. */
   public List<Election> elections(TopicPartition id) {
     return elections.getOrDefault(id, List.of());
@@ -171,7 +210,10 @@ public final class RepairHistory {
     return all.isEmpty()
         ? all
         : all.stream()
-            .filter(one -> one.divergence().topicId().equals(partition.topicId()))
+            .filter(
+                one ->
+                    one.divergence().topicId().isEmpty()
+                        || one.divergence().topicId().equals(partition.topicId()))
             .toList();
   }
 

@@ -65,4 +65,11 @@ public sealed interface RepairRequest {
 
   /** Records that exactly these stuck transactional IDs are no longer used. */
   record Abandon(Set<String> ids) implements RepairRequest {}
+
+  /**
+   * Records that unfinished work is to be left as it is.
+   *
+   * @param only salvage directories, topics or broker IDs of settings, or journals; empty for all
+   */
+  record Dismiss(Unfinished work, Set<String> only) implements RepairRequest {}
 }

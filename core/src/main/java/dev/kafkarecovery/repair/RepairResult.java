@@ -20,7 +20,8 @@ public record RepairResult(RepairChange what, Status status, String detail, bool
     KEEP,
     ABORT,
     FENCE,
-    ABANDON
+    ABANDON,
+    DISMISS
   }
 
   /** How it ended. */

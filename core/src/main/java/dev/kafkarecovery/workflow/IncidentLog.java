@@ -11,12 +11,15 @@ import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.files.JournalFolder;
 import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.files.TextFile;
+import dev.kafkarecovery.files.UnfinishedRun;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.IncidentEvent.Offline;
 import dev.kafkarecovery.history.IncidentEvent.Settled;
 import dev.kafkarecovery.history.IncidentHistory;
 import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.history.MemoryEvent;
 import dev.kafkarecovery.history.ParsedJournals;
+import dev.kafkarecovery.history.Recollection;
 import dev.kafkarecovery.plan.ResultCode;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -42,6 +45,7 @@ public final class IncidentLog {
   private final JournalStore journals;
   private final String clusterId;
   private final ParsedJournals parsed;
+  private final Witness witness = new Witness(this);
 
   /** When this process first saw each partition's latest outage. */
   private final Map<TopicPartition, Offline> firstSeen = new ConcurrentHashMap<>();
@@ -52,7 +56,7 @@ public final class IncidentLog {
   public IncidentLog(JournalStore journals, String clusterId) {
     this.journals = journals;
     this.clusterId = clusterId;
-    parsed = new ParsedJournals(clusterId);
+    parsed = new ParsedJournals(clusterId, journals);
   }
 
   public String clusterId() {
@@ -109,24 +113,46 @@ public final class IncidentLog {
    *
    * @throws FileException if they cannot be written
    */
-  public synchronized void record(List<? extends IncidentEvent> events) {
-    if (!events.isEmpty()) {
+  public void record(List<? extends IncidentEvent> events) {
+    record(events, List.of());
+  }
+
+  synchronized void record(List<? extends IncidentEvent> events, List<MemoryEvent> memory) {
+    if (!events.isEmpty() || !memory.isEmpty()) {
       try (FileJournal journal = journals().get()) {
         append(journal, events);
+        MemoryEvent.append(journal, clusterId, memory);
       } catch (UncheckedIOException e) {
         throw new FileException(String.valueOf(e.getMessage()), e);
       }
     }
   }
 
+  public Witness witness() {
+    return witness;
+  }
+
+  Recollection recollect() {
+    return parsed.recollect(journals());
+  }
+
+  /** The runs that left replica orders changed. */
+  public List<UnfinishedRun> unfinishedRuns() {
+    return parsed.unfinished(journals());
+  }
+
+  void keepDigest(IncidentHistory history) {
+    parsed.keepDigest(journals(), history);
+  }
+
   /** The latest incident, by the journals alone. */
   public IncidentHistory history() {
-    return parsed.history(journals().recent());
+    return parsed.history(journals());
   }
 
   /** Begins to parse the journals on another thread, so that {@link #history} returns sooner. */
   public void readAhead() {
-    var unused = new Ahead<>("read-journals", () -> parsed.parse(journals().recent()));
+    var unused = new Ahead<>("read-journals", () -> parsed.prepare(journals()));
   }
 
   /** The report by the journals alone; empty if they record no incident. */

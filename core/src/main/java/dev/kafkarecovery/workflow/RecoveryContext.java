@@ -10,7 +10,10 @@ import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.files.JournalFolder;
 import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.history.IncidentHistory;
 import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.history.MemoryEvent;
+import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.salvage.Salvager;
 import dev.kafkarecovery.time.Ticker;
 import java.nio.file.Path;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /**
  * The cluster that a process works on, with its read-only mode, journal and salvage directory.
@@ -134,6 +138,31 @@ public final class RecoveryContext {
       events.addAll(outages);
       log.record(events);
     }
+  }
+
+  /**
+   * Journals what was seen since the last call, and these decisions, unless the context is
+   * read-only.
+   *
+   * @throws FileException if they cannot be written
+   */
+  public void remember(List<? extends IncidentEvent> decisions, List<LeaderChoice> choices) {
+    Witness.News news = log.witness().takeNews();
+    if (readOnly.isEmpty()) {
+      log.record(
+          Stream.concat(news.events().stream(), decisions.stream()).toList(),
+          Stream.concat(news.memory().stream(), choices.stream().map(MemoryEvent.Chose::new))
+              .toList());
+    }
+  }
+
+  /** The history by the journals. Unless the context is read-only, later runs find it sooner. */
+  public IncidentHistory history() {
+    IncidentHistory history = log.history();
+    if (readOnly.isEmpty()) {
+      log.keepDigest(history);
+    }
+    return history;
   }
 
   /**

@@ -12,9 +12,11 @@ import dev.kafkarecovery.fake.FakeCluster.Call;
 import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.files.JournalFolder;
 import dev.kafkarecovery.files.JournalReader;
+import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.files.UnfinishedRun;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.workflow.IncidentLog;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -26,7 +28,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -99,7 +100,11 @@ final class UnfinishedRunTest {
     assertThat(cluster.state(FOO).assignment()).containsExactly(3, 2, 1);
     cluster.lead(FOO, OptionalInt.of(3));
 
-    List<UnfinishedRun> left = JournalFolder.unfinished(folder, Instant.now(), Assertions::fail);
+    List<UnfinishedRun> left =
+        new IncidentLog(
+                new JournalStore(Optional.empty(), folder, folder, Clock.systemUTC()),
+                FakeCluster.ID)
+            .unfinishedRuns();
     assertThat(left)
         .singleElement()
         .satisfies(run -> assertThat(run.clusterId()).isEqualTo(FakeCluster.ID));

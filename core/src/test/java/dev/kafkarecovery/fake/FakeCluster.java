@@ -309,7 +309,8 @@ public final class FakeCluster implements Cluster {
   }
 
   private static Leadership leadership(PartitionState state) {
-    return new Leadership(state.leader(), state.leaderEpoch(), state.assignment());
+    return new Leadership(
+        state.leader(), state.leaderEpoch(), state.assignment(), state.brokers(Replica::online));
   }
 
   @Override

@@ -24,7 +24,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Assertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -275,24 +274,5 @@ final class FilesTest {
           .isInstanceOf(UncheckedIOException.class)
           .hasMessage("the journal /dev/full cannot be written: No space left on device");
     }
-  }
-
-  @Test
-  void only_journals_of_processes_that_live_no_more_are_looked_at() throws Exception {
-    Instant now = Instant.parse("2026-11-29T12:00:00Z");
-    String left =
-        "{\"event\":\"run-started\",\"clusterId\":\"c\"}\n{\"event\":\"order-sent\",\"partitions\":{\"a-b-3\":{\"before\":[1,2],\"set\":[2,1]}}}\n";
-    Files.writeString(folder.resolve(JournalFolder.name(now.minusSeconds(60), 1)), left);
-    Files.writeString(folder.resolve(JournalFolder.name(now.minusSeconds(50), 2)), left);
-    Files.writeString(folder.resolve(JournalFolder.name(now.minusSeconds(99 * 86_400), 3)), left);
-    Files.writeString(folder.resolve("journal-of-a-person.jsonl"), left);
-    assertThat(JournalFolder.unfinished(folder, now, Assertions::fail, (pid, begun) -> pid == 1))
-        .singleElement()
-        .satisfies(
-            run -> {
-              assertThat(run.journal()).hasFileName("journal-20261129T115910Z-2.jsonl");
-              assertThat(run.orders()).containsOnlyKeys(new TopicPartition("a-b", 3));
-            });
-    assertThat(JournalFolder.unfinished(folder.resolve("none"), now, Assertions::fail)).isEmpty();
   }
 }

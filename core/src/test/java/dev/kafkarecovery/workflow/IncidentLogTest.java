@@ -79,7 +79,7 @@ final class IncidentLogTest {
 
   /** Leaves some lines of the only journal, under the name of a process that has ended. */
   private void keep(UnaryOperator<Stream<String>> lines) throws IOException {
-    Path journal = store().recent().get(0);
+    Path journal = store().all(Assertions::fail).get(0);
     Files.write(
         journal.resolveSibling(JournalFolder.name(now, 999_999_999)),
         lines.apply(Files.readAllLines(journal).stream()).toList());
@@ -103,7 +103,7 @@ final class IncidentLogTest {
     elect("a", Optional.empty());
     keep(lines -> lines.takeWhile(line -> !line.contains("election-answered")));
 
-    assertThat(store().unfinished(FakeCluster.ID, Assertions::fail)).hasSize(1);
+    assertThat(context(Optional.empty()).log().unfinishedRuns()).hasSize(1);
     assertThat(context(Optional.of("read-only")).report().orElseThrow().latest())
         .extracting(Outage::state)
         .containsExactly(Outage.State.UNVERIFIED);
@@ -118,7 +118,7 @@ final class IncidentLogTest {
             Stream.concat(lines.filter(line -> !line.contains("\"incident\"")), Stream.of("junk")));
 
     assertElectedWithLossOf30();
-    assertThat(report().unread()).hasSize(1);
+    assertThat(context(Optional.empty()).history().unreadable()).hasSize(1);
   }
 
   private void assertElectedWithLossOf30() {
@@ -146,7 +146,7 @@ final class IncidentLogTest {
   @Test
   void a_journal_that_is_read_while_it_is_written_gives_the_same_report() throws Exception {
     elect("a", Optional.empty());
-    Path journal = store().recent().get(0);
+    Path journal = store().all(Assertions::fail).get(0);
     String whole = Files.readString(journal);
     IncidentLog reader = context(Optional.empty()).log();
     int end = 0;
@@ -158,5 +158,30 @@ final class IncidentLogTest {
       }
     }
     assertThat(reader.report().orElseThrow().recoveredAt()).isPresent();
+  }
+
+  @Test
+  void changed_orders_are_found_by_content_at_any_age_unless_their_process_still_runs()
+      throws Exception {
+    String left =
+        """
+      {"at":"2025-11-30T04:00:00Z","event":"run-started","clusterId":"fake-cluster","run":"1"}
+      {"at":"2025-11-30T04:00:01Z","event":"order-sent","partitions":{"a-3":{"before":[1,2],"set":[2,1]}},"run":"1"}
+      """;
+    Path state = Files.createDirectories(folder.resolve("state"));
+    String old = JournalFolder.name(now.minus(Duration.ofDays(365)), 999_999_999);
+    for (String name :
+        List.of(
+            old,
+            "from-a-colleague.txt",
+            JournalFolder.name(Instant.now(), ProcessHandle.current().pid()))) {
+      Files.writeString(state.resolve(name), left);
+    }
+    Files.writeString(state.resolve("notes.txt"), "call the storage team");
+    IncidentLog log = context(Optional.empty()).log();
+    assertThat(log.unfinishedRuns())
+        .extracting(run -> run.journal().getFileName().toString())
+        .containsExactlyInAnyOrder(old, "from-a-colleague.txt");
+    assertThat(log.history().unreadable()).isEmpty();
   }
 }

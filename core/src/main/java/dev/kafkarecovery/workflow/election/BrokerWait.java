@@ -107,8 +107,9 @@ public record BrokerWait(
       throws InterruptedException {
     try {
       return context
-          .cluster()
-          .snapshot(Targets.of(waiting), context.settings().readTimeout())
+          .log()
+          .witness()
+          .recall(context.cluster().snapshot(Targets.of(waiting), context.settings().readTimeout()))
           .partitions();
     } catch (ClusterException e) {
       // Brokers come and go here: the next check may be answered.

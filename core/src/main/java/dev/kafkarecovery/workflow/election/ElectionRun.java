@@ -1,6 +1,7 @@
 package dev.kafkarecovery.workflow.election;
 
 import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionListener;
@@ -11,6 +12,8 @@ import dev.kafkarecovery.execute.RecordSaver;
 import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.salvage.BestEffortSaver;
 import dev.kafkarecovery.salvage.LogSource;
@@ -22,6 +25,7 @@ import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.SalvageTarget;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,6 +49,12 @@ final class ElectionRun implements AutoCloseable {
 
   /** The partitions whose groups and transactions were asked for. */
   private Set<TopicPartition> asked = Set.of();
+
+  /** The partitions as the review showed them. */
+  private Map<TopicPartition, Decision> reviewed = Map.of();
+
+  /** Those whose records this run has saved. */
+  private final Set<TopicPartition> complete = new HashSet<>();
 
   private boolean saved;
   private boolean stopped;
@@ -91,7 +101,10 @@ final class ElectionRun implements AutoCloseable {
         context
             .log()
             .sightings(proposal.snapshot().only(one -> ids.contains(one.id())).partitions()));
+    change.add(IncidentEvent.Declared.lost(proposal.plan().declaredLost()));
     change.add(proposal.decided());
+    change.add(proposal.remote().stream().map(IncidentEvent.Remote::new).toList());
+    reviewed = proposal.decisions();
     change.add(IncidentEvent.Repairs.of(proposal.evidence()));
   }
 
@@ -113,8 +126,31 @@ final class ElectionRun implements AutoCloseable {
                     new IncidentEvent.Saved(
                         content, where.directory().toAbsolutePath().toString()));
               }
-              return outcome;
+              return where.bestEffort() ? outcome : withVanished(outcome, removals);
             });
+  }
+
+  /**
+   * Records that the review promised to save must not be truncated because their broker went down.
+   */
+  private RecordSaver.Saved withVanished(
+      RecordSaver.Saved outcome, List<RecordSaver.Removal> removals) {
+    Map<TopicPartition, String> failed = new TreeMap<>(outcome.failed());
+    for (RecordSaver.Removal removal : removals) {
+      PartitionState now = removal.partition();
+      int leader = removal.election().leader();
+      Decision before = reviewed.get(now.id());
+      if (before != null
+          && !complete.contains(now.id())
+          && DataLoss.onlyLastSeen(now, leader)
+              > DataLoss.onlyLastSeen(before.partition(), leader)) {
+        failed.putIfAbsent(
+            now.id(), "a broker that had them can no longer be read; review it again");
+      } else if (!failed.containsKey(now.id())) {
+        complete.add(now.id());
+      }
+    }
+    return new RecordSaver.Saved(failed, outcome.notes(), outcome.wrote());
   }
 
   /** A listener that records each result, and passes everything on. */

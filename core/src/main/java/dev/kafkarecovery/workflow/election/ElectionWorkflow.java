@@ -8,6 +8,8 @@ import dev.kafkarecovery.execute.ExecutionListener;
 import dev.kafkarecovery.execute.PlanExecutor;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.LeaderChoice;
+import dev.kafkarecovery.plan.LeaderChoices;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.workflow.RecoveryContext;
@@ -20,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -128,8 +131,24 @@ public final class ElectionWorkflow extends LeaderWorkflow {
             byId,
             Map.of(),
             Optional.empty(),
-            context.salvageDirectory()),
+            context.salvageDirectory(),
+            Map.of()),
         wait);
+  }
+
+  /**
+   * The same with the leaders that differ from a plan or an earlier review. This one becomes the
+   * last review.
+   */
+  public ElectionWorkflow reviewed(LeaderChoices choices) {
+    Proposal proposal = proposal();
+    Map<TopicPartition, LeaderChoice.Named> replaced = new TreeMap<>();
+    for (PlannedElection election : proposal.plan().elections()) {
+      choices
+          .review(proposal.state(election), election.leader())
+          .ifPresent(earlier -> replaced.put(election.id(), earlier));
+    }
+    return new ElectionWorkflow(context, proposal.replacing(replaced), wait);
   }
 
   @Override
@@ -156,6 +175,7 @@ public final class ElectionWorkflow extends LeaderWorkflow {
                         part,
                         listener,
                         stop)
+                    .remembering(context.log().witness()::recall)
                     .run(Optional.of(seen)));
           }
           run.checkpoint();

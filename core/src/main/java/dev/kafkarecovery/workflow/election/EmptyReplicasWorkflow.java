@@ -102,7 +102,8 @@ public final class EmptyReplicasWorkflow extends LeaderWorkflow {
             byId,
             replicas,
             Optional.empty(),
-            context.salvageDirectory()));
+            context.salvageDirectory(),
+            Map.of()));
   }
 
   @Override

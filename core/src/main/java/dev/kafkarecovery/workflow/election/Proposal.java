@@ -9,11 +9,14 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.plan.ReplicaRanking;
 import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.repair.CommitAudit;
@@ -38,6 +41,7 @@ import java.util.Set;
  * @param newReplicas the empty replicas to create; none for an election among existing ones
  * @param clients empty until the brokers were asked about groups and transactions
  * @param salvageDirectory where truncated records are saved first
+ * @param replaced the leaders that a plan or an earlier review named, where these are others
  */
 public record Proposal(
     ClusterSnapshot snapshot,
@@ -47,7 +51,8 @@ public record Proposal(
     Map<TopicPartition, Decision> decisions,
     Map<TopicPartition, List<Integer>> newReplicas,
     Optional<Dependents> clients,
-    Optional<Path> salvageDirectory) {
+    Optional<Path> salvageDirectory,
+    Map<TopicPartition, LeaderChoice.Named> replaced) {
   /** How many elections may lose records; an unknown loss counts. */
   public int lossy() {
     return (int) plan.elections().stream().filter(one -> !one.losesNothing()).count();
@@ -93,6 +98,20 @@ public record Proposal(
                 Truncation.offloaded(
                     state(one), one.leader(), ReplicaRanking.rank(state(one)).get(0).broker()))
         .sum();
+  }
+
+  /** How many of the offsets to be removed are only in logs that cannot be read any more. */
+  public long onlyLastSeen() {
+    return plan.elections().stream()
+        .mapToLong(one -> DataLoss.onlyLastSeen(state(one), one.leader()))
+        .sum();
+  }
+
+  /** What to copy in remote storage first. */
+  public List<RemoteRange> remote() {
+    return plan.elections().stream()
+        .flatMap(one -> RemoteRange.of(state(one), one.leader()).stream())
+        .toList();
   }
 
   /** The recommended leader, if this election designates another. */
@@ -164,6 +183,20 @@ public record Proposal(
         decisions,
         newReplicas,
         Optional.of(known),
-        salvageDirectory);
+        salvageDirectory,
+        replaced);
+  }
+
+  Proposal replacing(Map<TopicPartition, LeaderChoice.Named> earlier) {
+    return new Proposal(
+        snapshot,
+        plan,
+        unsent,
+        overLimit,
+        decisions,
+        newReplicas,
+        clients,
+        salvageDirectory,
+        earlier);
   }
 }

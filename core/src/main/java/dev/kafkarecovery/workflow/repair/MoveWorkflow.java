@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.files.TextFile;
+import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.MovePlanner;
 import dev.kafkarecovery.repair.RepairRequest;
@@ -167,6 +168,7 @@ public final class MoveWorkflow implements Repair {
         context,
         this,
         run -> {
+          run.record(IncidentEvent.Declared.lost(request.lost()));
           if (request.throttle().isEmpty()
               || TemporarySettings.set(
                   run, Throttle.settings(plan.moves(), request.throttle().getAsLong()), Map.of())) {

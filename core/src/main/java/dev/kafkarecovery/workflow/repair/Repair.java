@@ -15,6 +15,7 @@ import java.util.stream.Collectors;
 /** A proposed repair. Only a move tells its progress. */
 public sealed interface Repair extends Operation<MoveProgress, Repaired>
     permits AbandonWorkflow,
+        DismissWorkflow,
         MinIsrWorkflow,
         MoveWorkflow,
         OffsetsWorkflow,
@@ -54,6 +55,9 @@ public sealed interface Repair extends Operation<MoveProgress, Repaired>
     }
     if (request instanceof RepairRequest.Transactions transactions) {
       return new TransactionsWorkflow(context, found, found.transactions(), transactions.fence());
+    }
+    if (request instanceof RepairRequest.Dismiss dismiss) {
+      return new DismissWorkflow(context, found, dismiss);
     }
     return new AbandonWorkflow(
         context,

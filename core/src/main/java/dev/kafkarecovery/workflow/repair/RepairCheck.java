@@ -96,7 +96,7 @@ public final class RepairCheck {
           "another cluster now answers at this address: " + health.cluster().clusterId());
     }
     // After the cluster, so that the journal has every election that the cluster shows.
-    IncidentHistory incident = context.log().history();
+    IncidentHistory incident = context.history();
     RepairHistory past = incident.repairs();
     List<String> unknown = new ArrayList<>(health.unknown());
     unknown(
@@ -155,12 +155,20 @@ public final class RepairCheck {
 
     List<RepairResult> movedOn =
         Stream.concat(
-                past.results().stream().map(RepairHistory.Entry::result),
+                past.results().stream()
+                    .filter(
+                        entry ->
+                            entry
+                                .at()
+                                .plus(RepairHistory.EVIDENCE)
+                                .isAfter(health.cluster().takenAt()))
+                    .map(RepairHistory.Entry::result),
                 commits.evidence().stream()
                     .filter(RepairEvent.Reported.class::isInstance)
                     .map(event -> ((RepairEvent.Reported) event).result()))
             .filter(RepairResult::movedOn)
             .toList();
+    record(storedGroups(health, groups, past), unknown);
     Findings found =
         new Findings(
             health,
@@ -180,7 +188,8 @@ public final class RepairCheck {
                 .sum(),
             setBack(health, groups, incident),
             movedOn,
-            unknown);
+            unknown,
+            incident.unreadable());
     List<Finding> rows =
         found.rows().stream()
             .map(
@@ -272,6 +281,34 @@ public final class RepairCheck {
     return blocking;
   }
 
+  /** Only the first complete listing after an election tells which groups are older than it. */
+  private static List<RepairEvent> storedGroups(
+      ClusterHealth health, ConsumerGroups groups, RepairHistory past) {
+    Map<TopicPartition, Set<String>> stored = new TreeMap<>();
+    health.topic(ClusterHealth.OFFSETS).stream()
+        .filter(
+            one ->
+                groups.complete()
+                    && one.served()
+                    && past.diverged(one)
+                    && past.storedGroups(one.id()).isEmpty()
+                    && !one.mayHideRecords())
+        .forEach(one -> stored.put(one.id(), new TreeSet<>()));
+    if (!stored.isEmpty()) {
+      groups
+          .groups()
+          .forEach(
+              group ->
+                  health
+                      .coordinator(ClusterHealth.OFFSETS, group.name())
+                      .map(one -> stored.get(one.id()))
+                      .ifPresent(names -> names.add(group.name())));
+    }
+    return stored.entrySet().stream()
+        .<RepairEvent>map(one -> new RepairEvent.GroupsStored(one.getKey(), one.getValue()))
+        .toList();
+  }
+
   private Map<String, String> setBack(
       ClusterHealth health, ConsumerGroups groups, IncidentHistory incident) {
     List<PartitionHealth> coordinators = health.topic(ClusterHealth.OFFSETS);
@@ -282,6 +319,10 @@ public final class RepairCheck {
       health
           .coordinator(ClusterHealth.OFFSETS, group.name())
           .filter(incident.repairs()::diverged)
+          .filter(
+              one ->
+                  incident.repairs().storedGroups(one.id()).stream()
+                      .allMatch(names -> names.contains(group.name())))
           .ifPresent(
               one ->
                   setBack.put(

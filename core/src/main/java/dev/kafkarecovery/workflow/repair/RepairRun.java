@@ -116,6 +116,11 @@ final class RepairRun {
     write(ended, events);
   }
 
+  /** Journals events that are no part of the repairs' own history. */
+  void record(List<? extends IncidentEvent> events) {
+    change.record(events);
+  }
+
   private void write(List<RepairResult> reported, List<? extends RepairEvent> events) {
     change.record(
         IncidentEvent.Repairs.of(

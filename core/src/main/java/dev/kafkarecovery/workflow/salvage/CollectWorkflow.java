@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.RecordSaver;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.LogSource;
 import dev.kafkarecovery.salvage.Salvager;
 import dev.kafkarecovery.workflow.Consent;
@@ -118,6 +119,11 @@ public final class CollectWorkflow
       journal(
           proposal.brokers().stream()
               .map(broker -> new IncidentEvent.Collected(broker, /* running= */ true, List.of()))
+              .toList());
+      journal(
+          proposal.removals().stream()
+              .flatMap(one -> RemoteRange.lost(one.partition(), one.election().leader()).stream())
+              .map(IncidentEvent.Remote::new)
               .toList());
       bytesSaved = salvager::bytesWritten;
       salvager.reportTo(

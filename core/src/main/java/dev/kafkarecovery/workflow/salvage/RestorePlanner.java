@@ -189,7 +189,7 @@ public record RestorePlanner(RecoveryContext context) {
    */
   public Optional<Salvage> incidentSalvage(Consumer<String> unreadable) {
     List<Salvage> parts = new ArrayList<>();
-    for (Path directory : context.log().history().salvage().directories()) {
+    for (Path directory : context.log().history().salvage().restorable()) {
       try {
         Optional.of(Salvage.read(directory)).filter(this::ofThisCluster).ifPresent(parts::add);
       } catch (SalvageException e) {

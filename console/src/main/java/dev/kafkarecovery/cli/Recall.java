@@ -1,0 +1,68 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.history.IncidentHistory;
+import dev.kafkarecovery.plan.LeaderChoice;
+import dev.kafkarecovery.plan.LeaderChoices;
+import dev.kafkarecovery.text.MemoryText;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** A snapshot with what earlier runs saw and decided, for the commands that choose leaders. */
+final class Recall {
+  private final RecoveryContext context;
+  private final ClusterSnapshot snapshot;
+  private final LeaderChoices choices;
+  private final IncidentHistory history;
+
+  Recall(RecoveryContext context, ClusterSnapshot seen, Targets targets) {
+    this.context = context;
+    history = context.history();
+    snapshot = context.log().witness().recall(seen, targets);
+    choices = context.log().witness().choices(snapshot, history);
+  }
+
+  RecoveryContext context() {
+    return context;
+  }
+
+  ClusterSnapshot snapshot() {
+    return snapshot;
+  }
+
+  LeaderChoices choices() {
+    return choices;
+  }
+
+  List<String> notices() {
+    return Journals.notices(context.log(), history);
+  }
+
+  /** See {@link Journals#declaredEarlier}. */
+  Optional<String> declaredEarlier(Set<Integer> given) {
+    return Journals.declaredEarlier(history, snapshot, given);
+  }
+
+  /** Journals what was seen; gives why it could not. */
+  Optional<String> recordLogs() {
+    return record(List.of());
+  }
+
+  /** The same with the leaders that were shown, which the next review is compared with. */
+  Optional<String> recordReview() {
+    return record(choices.takeUnrecorded());
+  }
+
+  private Optional<String> record(List<LeaderChoice> shown) {
+    try {
+      context.remember(List.of(), shown);
+      return Optional.empty();
+    } catch (FileException e) {
+      return Optional.of(MemoryText.notRecorded(e));
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.files.PlanFile;
+import dev.kafkarecovery.files.SnapshotFile;
+import dev.kafkarecovery.files.TextFile;
+import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.text.PlanFileText;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The files that kafka-unclean-recovery.sh was asked to write.
+ *
+ * @param plan {@code -} for standard output
+ */
+record RecoveryFiles(
+    @Nullable Path plan, @Nullable Path snapshot, boolean overwrite, boolean dryRun) {
+  boolean planToStandardOutput() {
+    return plan != null && plan.toString().equals("-");
+  }
+
+  /** Refuses files that cannot be written, before anything is connected to. */
+  void check() {
+    checkWritable(planToStandardOutput() ? null : plan, "--manual-recovery-output-file");
+    checkWritable(snapshot, "--save-snapshot");
+  }
+
+  private void checkWritable(@Nullable Path file, String option) {
+    if (file != null) {
+      try {
+        TextFile.checkWritable(file, overwrite);
+      } catch (FileException e) {
+        String hint = !overwrite && Files.isRegularFile(file) ? " (--overwrite replaces it)" : "";
+        throw new UsageException("%s: %s%s".formatted(option, e.getMessage(), hint), e);
+      }
+    }
+  }
+
+  void saveSnapshot(ClusterSnapshot seen, Output output) {
+    if (snapshot != null && !dryRun) {
+      SnapshotFile.write(snapshot, seen, overwrite);
+      output.line("snapshot: " + snapshot);
+    }
+  }
+
+  /**
+   * @param connection the options that the next command needs
+   */
+  void writePlan(
+      RecoveryPlan made,
+      String connection,
+      Environment environment,
+      Output output,
+      JsonReport report) {
+    int size = made.elections().size();
+    if (dryRun || plan == null) {
+      output.line(PlanFileText.dryRun(size));
+    } else if (planToStandardOutput()) {
+      environment.out().print(PlanFile.text(made));
+    } else {
+      PlanFile.write(plan, made, overwrite);
+      report.planFile(plan.toString());
+      output.line(PlanFileText.written(size, plan));
+      output.line(PlanFileText.nextStep(connection, plan));
+    }
+  }
+}

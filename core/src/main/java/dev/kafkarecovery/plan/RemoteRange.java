@@ -1,0 +1,49 @@
+package dev.kafkarecovery.plan;
+
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Offsets of a partition that are only in remote storage, and that an election puts at risk. Kafka
+ * deletes a remote segment that reaches beyond the new leader's history.
+ *
+ * @param to exclusive
+ * @param lost whether the new leader lacks them; else it has them, but only in remote storage
+ */
+public record RemoteRange(TopicPartition id, long from, long to, boolean lost) {
+  /** The ranges to copy before this broker is elected. */
+  public static List<RemoteRange> of(PartitionState partition, int leader) {
+    List<RemoteRange> ranges = new ArrayList<>();
+    Impact.offloadedAtRisk(partition, leader)
+        .ifPresent(
+            offsets -> {
+              long start = partition.log(leader).orElseThrow().startOffset();
+              ranges.add(
+                  new RemoteRange(partition.id(), start, start + offsets, /* lost= */ false));
+            });
+    lost(partition, leader).ifPresent(ranges::add);
+    return ranges;
+  }
+
+  /** What other replicas truncate under this leader and do not have on their disks. */
+  public static Optional<RemoteRange> lost(PartitionState partition, int leader) {
+    long from = Long.MAX_VALUE;
+    long to = 0;
+    for (Replica replica : partition.replicas()) {
+      long offsets = Truncation.offloaded(partition, leader, replica.broker());
+      if (offsets > 0) {
+        long localStart =
+            partition.log(replica.broker()).orElseThrow().localStartOffset().orElseThrow();
+        from = Math.min(from, localStart - offsets);
+        to = Math.max(to, localStart);
+      }
+    }
+    return from < to
+        ? Optional.of(new RemoteRange(partition.id(), from, to, /* lost= */ true))
+        : Optional.empty();
+  }
+}

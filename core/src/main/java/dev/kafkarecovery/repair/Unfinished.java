@@ -1,0 +1,11 @@
+package dev.kafkarecovery.repair;
+
+/** What stays among the findings until it is done or dismissed. */
+public enum Unfinished {
+  /** Salvaged records that are not restored; named by their directory. */
+  RECORDS,
+  /** A temporary setting. */
+  SETTINGS,
+  /** What could not be read of a journal. */
+  JOURNALS
+}

@@ -1,0 +1,101 @@
+package dev.kafkarecovery.workflow.repair;
+
+import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.RepairRequest;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.repair.Unfinished;
+import dev.kafkarecovery.workflow.Consent;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Journals that unfinished work is to be left as it is, so that checks stop listing it. Sends
+ * nothing.
+ */
+public final class DismissWorkflow implements Repair {
+  private final RecoveryContext context;
+  private final Unfinished work;
+  private final List<RepairResult> changes = new ArrayList<>();
+  private final List<IncidentEvent> events = new ArrayList<>();
+
+  DismissWorkflow(RecoveryContext context, Findings found, RepairRequest.Dismiss request) {
+    this.context = context;
+    work = request.work();
+    Set<String> only = request.only();
+    switch (work) {
+      case RECORDS ->
+          found.notRestored().stream()
+              .filter(
+                  one ->
+                      only.isEmpty()
+                          || only.stream()
+                              .anyMatch(name -> absolute(name).equals(one.directory().normalize())))
+              .forEach(
+                  one ->
+                      add(
+                          one.directory().toString(),
+                          "leave %d records unrestored".formatted(one.records())));
+      case SETTINGS ->
+          found.settings().stream()
+              .filter(one -> only.isEmpty() || only.contains(one.key().name()))
+              .forEach(
+                  one -> {
+                    add(one.key().toString(), "keep " + one.value());
+                    events.add(new IncidentEvent.Repairs(new RepairEvent.SettingClosed(one.key())));
+                  });
+      case JOURNALS ->
+          found.unreadJournals().stream()
+              .filter(
+                  what ->
+                      only.isEmpty()
+                          || only.stream()
+                              .anyMatch(
+                                  name ->
+                                      what.contains(name)
+                                          || what.contains(absolute(name).toString())))
+              .forEach(what -> add(what, "go on without it"));
+    }
+  }
+
+  private static Path absolute(String name) {
+    return Path.of(name).toAbsolutePath().normalize();
+  }
+
+  private void add(String subject, String change) {
+    changes.add(RepairResult.planned(RepairResult.Action.DISMISS, subject, change));
+    events.add(new IncidentEvent.Dismissed(work, subject));
+  }
+
+  public Unfinished work() {
+    return work;
+  }
+
+  @Override
+  public List<RepairResult> changes() {
+    return changes;
+  }
+
+  @Override
+  public Consent consent() {
+    return Consent.typed("dismiss " + changes.size());
+  }
+
+  @Override
+  public Repaired apply(Consumer<MoveProgress> progress, BooleanSupplier stop)
+      throws InterruptedException {
+    return RepairRun.of(
+        context,
+        this,
+        run -> {
+          run.record(events);
+          changes.forEach(change -> run.remember(change.done()));
+        });
+  }
+}
