@@ -3,6 +3,7 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -26,6 +27,30 @@ final class ClusterOnKafka440IT extends ClusterContract {
 
   ClusterOnKafka440IT() {
     super("4.4.0");
+  }
+
+  @Test
+  @Order(0)
+  void log_of_a_broker_that_stopped_after_it_was_read_counts_in_the_loss() throws Exception {
+    String topic = "orders.events";
+    long newest = lab.replicaLog(2, topic, 1).orElseThrow().logEndOffset();
+    long older = lab.replicaLog(1, topic, 1).orElseThrow().logEndOffset();
+    assertThat(newest).isGreaterThan(older);
+    Tool.Run shown = run(RECOVERY, "--topic", topic, "--partition=1", "--show-replica-info");
+    assertThat(shown.status()).as(shown.err()).isZero();
+    lab.stopBroker(2);
+    try {
+      lab.awaitFenced(2);
+      Tool.Run planned =
+          run(RECOVERY, "--topic", topic, "--partition=1", "--manual-recovery-output-file=-");
+      assertThat(planned.status()).as(planned.err()).isZero();
+      JsonNode election = new ObjectMapper().readTree(planned.out()).at("/partitions/0");
+      assertThat(election.get("designatedLeader").asInt()).isEqualTo(1);
+      assertThat(election.at("/basis/loss/lost").asLong()).isEqualTo(newest - older);
+    } finally {
+      lab.startBroker(2);
+      lab.awaitServing(2);
+    }
   }
 
   @Test
