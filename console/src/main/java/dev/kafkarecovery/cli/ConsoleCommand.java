@@ -158,6 +158,7 @@ public final class ConsoleCommand implements Callable<Integer> {
               cluster,
               saved,
               saved.isPresent() ? "" + snapshotFile : connection.address(),
+              connection.asTyped(journal),
               connection.clusterName(),
               refusal,
               lostBrokers.ids(),

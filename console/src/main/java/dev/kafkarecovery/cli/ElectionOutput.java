@@ -187,6 +187,8 @@ final class ElectionOutput {
         report.problem(note.kind().name().toLowerCase(Locale.ROOT), ResultText.note(note));
         output.error(ResultText.note(note));
       }
+      ResultText.causes(done.results(), "not elected")
+          .forEach(cause -> output.error(cause.headline() + "."));
       output.line(ResultText.totals(done, proposal));
       outcome.salvaged().ifPresent(directory -> output.line(RunText.salvaged(directory)));
     }

@@ -2,15 +2,20 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.history.IncidentHistory;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.LeaderChoices;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** A snapshot with what earlier runs saw and decided, for the commands that choose leaders. */
 final class Recall {
@@ -45,6 +50,19 @@ final class Recall {
   /** See {@link Journals#declaredEarlier}. */
   Optional<String> declaredEarlier(Set<Integer> given) {
     return Journals.declaredEarlier(history, snapshot, given);
+  }
+
+  /** Later reviews are compared with the leaders of this plan. */
+  void planned(RecoveryPlan plan) {
+    Map<TopicPartition, Integer> leaders =
+        plan.elections().stream()
+            .collect(Collectors.toMap(PlannedElection::id, PlannedElection::leader));
+    snapshot
+        .partitions()
+        .forEach(
+            partition ->
+                Optional.ofNullable(leaders.get(partition.id()))
+                    .ifPresent(leader -> choices.planned(partition, leader)));
   }
 
   /** Journals what was seen; gives why it could not. */

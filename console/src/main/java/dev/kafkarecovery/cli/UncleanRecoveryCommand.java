@@ -11,7 +11,6 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
-import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LogRecoveryTable;
@@ -268,6 +267,9 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
                               .reviewed(recall.choices())
                               .proposal()));
                   writePlan(made, output, report);
+                  if (!options.dryRun()) {
+                    recall.planned(made);
+                  }
                 });
             warnings.start(recovery);
           };
@@ -358,15 +360,6 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     report.heldBack(awaited);
     if (!automated && !createEmpty) {
       elections.warn(WarningText.sentences(plan(snapshot, decisions).elections(), snapshot));
-      elections.warn(
-          WarningText.copy(
-                  decisions.stream()
-                      .flatMap(
-                          one -> RemoteRange.of(one.partition(), one.leader().orElse(-1)).stream())
-                      .toList(),
-                  "first")
-              .stream()
-              .toList());
     }
     files().saveSnapshot(snapshot, output);
     if (planFile != null) {
@@ -375,7 +368,8 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
           one -> options.maxLoss().stream().allMatch(one.loss()::atMost);
       elections.leaveOut(plan.elections().stream().filter(within.negate()).toList());
       return Optional.of(
-          plan.with(plan.elections().stream().filter(within).toList()).withLogsOf(snapshot));
+          plan.with(plan.elections().stream().filter(within).toList())
+              .explained(decisions, snapshot.takenAt()));
     }
     return Optional.empty();
   }

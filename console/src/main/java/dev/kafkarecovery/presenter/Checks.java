@@ -160,6 +160,22 @@ public final class Checks {
         .toList();
   }
 
+  /** The command for the step with this key, after a comment that says when to run it. */
+  public Optional<List<String>> command(String key, String connection) {
+    return steps().stream()
+        .filter(
+            step ->
+                step.kind().name().equals(key)
+                    && step.next().action() != NextStep.Action.TELL_OWNERS)
+        .findFirst()
+        .map(step -> new StepText(step.next(), findings().orElseThrow()).forShell(connection));
+  }
+
+  /** Those of {@link #notWritable} that are internal, and have a row of their own. */
+  public long internalNotWritable() {
+    return last.map(one -> one.count(Kind.INTERNAL_BELOW_MIN_ISR)).orElse(0L);
+  }
+
   public long notWritable() {
     return last.map(one -> one.count(Kind.BELOW_MIN_ISR) + one.count(Kind.INTERNAL_BELOW_MIN_ISR))
         .orElse(0L);

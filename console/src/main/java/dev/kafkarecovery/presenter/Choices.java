@@ -9,7 +9,6 @@ import dev.kafkarecovery.plan.LeaderChoices;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.workflow.Resumption;
-import dev.kafkarecovery.workflow.election.ElectionWorkflow;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -29,7 +28,8 @@ import java.util.stream.Collectors;
  */
 public final class Choices {
   private final Function<TopicPartition, Optional<Decision>> offline;
-  private final List<Runnable> listeners = new ArrayList<>();
+  private final Runnable redecide;
+  private Runnable recorder = () -> {};
   private final LeaderChoices leaders = new LeaderChoices();
   private final Set<Integer> lost = new TreeSet<>();
 
@@ -41,17 +41,19 @@ public final class Choices {
   /** Partitions with an override or a note that is in no plan file. */
   private final Set<TopicPartition> unsaved = new HashSet<>();
 
-  Choices(Function<TopicPartition, Optional<Decision>> offline, Runnable changed) {
+  Choices(Function<TopicPartition, Optional<Decision>> offline, Runnable redecide) {
     this.offline = offline;
-    listeners.add(changed);
+    this.redecide = redecide;
   }
 
-  void onChange(Runnable listener) {
-    listeners.add(listener);
+  /** Runs whenever there is something to journal. */
+  void recordWith(Runnable listener) {
+    recorder = listener;
   }
 
   private void changed() {
-    listeners.forEach(Runnable::run);
+    redecide.run();
+    recorder.run();
   }
 
   /** Takes over what earlier runs decided. */
@@ -137,10 +139,25 @@ public final class Choices {
     return taken;
   }
 
+  /** The partitions whose override this plan contradicts. */
+  List<TopicPartition> overruledBy(RecoveryPlan plan) {
+    return plan.elections().stream()
+        .filter(
+            one ->
+                designated(one.id())
+                    .filter(
+                        named ->
+                            named.source() == LeaderChoice.Source.OVERRIDE
+                                && named.leader() != one.leader())
+                    .isPresent())
+        .map(PlannedElection::id)
+        .toList();
+  }
+
   /** Compares a review with the plan and the last review. */
-  ElectionWorkflow review(ElectionWorkflow workflow) {
-    ElectionWorkflow compared = workflow.reviewed(leaders);
-    changed();
+  Draft review(Draft draft) {
+    Draft compared = draft.reviewed(leaders);
+    recorder.run();
     return compared;
   }
 

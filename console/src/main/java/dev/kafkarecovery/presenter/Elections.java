@@ -11,6 +11,7 @@ import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.ElectionPage;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
@@ -20,10 +21,7 @@ import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.Screen;
 import dev.kafkarecovery.ui.TextScreen;
 import dev.kafkarecovery.workflow.election.Applied;
-import dev.kafkarecovery.workflow.election.BrokerWait;
 import dev.kafkarecovery.workflow.election.ElectionProgress;
-import dev.kafkarecovery.workflow.election.ElectionWorkflow;
-import dev.kafkarecovery.workflow.election.EmptyReplicasWorkflow;
 import dev.kafkarecovery.workflow.election.LeaderWorkflow;
 import dev.kafkarecovery.workflow.election.Proposal;
 import java.util.ArrayList;
@@ -31,7 +29,6 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
@@ -75,21 +72,19 @@ public final class Elections {
 
   /** Opens the review of these partitions' elections. */
   public void review(Collection<TopicPartition> partitions) {
-    review(
-        incident
-            .choices()
-            .review(
-                ElectionWorkflow.propose(
-                    desk.context(),
-                    incident.plan(partitions),
-                    incident.snapshot().orElseThrow(),
-                    incident.decisions(),
-                    OptionalLong.empty(),
-                    BrokerWait.NONE)));
+    Draft draft = incident.choices().review(Draft.elections(desk, incident.plan(partitions)));
+    Set<TopicPartition> planned = draft.proposal().partitions();
+    List<TopicPartition> without = partitions.stream().filter(id -> !planned.contains(id)).toList();
+    review(draft, without.isEmpty() ? List.of() : List.of(RunText.withoutCandidate(without)));
   }
 
-  private void review(LeaderWorkflow workflow) {
-    Proposal proposal = workflow.proposal();
+  /** Opens the review of empty replicas for those of these partitions that have lost all. */
+  public void reviewEmptyReplicas(Collection<TopicPartition> partitions) {
+    review(Draft.emptyReplicas(desk, incident.idle(partitions)), List.of());
+  }
+
+  private void review(Draft draft, List<Notice> notices) {
+    Proposal proposal = draft.proposal();
     if (proposal.plan().elections().isEmpty()) {
       if (!proposal.unsent().isEmpty()) {
         app.open(
@@ -97,27 +92,23 @@ public final class Elections {
       }
       return;
     }
-    ElectionPage page = new ElectionPage(app.clock(), desk.connection().name(), proposal);
+    ElectionPage page =
+        new ElectionPage(
+            app,
+            desk.connection().name(),
+            proposal,
+            one -> new ProposalText(one, incident.recovery()),
+            notices,
+            draft.workflow().isPresent());
     app.open(
         new ConsentScreen(
             app,
             page,
-            workflow.consent(),
+            proposal.consent(),
             Optional::empty,
             options(proposal),
-            () -> apply(workflow)));
-    desk.jobs().start(workflow::withClients, page::show);
-  }
-
-  /** Opens the review of empty replicas for those of these partitions that have lost all. */
-  public void reviewEmptyReplicas(Collection<TopicPartition> partitions) {
-    review(
-        EmptyReplicasWorkflow.propose(
-            desk.context(),
-            incident.snapshot().orElseThrow(),
-            incident.idle(partitions),
-            Set.copyOf(incident.lostBrokers()),
-            incident.choices().notes()));
+            () -> apply(draft.workflow().orElseThrow())));
+    draft.workflow().ifPresent(workflow -> desk.jobs().start(workflow::withClients, page::show));
   }
 
   private List<Binding> options(Proposal proposal) {
@@ -128,7 +119,7 @@ public final class Elections {
       options.add(
           instead(
               Key.ctrl('d'),
-              "only without loss",
+              "lossless only",
               "skip elections that may lose data",
               () ->
                   elections.stream()
@@ -150,7 +141,7 @@ public final class Elections {
       options.add(
           Binding.of(
               Key.ctrl('e'),
-              "save plan",
+              "export",
               "write this to a plan file",
               () -> files.export(proposal.plan())));
     }
@@ -251,7 +242,11 @@ public final class Elections {
               .toList();
       return new Run.Ending(
           report.orders().isEmpty() && faults.isEmpty(),
-          List.of(RunText.totals(report, workflow.proposal())),
+          Stream.concat(
+                  ResultText.causes(report.results(), "not elected").stream()
+                      .map(cause -> cause.headline() + "."),
+                  Stream.of(RunText.totals(report, workflow.proposal())))
+              .toList(),
           faults);
     }
 

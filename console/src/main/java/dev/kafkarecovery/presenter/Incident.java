@@ -174,6 +174,7 @@ public final class Incident {
     }
     planner = next;
     decided = decisions.values().stream().map(Decision::partition).toList();
+    same &= results.isEmpty() || gaps.equals(decidedGaps);
     decidedGaps = gaps;
     if (!sameEvidence || !same) {
       outlooks = null;
@@ -191,6 +192,7 @@ public final class Incident {
         && one.kind() == other.kind()
         && Situation.of(one).equals(Situation.of(other))
         && one.keepDown().equals(other.keepDown())
+        && one.better().equals(other.better())
         && one.brokers().equals(other.brokers())
         && one.loss().equals(other.loss());
   }
@@ -380,7 +382,12 @@ public final class Incident {
 
   /** The last result of a partition's election, if there was one. */
   Optional<ElectionResult> result(TopicPartition id) {
-    return Optional.ofNullable(results.get(id));
+    return results.isEmpty() ? Optional.empty() : Optional.ofNullable(results.get(id));
+  }
+
+  /** Whether the cause of a partition's failure is gone. */
+  public boolean isPast(ElectionResult failure, Decision now) {
+    return failure.causeGone(now.partition(), snapshot().orElseThrow(), lostBrokers());
   }
 
   /** The last election from here, if it failed. */

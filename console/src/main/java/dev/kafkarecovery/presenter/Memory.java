@@ -61,7 +61,7 @@ public final class Memory {
   public Memory(Desk desk, BrokerDisks disks) {
     this.desk = desk;
     this.disks = disks;
-    desk.incident().choices().onChange(this::record);
+    desk.incident().choices().recordWith(this::record);
   }
 
   /** Reads the journals, and opens the disks that they name. Blocks. */

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.NextStep;
@@ -7,6 +8,7 @@ import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.TablePage;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
 import dev.kafkarecovery.terminal.Key;
@@ -18,6 +20,7 @@ import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.ChecklistScreen;
 import dev.kafkarecovery.ui.Screen;
 import dev.kafkarecovery.ui.TextScreen;
 import dev.kafkarecovery.workflow.RecoveryContext;
@@ -37,11 +40,15 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The step that writes the incident's salvaged records back. */
 public final class RestoreStep {
   private static final String KEY = Finding.Kind.NOT_RESTORED.name();
+
+  /** The topics with salvaged records, and those of them that a review leaves out. */
+  private record Topics(Set<String> all, Set<String> leftOut) {}
 
   private final Desk desk;
   private final Checks checks;
@@ -78,7 +85,8 @@ public final class RestoreStep {
       return List.of(running.get().get());
     }
     Runnable review =
-        () -> review(RestoreOptions.intoSource(Set.of(), RestoreOptions.Timestamps.CHECK));
+        () ->
+            review(RestoreOptions.intoSource(Set.of(), RestoreOptions.Timestamps.CHECK), Set.of());
     Optional<Checks.Step> step = step();
     if (step.isEmpty()) {
       long leftOut = checks.findings().map(Findings::leftOut).orElse(0L);
@@ -121,7 +129,10 @@ public final class RestoreStep {
     return List.of(operations.withFailure(row, "incomplete: " + row.next()));
   }
 
-  private void review(RestoreOptions options) {
+  /**
+   * @param leftOut topics whose records stay in the salvage directory
+   */
+  private void review(RestoreOptions options, Set<String> leftOut) {
     RecoveryContext context = desk.context();
     List<String> warnings = new ArrayList<>(warnings());
     if (uncollected.getAsBoolean()) {
@@ -138,12 +149,35 @@ public final class RestoreStep {
               if (salvage.isEmpty()) {
                 return () -> TextScreen.of(desk.app(), RunText.NOTHING_TO_SEND, warnings);
               }
-              RestoreProposal proposal = planner.propose(salvage.get(), options, stop);
-              return () -> screen(new RestoreWorkflow(context, proposal), proposal, warnings);
+              List<SavedRange> ranges = salvage.get().ranges();
+              Topics topics =
+                  new Topics(
+                      ranges.stream()
+                          .map(one -> one.range().partition())
+                          .filter(id -> !id.internal())
+                          .map(TopicPartition::topic)
+                          .collect(Collectors.toCollection(TreeSet::new)),
+                      leftOut);
+              if (!leftOut.isEmpty()) {
+                warnings.add(RestoreReview.topicsLeftOut(leftOut));
+              }
+              RestoreProposal proposal =
+                  planner.propose(
+                      salvage
+                          .get()
+                          .with(
+                              ranges.stream()
+                                  .filter(one -> !leftOut.contains(one.range().partition().topic()))
+                                  .toList()),
+                      options,
+                      stop);
+              return () ->
+                  screen(new RestoreWorkflow(context, proposal), proposal, warnings, topics);
             });
   }
 
-  private Screen screen(RestoreWorkflow workflow, RestoreProposal proposal, List<String> warnings) {
+  private Screen screen(
+      RestoreWorkflow workflow, RestoreProposal proposal, List<String> warnings, Topics topics) {
     App app = desk.app();
     RestoreReview text = new RestoreReview(proposal);
     return new ConsentScreen(
@@ -161,7 +195,7 @@ public final class RestoreStep {
             .page(app),
         workflow.consent(),
         Optional::empty,
-        choices(proposal),
+        choices(proposal, topics),
         () -> apply(workflow, proposal));
   }
 
@@ -190,7 +224,7 @@ public final class RestoreStep {
         Optional.of(action));
   }
 
-  private List<Binding> choices(RestoreProposal proposal) {
+  private List<Binding> choices(RestoreProposal proposal, Topics topics) {
     RestoreOptions options = proposal.options();
     List<Binding> choices = new ArrayList<>();
     RestoreReview.KEYS.forEach(
@@ -201,28 +235,59 @@ public final class RestoreStep {
                 choice(
                     key,
                     RestoreReview.label(fate),
-                    RestoreOptions.intoSource(other, options.timestamps())));
+                    RestoreOptions.intoSource(other, options.timestamps()),
+                    topics));
           }
         });
     if (options.timestamps() == RestoreOptions.Timestamps.RENEW) {
       choices.add(
           choice(
-              't', "original timestamps", options.withTimestamps(RestoreOptions.Timestamps.CHECK)));
+              't',
+              "original timestamps",
+              options.withTimestamps(RestoreOptions.Timestamps.CHECK),
+              topics));
     } else if (proposal.needsNewTimestamps() || operations.failure(KEY).isPresent()) {
       choices.add(
-          choice('t', "new timestamps", options.withTimestamps(RestoreOptions.Timestamps.RENEW)));
+          choice(
+              't',
+              "new timestamps",
+              options.withTimestamps(RestoreOptions.Timestamps.RENEW),
+              topics));
+    }
+    if (topics.all().size() > 1) {
+      choices.add(
+          Binding.of(
+              Key.ctrl('p'),
+              "pick topics",
+              "choose the topics to restore",
+              () -> pick(options, topics)));
     }
     return choices;
   }
 
-  private Binding choice(char key, String label, RestoreOptions other) {
+  private void pick(RestoreOptions options, Topics topics) {
+    App app = desk.app();
+    Screen review = app.top();
+    app.open(
+        new ChecklistScreen(
+            app,
+            "Topics to restore",
+            List.copyOf(topics.all()),
+            topics.leftOut(),
+            leftOut -> {
+              app.close(review);
+              review(options, leftOut);
+            }));
+  }
+
+  private Binding choice(char key, String label, RestoreOptions other, Topics topics) {
     return Binding.of(
         Key.ctrl(key),
         label,
         "review with or without: " + label,
         () -> {
           desk.app().close(desk.app().top());
-          review(other);
+          review(other, topics.leftOut());
         });
   }
 

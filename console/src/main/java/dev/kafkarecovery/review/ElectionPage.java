@@ -6,67 +6,98 @@ import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.DecisionText;
-import dev.kafkarecovery.text.LostBrokerText;
+import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.Frame;
+import dev.kafkarecovery.ui.TextScreen;
 import dev.kafkarecovery.workflow.election.Proposal;
-import java.time.Clock;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Function;
+import java.util.stream.Stream;
 
-/** What electing these leaders costs. */
+/** What electing these leaders costs: the decision, a line for each notice, and the partitions. */
 public final class ElectionPage implements Page {
-  private static final int MIN_ROWS = 3;
+  private static final int MIN_ROWS = 4;
 
-  private final Clock clock;
+  private record Item(String mark, Role role, Notice notice) {}
+
+  private final App app;
   private final String cluster;
-  private final boolean harmless;
-  private final String stake;
+  private final Function<Proposal, ProposalText> words;
+  private final List<Notice> leading;
+  private final boolean salvages;
 
   /** The elections, what costs most first. */
   private final List<PlannedElection> rows;
 
-  private final List<String> sentences;
+  private final List<String> decision;
+  private final boolean harmless;
+  private final String prompt;
+
   private Proposal proposal;
   private ProposalText text;
-  private List<String> warnings;
-  private List<String> remarks;
-  private int first;
+  private List<Item> items = List.of();
+
+  /** On a notice; beyond the last one, it scrolls the table. */
+  private int cursor;
+
+  private int firstItem;
+  private int firstRow;
   private int page = 1;
 
-  public ElectionPage(Clock clock, String cluster, Proposal proposal) {
-    this.clock = clock;
+  /**
+   * Shows a proposal.
+   *
+   * @param leading notices that the proposal itself knows nothing of
+   * @param salvages whether it is known what a run would salvage
+   */
+  public ElectionPage(
+      App app,
+      String cluster,
+      Proposal proposal,
+      Function<Proposal, ProposalText> words,
+      List<Notice> leading,
+      boolean salvages) {
+    this.app = app;
     this.cluster = cluster;
+    this.words = words;
+    this.leading = leading;
+    this.salvages = salvages;
     rows =
         proposal.plan().elections().stream()
             .sorted(
-                Comparator.comparing((PlannedElection one) -> one.loss().none())
-                    .thenComparing(one -> -one.loss().lost().orElse(Long.MAX_VALUE))
-                    .thenComparing(one -> -one.loss().abandoned()))
+                Comparator.comparing(
+                        (PlannedElection one) -> !proposal.replaced().containsKey(one.id()))
+                    .thenComparing(one -> one.loss().none())
+                    .thenComparingLong(one -> -one.loss().lost().orElse(Long.MAX_VALUE))
+                    .thenComparingLong(one -> -one.loss().abandoned()))
             .toList();
     show(proposal);
-    sentences = new ArrayList<>(text.cost());
-    sentences.addAll(
-        1, LostBrokerText.warnings(proposal.plan().declaredLost(), proposal.snapshot()));
-    stake = text.stake();
+    decision = text.decision();
     harmless = proposal.newReplicas().isEmpty() && proposal.lossy() == 0;
+    prompt = text.prompt();
   }
 
   /** Shows the proposal, and again once its consumer groups and transactions are known. */
   public void show(Proposal latest) {
     proposal = latest;
-    text = new ProposalText(latest);
-    warnings = new ArrayList<>(text.rejected());
-    warnings.addAll(text.warnings());
-    if (latest.clients().isEmpty() && latest.lossy() > 0) {
-      warnings.add(RunText.CHECKING_CLIENTS);
-    }
-    remarks = text.remarks();
+    text = words.apply(latest);
+    items =
+        Stream.of(
+                text.salvage().filter(any -> salvages).stream()
+                    .map(one -> new Item("•", Role.TEXT, one)),
+                Stream.concat(text.notices().stream(), leading.stream())
+                    .map(one -> new Item("▲", Role.WAITING, one)),
+                text.remarkNotices().stream().map(one -> new Item("•", Role.TEXT, one)))
+            .flatMap(some -> some)
+            .toList();
   }
 
   @Override
@@ -76,86 +107,138 @@ public final class ElectionPage implements Page {
 
   @Override
   public String prompt() {
-    return stake + " Type";
+    return prompt;
   }
 
   @Override
   public List<Binding> scrolling() {
     return List.of(
-        Binding.move(Key.Kind.DOWN, () -> first++),
-        Binding.move(Key.Kind.UP, () -> first--),
-        Binding.move(Key.Kind.PAGE_DOWN, () -> first += page),
-        Binding.move(Key.Kind.PAGE_UP, () -> first -= page));
+        Binding.of(
+                Key.Kind.RIGHT,
+                items.isEmpty() ? "" : "details",
+                "open the warning under the cursor, with all its partitions",
+                this::open)
+            .unless(
+                () ->
+                    items.isEmpty()
+                        ? Optional.of("There is no warning to open.")
+                        : Optional.empty())
+            .ifRoom(),
+        Binding.move(
+            Key.Kind.DOWN,
+            () -> {
+              if (cursor < items.size() - 1) {
+                cursor++;
+              } else {
+                firstRow++;
+              }
+            }),
+        Binding.move(
+            Key.Kind.UP,
+            () -> {
+              if (firstRow > 0 && cursor >= items.size() - 1) {
+                firstRow--;
+              } else {
+                cursor = Math.max(0, cursor - 1);
+              }
+            }),
+        Binding.move(Key.Kind.PAGE_DOWN, () -> firstRow += page),
+        Binding.move(Key.Kind.PAGE_UP, () -> firstRow -= page));
+  }
+
+  private void open() {
+    Notice notice = items.get(Math.min(cursor, items.size() - 1)).notice();
+    app.open(TextScreen.of(app, notice.headline(), notice.details()));
   }
 
   @Override
   public Canvas draw(Canvas canvas) {
-    String title = text.action() + " on " + cluster;
-    String age = Words.duration(Duration.between(proposal.snapshot().takenAt(), clock.instant()));
-    Canvas inside = Frame.draw(canvas, Role.BORDER_ACTIVE, title, "read %s ago".formatted(age));
+    String age =
+        Words.duration(Duration.between(proposal.snapshot().takenAt(), app.clock().instant()));
+    Canvas inside =
+        Frame.draw(
+            canvas,
+            Role.BORDER_ACTIVE,
+            text.action() + " on " + cluster,
+            "read %s ago".formatted(age));
     int y = 0;
-    for (String sentence : sentences) {
-      String mark = harmless ? "✔ " : y == 0 ? "▲ " : "  ";
-      for (String line : Text.wrap(sentence, inside.width() - 2)) {
-        inside.put(0, y, mark, harmless ? Role.DONE : Role.LOSS);
-        inside.put(2, y++, line, harmless ? Role.DONE : Role.LOSS);
-        mark = "  ";
+    for (String sentence : decision) {
+      for (String line : Text.wrap(sentence, inside.width())) {
+        inside.put(0, y++, line, harmless ? Role.DONE : Role.LOSS);
       }
     }
-    List<String> notes = new ArrayList<>();
-    warnings.forEach(sentence -> notes.addAll(Text.wrap(sentence, inside.width())));
-    int warned = notes.size();
-    remarks.forEach(sentence -> notes.addAll(Text.wrap(sentence, inside.width())));
-    int height = Math.max(Math.min(MIN_ROWS, rows.size()), inside.height() - y - notes.size() - 5);
-    page = Math.max(1, height);
-    int at = y + height + 3;
     int question = inside.height() - 1;
-    int hidden = Math.max(0, notes.size() - (question - 1 - at));
-    // Notes that do not fit scroll along with the table.
-    first = Math.max(0, Math.min(first, Math.max(hidden, rows.size() - height)));
-    drawTable(inside.part(0, y + 1, inside.width(), height + 1));
-    for (int i = Math.min(first, hidden); i < notes.size() && at < question - 1; i++) {
-      inside.put(0, at++, notes.get(i), i < warned ? Role.WAITING : Role.TEXT);
+    y +=
+        drawItems(
+            inside.part(
+                0,
+                y,
+                inside.width(),
+                Math.max(1, question - y - Math.min(MIN_ROWS, rows.size()) - 2)));
+    if (proposal.clients().isEmpty() && !harmless) {
+      inside.put(2, y, RunText.CHECKING_CLIENTS, Role.DIM);
     }
-    if (first < hidden) {
-      inside.putRight(
-          inside.width(),
-          question - 1,
-          Words.count(hidden - first, "more line") + ": scroll down",
-          Role.NOTICE);
-    }
+    drawTable(inside.part(0, y + 1, inside.width(), question - y - (inside.height() > 24 ? 2 : 1)));
     return inside.part(0, question, inside.width(), 1);
   }
 
+  /** Gives the lines that it used. */
+  private int drawItems(Canvas canvas) {
+    int height = Math.min(items.size(), canvas.height());
+    firstItem = Frame.firstRow(firstItem, cursor, items.size(), height);
+    for (int y = 0; y < height; y++) {
+      Item item = items.get(firstItem + y);
+      if (firstItem + y == cursor) {
+        canvas.select(y);
+        canvas.putRight(canvas.width(), y, "→", Role.KEY);
+      }
+      canvas.put(
+          0,
+          y,
+          item.mark() + " " + Text.cutWords(item.notice().headline(), canvas.width() - 4),
+          item.role());
+    }
+    int hidden = items.size() - firstItem - height;
+    if (hidden > 0) {
+      canvas.putRight(canvas.width() - 2, height - 1, " %d more ↓".formatted(hidden), Role.NOTICE);
+    }
+    return height;
+  }
+
   private void drawTable(Canvas canvas) {
-    int height = canvas.height() - 1;
-    int top = Math.max(0, Math.min(first, rows.size() - height));
-    List<PlannedElection> shown = rows.stream().skip(top).limit(Math.max(0, height)).toList();
+    int height = Math.max(0, canvas.height() - 1);
+    page = Math.max(1, height);
+    firstRow = Math.max(0, Math.min(firstRow, rows.size() - height));
+    List<PlannedElection> shown = rows.subList(firstRow, Math.min(rows.size(), firstRow + height));
     int leaders = Math.max(10, Text.widest(shown, text::leader)) + 2;
     int names = Math.max(26, Text.widest(shown, one -> one.id().toString()) + 2);
+    int losses = Text.widest(shown, text::loss);
     // The partition name gives way to the loss.
-    int name =
-        Math.max(12, Math.min(names, canvas.width() - leaders - Text.widest(shown, text::loss)));
+    int name = Math.max(12, Math.min(names, canvas.width() - leaders - losses));
     int loss = name + leaders;
     canvas.put(0, 0, "PARTITION", Role.COLUMN_HEAD);
     canvas.put(
         name, 0, proposal.newReplicas().isEmpty() ? "NEW LEADER" : "REPLICAS", Role.COLUMN_HEAD);
     canvas.put(loss, 0, "DATA LOSS", Role.COLUMN_HEAD);
-
-    for (int y = 0; y < height && top + y < rows.size(); y++) {
-      PlannedElection election = rows.get(top + y);
+    for (int y = 0; y < shown.size(); y++) {
+      PlannedElection election = shown.get(y);
       canvas.put(0, y + 1, Text.cutMiddle(election.id().toString(), name - 1), Role.TEXT);
       canvas.put(name, y + 1, Text.cut(text.leader(election), loss - name - 1), Role.TEXT);
-      String words = text.loss(election);
+      String cost = text.loss(election);
       canvas.put(
           loss,
           y + 1,
-          Text.width(words) <= canvas.width() - loss
-              ? words
+          Text.width(cost) <= canvas.width() - loss
+              ? cost
               : DecisionText.briefLoss(election.loss()),
           election.loss().none() ? Role.DONE : Role.LOSS);
+      canvas.put(
+          loss + losses + 2,
+          y + 1,
+          Text.cutWords(election.note(), canvas.width() - loss - losses - 2),
+          Role.DIM);
     }
-    int more = rows.size() - top - height;
+    int more = rows.size() - firstRow - height;
     if (more > 0) {
       canvas.putRight(canvas.width(), 0, "%s more below".formatted(Words.number(more)), Role.DIM);
     }

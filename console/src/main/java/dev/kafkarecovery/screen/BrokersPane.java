@@ -9,6 +9,7 @@ import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.text.RecoveryText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.Frame;
@@ -132,6 +133,7 @@ final class BrokersPane {
             .map(one -> RecoveryText.outlook(one, /* starting= */ false))
             .orElse("");
     return !warns(broker)
+        && broker.uptime().isEmpty()
         && ID_WIDTH + STATE_WIDTH + NEEDS_SOURCE.length() + Text.width(outlook) < width;
   }
 
@@ -156,6 +158,19 @@ final class BrokersPane {
     if (disk.isPresent() && !coming && (lost || incident.decisions().isEmpty())) {
       canvas.putRight(canvas.width(), y, disk.get(), Role.TEXT);
       return;
+    }
+    if (broker.uptime().isPresent() && !coming && !lost) {
+      Broker.Uptime uptime = broker.uptime().get();
+      String record =
+          "for "
+              + Words.duration(Duration.between(uptime.since(), snapshot.takenAt()))
+              + (uptime.drops() > 1 ? ", " + MemoryText.drops(uptime) : "");
+      if (x + Text.width(record) + Text.width(outlook) + 2 <= canvas.width()
+          && (broker.unreachable().isEmpty() || !outlook.isEmpty())) {
+        canvas.put(x, y, record, Role.WAITING);
+        canvas.putRight(canvas.width(), y, outlook, Role.TEXT);
+        return;
+      }
     }
     if (broker.unreachable().isPresent()) {
       int leads = broker.unreachable().get().leads().size();

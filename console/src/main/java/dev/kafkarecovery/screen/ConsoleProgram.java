@@ -45,6 +45,7 @@ public final class ConsoleProgram {
    *
    * @param cluster empty for a saved snapshot
    * @param address what is connected to, or the snapshot's file, for people
+   * @param options that reach the cluster from a command
    * @param name of the cluster as its people call it; empty for its id
    * @param readOnly why nothing can be elected; empty if it can
    * @param lostBrokers who will not come back with their data, as far as that is known at the start
@@ -56,6 +57,7 @@ public final class ConsoleProgram {
       Optional<Cluster> cluster,
       Optional<ClusterSnapshot> snapshot,
       String address,
+      String options,
       String name,
       Optional<String> readOnly,
       Set<Integer> lostBrokers,

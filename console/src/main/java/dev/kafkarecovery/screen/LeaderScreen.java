@@ -19,6 +19,7 @@ import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.Frame;
+import dev.kafkarecovery.ui.PromptScreen;
 import dev.kafkarecovery.ui.Screen;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -107,6 +108,25 @@ final class LeaderScreen extends Screen {
     }
     incident.choices().choose(possible, broker);
     app.close(this);
+    List<TopicPartition> overridden =
+        possible.stream()
+            .filter(one -> incident.override(one).isPresent())
+            .map(Decision::id)
+            .toList();
+    if (!overridden.isEmpty()) {
+      app.open(
+          new PromptScreen(
+              app,
+              "Why broker %d?".formatted(broker),
+              "Optional. It is written to the plan, the journal and the report.",
+              "",
+              reason -> {
+                if (!reason.isEmpty()) {
+                  incident.choices().note(overridden, reason);
+                }
+                return Optional.empty();
+              }));
+    }
     if (possible.size() < decisions.size()) {
       app.say(OverrideText.partlyChosen(broker, possible.size(), decisions.size()));
     }
@@ -133,7 +153,16 @@ final class LeaderScreen extends Screen {
       inside.put(2, i + 1, "" + broker, Role.STRONG);
       String words = costs.computeIfAbsent(broker, this::cost);
       Role role = possible(broker).isEmpty() ? Role.DISABLED : Role.TEXT;
-      inside.put(11, i + 1, Text.cutWords(words, inside.width() - 11), role);
+      inside.put(
+          11,
+          i + 1,
+          Text.cutWords(
+              words
+                  + (decisions.stream().allMatch(each -> each.leader().orElse(-1) == broker)
+                      ? "  (recommended)"
+                      : ""),
+              inside.width() - 11),
+          role);
     }
     int y = height + 2;
     if (one && !possible(brokers.get(cursor)).isEmpty()) {

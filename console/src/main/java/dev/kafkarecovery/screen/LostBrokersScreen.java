@@ -9,10 +9,10 @@ import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.Frame;
-import dev.kafkarecovery.ui.PromptScreen;
 import dev.kafkarecovery.ui.Screen;
 import java.util.List;
-import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** Says which brokers will not come back with their data: a destroyed disk, a deleted volume. */
 final class LostBrokersScreen extends Screen {
@@ -27,6 +27,10 @@ final class LostBrokersScreen extends Screen {
   private final List<Broker> brokers;
   private int cursor;
   private int first;
+
+  /** As they would be once the dialog is confirmed. */
+  private final Set<Integer> lost;
+
   private boolean marked;
 
   /**
@@ -36,6 +40,7 @@ final class LostBrokersScreen extends Screen {
     this.app = app;
     this.session = session;
     this.incident = session.incident();
+    lost = new TreeSet<>(incident.lostBrokers());
     brokers =
         incident.snapshot().orElseThrow().brokers().stream()
             // A live one may have lost a disk.
@@ -49,17 +54,31 @@ final class LostBrokersScreen extends Screen {
   @Override
   public List<Binding> bindings() {
     return List.of(
-        Binding.of(' ', "toggle lost", "declare it lost, or undo that", this::toggle),
-        Binding.of('d', "read its disk", "read its log directory, mounted here", this::disk)
-            .unless(session::noDisks),
+        Binding.of(' ', "mark", "mark it as lost, or undo that", this::toggle),
+        disk(),
         Binding.move(Key.Kind.DOWN, () -> move(1)).or(Key.of('j')),
         Binding.move(Key.Kind.UP, () -> move(-1)).or(Key.of('k')),
         Binding.of(
             Key.Kind.ENTER,
-            marks() ? "declare lost" : "done",
-            "declare it lost and go back",
+            marks() ? "declare lost" : "confirm",
+            "declare the marked brokers lost, or else this one",
             this::done),
-        Binding.of(Key.Kind.ESCAPE, "back", "go back", () -> app.close(this)).or(Key.of('q')));
+        Binding.of(Key.Kind.ESCAPE, "cancel", "change nothing", () -> app.close(this))
+            .or(Key.of('q')));
+  }
+
+  /** Leaves the dialog without declaring anything. */
+  private Binding disk() {
+    Binding read = session.disks().binding('d');
+    return Binding.of(
+            'd',
+            "cancel and read a disk",
+            read.help(),
+            () -> {
+              app.close(this);
+              read.action().run();
+            })
+        .unless(read.disabled());
   }
 
   /** Whether {@code enter} has anything to add: the space bar has said it all. */
@@ -68,30 +87,17 @@ final class LostBrokersScreen extends Screen {
   }
 
   private boolean lost(Broker broker) {
-    return incident.lostBrokers().contains(broker.id());
+    return lost.contains(broker.id());
   }
 
   private void done() {
     if (marks()) {
       toggle();
     }
+    brokers.stream()
+        .filter(one -> lost(one) != incident.lostBrokers().contains(one.id()))
+        .forEach(one -> incident.choices().toggleLost(one.id()));
     app.close(this);
-  }
-
-  private void disk() {
-    marked = true;
-    app.open(
-        new PromptScreen(
-            app,
-            "The disk of a stopped broker",
-            "Its log directories, mounted here and separated by commas: those with"
-                + " meta.properties. They are never modified. Records that exist only on this"
-                + " disk can then be counted and salvaged.",
-            "/",
-            folder -> {
-              session.addDisks(folder);
-              return Optional.empty();
-            }));
   }
 
   private void move(int by) {
@@ -100,8 +106,8 @@ final class LostBrokersScreen extends Screen {
 
   private void toggle() {
     marked = true;
-    if (!brokers.isEmpty()) {
-      incident.choices().toggleLost(brokers.get(cursor).id());
+    if (!brokers.isEmpty() && !lost.remove(brokers.get(cursor).id())) {
+      lost.add(brokers.get(cursor).id());
     }
   }
 
@@ -126,9 +132,11 @@ final class LostBrokersScreen extends Screen {
         inside.put(0, i, "▶", Role.STRONG);
       }
       inside.put(2, i, "broker %d".formatted(broker.id()), Role.STRONG);
-      boolean lost = lost(broker);
       inside.put(
-          16, i, lost ? "✖ lost with its data" : "may come back", lost ? Role.LOSS : Role.TEXT);
+          16,
+          i,
+          lost(broker) ? "✖ lost with its data" : "may come back",
+          lost(broker) ? Role.LOSS : Role.TEXT);
     }
     int y = height + 1;
     for (String line : meaning) {

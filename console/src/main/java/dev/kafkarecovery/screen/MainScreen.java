@@ -3,20 +3,19 @@ package dev.kafkarecovery.screen;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.presenter.Incident;
-import dev.kafkarecovery.screen.PartitionTable.Row;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Ground;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
-import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
-import dev.kafkarecovery.text.SituationText;
+import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
-import dev.kafkarecovery.ui.Frame;
+import dev.kafkarecovery.ui.Copying;
 import dev.kafkarecovery.ui.HelpScreen;
 import dev.kafkarecovery.ui.LineInput;
 import dev.kafkarecovery.ui.PromptScreen;
@@ -24,16 +23,14 @@ import dev.kafkarecovery.ui.Screen;
 import dev.kafkarecovery.ui.TextScreen;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /** What is wrong, what to do now, and what it costs: one line for each cause. */
 final class MainScreen extends Screen {
   /** A snapshot that is older is said to be. */
   private static final Duration OLD = Duration.ofSeconds(15);
-
-  private static final int PANE_ROWS = 6;
 
   private final App app;
   private final Session session;
@@ -48,7 +45,7 @@ final class MainScreen extends Screen {
     this.session = session;
     this.incident = session.incident();
     this.table = new PartitionTable(incident);
-    this.whole = new RecoveryTable(session, table);
+    this.whole = new RecoveryTable(session, table, app.clock());
   }
 
   @Override
@@ -65,80 +62,110 @@ final class MainScreen extends Screen {
           Binding.move(Key.Kind.DOWN, () -> table.move(1)),
           Binding.move(Key.Kind.UP, () -> table.move(-1)));
     }
-    int count = table.electable();
-    List<Binding> bindings = new ArrayList<>();
-    bindings.add(
-        Binding.of(' ', "select", "select the partition, or the whole group", this::select)
-            .unless(this::nothingHere));
-    bindings.add(
-        Binding.of(
-                Key.Kind.ENTER,
-                "open",
-                "expand the group, or show the partition's details",
-                this::enter)
-            .unless(this::noRow));
-    bindings.add(
-        Binding.of('o', "other leader", "choose another leader", this::chooseLeader)
-            .unless(this::nothingHere));
-    bindings.add(
-        Binding.of(
-                'b',
-                "broker is lost",
-                "declare that a broker will not return with its data",
-                this::lostBrokers)
-            .unless(this::noSnapshot));
-    bindings.add(
-        Binding.of(
-                'c',
-                count > 0
-                    ? "elect (%s)".formatted(Words.number(count))
-                    : table.anyAllLost() ? "create empty replicas" : "elect",
-                "review the selected elections, then elect",
-                this::review)
-            .changing()
-            .unless(this::notElectable));
-    bindings.add(
-        Binding.of(
-            '/',
-            "filter",
-            "filter the partitions",
-            () -> filter = Optional.of(new LineInput(table.filter()))));
+    List<Binding> bindings =
+        new ArrayList<>(
+            List.of(
+                Binding.of(' ', "select", "select the partition, or the whole group", this::select)
+                    .unless(this::nothingHere),
+                Binding.of(
+                        Key.Kind.ENTER,
+                        "open",
+                        "open or close the group, or show the partition's details",
+                        this::enter)
+                    .unless(this::noRow),
+                Binding.of(
+                        'n',
+                        "note",
+                        "add a note to the election, for the plan and the journal",
+                        this::note)
+                    .unless(this::nothingHere),
+                Binding.of(
+                        'e',
+                        "export",
+                        "export the plan for all offline partitions, or the selected ones",
+                        () ->
+                            session
+                                .files()
+                                .exportPlan(table.selection().count() == 0 ? List.of() : targets()))
+                    .unless(this::noneOffline),
+                Binding.of(
+                        'i',
+                        "import",
+                        "import leaders and notes from a plan file",
+                        () -> session.files().importPlan(table::select))
+                    .unless(this::noneOffline),
+                Binding.of(
+                        'o',
+                        "other leader",
+                        "choose another leader",
+                        () -> app.open(new LeaderScreen(app, incident, targets())))
+                    .unless(this::nothingHere),
+                Binding.of(
+                        'b',
+                        "broker lost",
+                        "declare that a broker will not return with its data",
+                        this::lostBrokers)
+                    .unless(this::noSnapshot),
+                Binding.of(
+                        'c',
+                        electLabel(),
+                        "review the selected elections, then elect",
+                        this::review)
+                    .unless(this::notElectable),
+                Binding.of(
+                        'v',
+                        switch (table.view()) {
+                          case CAUSE -> "by topic";
+                          case TOPIC -> "no groups";
+                          case NONE -> "by cause";
+                        },
+                        "group by cause, by topic, or not at all",
+                        table::nextView)
+                    .unless(this::noneOffline)
+                    .ifRoom(),
+                Binding.of(
+                        '/',
+                        "filter",
+                        "filter the partitions",
+                        () -> filter = Optional.of(new LineInput(table.filter())))
+                    .ifRoom(),
+                session.disks().binding('r').ifRoom(),
+                Binding.of(
+                        'a',
+                        "select all",
+                        "select all partitions that the filter leaves, or none",
+                        table::toggleAll)
+                    .unless(this::noneOffline)
+                    .ifRoom(),
+                Binding.of('t', "sort", "sort by name, loss or size", table::nextOrder)
+                    .unless(this::noneOffline)
+                    .ifRoom()));
     if (incident.snapshot().isPresent() && incident.decisions().isEmpty()) {
       bindings.replaceAll(one -> app.disabled(one).isPresent() ? one.labelled("") : one);
     }
     whole.step().ifPresent(step -> whole.bindStep(app, step, bindings));
     bindings.add(session.repairs().lowerMinIsr(whole.step()));
     bindings.add(session.repairs().dismiss(whole.step()));
-    bindings.add(Binding.of('?', "help", "this help", () -> app.open(HelpScreen.of(app, this))));
-    bindings.add(Binding.of('q', "quit", "quit", session::quit));
     bindings.add(
-        Binding.of('n', "", "add a note to the election, for the plan and the journal", this::note)
-            .unless(this::nothingHere));
-    bindings.add(
-        Binding.of(
-                'e',
-                "",
-                "export the selected elections to a plan file",
-                () -> session.files().exportPlan(table.targets()))
-            .unless(this::nothingHere));
-    bindings.add(
-        Binding.of(
-                'i',
-                "",
-                "import leaders and notes from a plan file",
-                () -> session.files().importPlan(table::select))
-            .unless(this::noSnapshot));
+        Binding.of('l', "report", "show events, warnings and the incident report", this::events)
+            .ifRoom());
+    Copying.bindings(app, "the row, or the step's command,", this::copied)
+        .forEach(
+            one ->
+                bindings.add(
+                    one.unless(() -> whole.step().isPresent() ? Optional.empty() : noRow())));
     bindings.add(
         Binding.of(
                 's',
-                "",
+                "snapshot",
                 "save a snapshot of the cluster state to a file",
                 session.files()::saveSnapshot)
-            .unless(this::noSnapshot));
-    bindings.add(
-        Binding.of('l', "", "show events, warnings and the incident report", this::events));
+            .unless(this::noSnapshot)
+            .ifRoom());
     bindings.add(session.progress().binding());
     bindings.add(DiagnosisPane.binding(app, incident).unless(this::noSnapshot));
+    bindings.add(Binding.of('?', "help", "this help", () -> app.open(HelpScreen.of(app, this))));
+    bindings.add(Binding.of('q', "quit", "quit", session::quit));
     bindings.add(
         Binding.of(Key.Kind.ESCAPE, "", "clear the filter and the selection", this::clear));
     bindings.add(Binding.move(Key.Kind.DOWN, () -> whole.move(1)).or(Key.of('j')));
@@ -150,21 +177,65 @@ final class MainScreen extends Screen {
     return bindings;
   }
 
+  /** {@code elect (82 of 84)}, where some of the partitions have nobody to elect. */
+  private String electLabel() {
+    int electable = table.count(PartitionIndex.Profile::electable);
+    int all = table.count(PartitionIndex.Profile::offline);
+    if (electable == 0) {
+      return anyAllLost() ? "create empty replicas" : "elect";
+    }
+    return "elect ("
+        + Words.number(electable)
+        + (electable == all ? "" : " of " + Words.number(all))
+        + ")";
+  }
+
+  private boolean anyAllLost() {
+    return table.count(one -> one.cause().step() == Situation.Step.RECREATE) > 0;
+  }
+
+  private List<TopicPartition> targets() {
+    return table.targets().map(Decision::id).toList();
+  }
+
+  private List<String> copied() {
+    return whole
+        .step()
+        .map(
+            step ->
+                session
+                    .checks()
+                    .command(step.key(), session.options())
+                    .orElseGet(
+                        () ->
+                            Stream.concat(
+                                    Stream.of(
+                                        "%s: %s; %s"
+                                            .formatted(step.problem(), step.effect(), step.next())),
+                                    step.details().stream())
+                                .toList()))
+        .orElseGet(
+            () ->
+                new TableCells(incident, table, app.clock().instant())
+                    .text(table.cursor().orElseThrow()));
+  }
+
   private void select() {
     table.toggleSelected();
-    if (table.cursor().flatMap(Row::partition).isPresent()) {
+    if (table.cursor().flatMap(TableRows.Row::partition).isPresent()) {
       table.move(1);
     }
   }
 
   private void enter() {
-    Optional<TopicPartition> partition = table.cursor().flatMap(Row::partition);
-    partition.ifPresentOrElse(
-        id -> app.open(new PartitionScreen(app, incident, id)), table::toggleOpen);
+    table
+        .cursor()
+        .flatMap(TableRows.Row::partition)
+        .ifPresentOrElse(id -> app.open(new PartitionScreen(app, incident, id)), table::toggleOpen);
   }
 
   private void clear() {
-    table.selectNothing();
+    table.select(List.of());
     clearFilter();
   }
 
@@ -174,9 +245,7 @@ final class MainScreen extends Screen {
   }
 
   private Optional<String> noSnapshot() {
-    return incident.snapshot().isPresent()
-        ? Optional.empty()
-        : Optional.of("No cluster metadata has been received yet.");
+    return incident.snapshot().isPresent() ? Optional.empty() : Optional.of(StatusText.NO_METADATA);
   }
 
   private Optional<String> noRow() {
@@ -189,31 +258,34 @@ final class MainScreen extends Screen {
         : Optional.of("No offline partition is selected.");
   }
 
-  private Optional<String> notElectable() {
-    return nothingHere()
+  private Optional<String> noneOffline() {
+    return noSnapshot()
         .or(
             () ->
-                table.electable() == 0 && !table.anyAllLost()
-                    ? Optional.of(
-                        table.targets().stream().anyMatch(incident::isBeingElected)
-                            ? "A leader is being elected: wait for the result."
-                            : table.targets().stream()
-                                    .flatMap(id -> incident.decision(id).stream())
-                                    .anyMatch(one -> incident.obstacle(one).isPresent())
-                                ? "The designated leader cannot lead: wait, or press o to choose another."
-                                : "No replica can be elected here yet: see the next step.")
-                    : Optional.empty());
+                Optional.of("No partition is offline.")
+                    .filter(any -> incident.decisions().isEmpty()));
   }
 
-  private void chooseLeader() {
-    app.open(new LeaderScreen(app, incident, table.targets()));
+  private Optional<String> notElectable() {
+    if (nothingHere().isPresent()
+        || table.count(PartitionIndex.Profile::electable) > 0
+        || anyAllLost()) {
+      return nothingHere();
+    }
+    if (table.count(PartitionIndex.Profile::stuck) > 0) {
+      return Optional.of("The designated leader cannot lead: wait, or press o to choose another.");
+    }
+    return Optional.of(
+        table.count(one -> one.leader().isPresent()) > 0
+            ? "A leader is being elected: wait for the result."
+            : "No replica can be elected here yet: see the next step.");
   }
 
   private void review() {
-    if (table.electable() == 0) {
-      session.elections().reviewEmptyReplicas(table.targets());
+    if (table.count(PartitionIndex.Profile::electable) == 0) {
+      session.elections().reviewEmptyReplicas(targets());
     } else {
-      session.elections().review(table.targets());
+      session.elections().review(targets());
     }
   }
 
@@ -221,15 +293,16 @@ final class MainScreen extends Screen {
     List<Integer> awaited =
         table.underCursor().stream()
             .findFirst()
-            .flatMap(incident::decision)
+            .flatMap(entry -> incident.decision(entry.decision.id()))
             .map(Decision::brokers)
             .orElse(List.of());
     app.open(new LostBrokersScreen(app, session, awaited));
   }
 
   private void note() {
-    Collection<TopicPartition> ids = table.targets();
-    String first = incident.note(ids.iterator().next());
+    List<TopicPartition> ids = targets();
+
+    String first = incident.note(ids.get(0));
     app.open(
         new PromptScreen(
             app,
@@ -306,13 +379,18 @@ final class MainScreen extends Screen {
     if (1 + above >= canvas.height()) {
       return;
     }
-    int pane = canvas.height() - diagnosis < 20 ? 0 : PANE_ROWS + (canvas.height() > 35 ? 4 : 1);
-    int rows = canvas.height() - 1 - above - pane;
-    boolean live = session.live(app.clock().instant(), OLD);
-    int used = whole.draw(canvas.part(0, 1 + above, canvas.width(), rows), filter, live);
+    int pane = DetailsPane.reserve(canvas.height() - diagnosis);
+    Canvas rest = canvas.part(0, 1 + above, canvas.width(), canvas.height());
+    int used =
+        whole.draw(
+            rest.part(0, 0, rest.width(), rest.height() - pane),
+            filter,
+            session.live(app.clock().instant(), OLD));
     if (pane > 0) {
-      pane = Math.max(pane, Math.min(canvas.height() / 2, pane + rows - used - 1));
-      drawPane(canvas.part(0, canvas.height() - pane, canvas.width(), pane));
+      new DetailsPane(incident, table, app.clock().instant())
+          .draw(
+              rest.part(0, Math.min(used, rest.height() - pane), rest.width(), rest.height()),
+              whole.step());
     }
   }
 
@@ -328,7 +406,13 @@ final class MainScreen extends Screen {
         snapshot.isEmpty() ? "" : Words.number(offline) + (unsure ? " SEEN OFFLINE" : " OFFLINE");
     long blocked = session.checks().notWritable();
     if (offline == 0 && blocked > 0) {
-      count = Words.number(blocked) + " NOT WRITABLE";
+      long internal = session.checks().internalNotWritable();
+      count =
+          Words.number(blocked)
+              + " NOT WRITABLE"
+              + (internal == 0 || internal == blocked
+                  ? ""
+                  : " (%s internal)".formatted(Words.number(internal)));
     }
     int x = canvas.put(1, 0, "KAFKA RECOVERY", Role.TITLE) + 2;
     int room = canvas.width() - x - Text.width(count) - Text.width(state) - 6;
@@ -373,54 +457,5 @@ final class MainScreen extends Screen {
         canvas.put(2, y++, line, y > 4 ? Role.WAITING : Role.TEXT);
       }
     }
-  }
-
-  private void drawPane(Canvas canvas) {
-    if (whole.step().isPresent()) {
-      whole.drawDetails(canvas);
-      return;
-    }
-    Optional<Row> row = table.cursor();
-    Optional<Decision> decision =
-        row.flatMap(
-            at ->
-                at.partition()
-                    .flatMap(incident::shown)
-                    .or(() -> Optional.of(table.example(at.cause()))));
-    if (decision.isEmpty()) {
-
-      return;
-    }
-    Decision shown = decision.get();
-    if (row.flatMap(Row::partition).isPresent()) {
-      Canvas inside =
-          Frame.draw(
-              canvas,
-              Role.BORDER,
-              shown.id().toString(),
-              PartitionPane.metadata(shown.partition()));
-      int lines = new PartitionPane(incident, app.clock().instant()).draw(inside, shown);
-      Frame.markOverflow(canvas, lines, "press enter");
-      return;
-    }
-    Canvas inside =
-        Frame.draw(
-            canvas,
-            Role.BORDER,
-            SituationText.cause(row.orElseThrow().cause()),
-            "for example " + shown.id());
-    int y = 0;
-    List<String> sentences = new ArrayList<>(incident.choice(shown).stream().toList());
-    sentences.addAll(DecisionText.sentences(shown, incident.recovery()));
-    for (String sentence : sentences) {
-      for (String line : Text.wrap(sentence, inside.width())) {
-        inside.put(0, y++, line, Role.TEXT);
-      }
-    }
-    if (y < inside.height()) {
-      new PartitionPane(incident, app.clock().instant())
-          .drawReplicasIfTheyFit(inside.part(0, y, inside.width(), inside.height() - y), shown);
-    }
-    Frame.markOverflow(canvas, y, "open a partition");
   }
 }

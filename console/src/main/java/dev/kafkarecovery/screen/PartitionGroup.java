@@ -2,62 +2,117 @@ package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.presenter.Incident;
-import dev.kafkarecovery.presenter.LedAgain;
+import dev.kafkarecovery.plan.Situation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.OptionalInt;
-import java.util.Set;
+import java.util.NavigableSet;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
-/**
- * Partitions with one cause, and their totals.
- *
- * @param leaders the present or designated leaders of all of them
- * @param loss if these leaders are elected
- * @param electable how many can be elected now
- * @param alarms how many got a leader in a way that the operator has to check
- */
-record PartitionGroup(
-    List<Decision> decisions, List<Integer> leaders, DataLoss loss, int electable, int alarms) {
-  static PartitionGroup of(List<Decision> decisions, Incident incident) {
-    Set<Integer> leaders = new TreeSet<>();
-    List<DataLoss> losses = new ArrayList<>(decisions.size());
-    int electable = 0;
-    int alarms = 0;
-    for (Decision decision : decisions) {
-      boolean led = decision.kind() == Decision.Kind.HAS_LEADER;
-      OptionalInt leader = led ? decision.partition().leader() : incident.leader(decision);
-      if (leader.isPresent()) {
-        leaders.add(leader.getAsInt());
-        electable += !led && incident.electable(decision) ? 1 : 0;
+/** Partitions that are shown together, and their totals. */
+final class PartitionGroup {
+  /** What the partitions of a group have in common: a cause, a topic, or nothing. */
+  record Key(Optional<Situation> cause, Optional<String> topic) {
+    static final Key ALL = new Key(Optional.empty(), Optional.empty());
+
+    boolean online() {
+      return cause.filter(one -> one.kind() == Decision.Kind.HAS_LEADER).isPresent();
+    }
+  }
+
+  /** The partitions of a group that have one profile. */
+  record Part(PartitionIndex.Profile profile, Decision example, int count) {}
+
+  private final Key key;
+  private final List<PartitionIndex.Profile> profiles;
+  private final List<PartitionIndex.Entry> entries = new ArrayList<>(1);
+  private long lost;
+  private long size;
+  private int selected;
+  private @Nullable List<Part> parts;
+
+  PartitionGroup(Key key, List<PartitionIndex.Profile> profiles) {
+    this.key = key;
+    this.profiles = profiles;
+  }
+
+  void add(PartitionIndex.Entry entry) {
+    entries.add(entry);
+    lost += entry.lost;
+    size += Math.max(0, entry.size);
+    selected += entry.selected ? 1 : 0;
+  }
+
+  Key key() {
+    return key;
+  }
+
+  List<PartitionIndex.Entry> entries() {
+    return entries;
+  }
+
+  /** The counted part of the loss. */
+  long lost() {
+    return lost;
+  }
+
+  /** Of the partitions whose size is known. */
+  long size() {
+    return size;
+  }
+
+  boolean selected() {
+    return selected == entries.size();
+  }
+
+  /** Takes note that so many more of its partitions are selected. */
+  void selected(int more) {
+    selected += more;
+  }
+
+  List<Part> parts() {
+    if (parts == null) {
+      int[] counts = new int[profiles.size()];
+      List<PartitionIndex.Entry> examples = new ArrayList<>();
+      for (PartitionIndex.Entry entry : entries) {
+        if (counts[entry.profile]++ == 0) {
+          examples.add(entry);
+        }
       }
-      alarms += led && incident.ledAgain(decision.id()).filter(LedAgain::alarm).isPresent() ? 1 : 0;
-      losses.add(incident.loss(decision));
+      parts =
+          examples.stream()
+              .map(
+                  entry ->
+                      new Part(profiles.get(entry.profile), entry.decision, counts[entry.profile]))
+              .toList();
     }
-    return new PartitionGroup(
-        decisions, List.copyOf(leaders), DataLoss.sum(losses), electable, alarms);
+    return parts;
   }
 
-  /** Adds up totals without visiting the partitions again. */
-  static PartitionGroup join(List<PartitionGroup> parts) {
-    List<Decision> decisions = new ArrayList<>();
-    Set<Integer> leaders = new TreeSet<>();
-    List<DataLoss> losses = new ArrayList<>(parts.size());
-    int electable = 0;
-    int alarms = 0;
-    for (PartitionGroup part : parts) {
-      decisions.addAll(part.decisions);
-      leaders.addAll(part.leaders);
-      losses.add(part.loss);
-      electable += part.electable;
-      alarms += part.alarms;
+  int count(Predicate<PartitionIndex.Profile> wanted) {
+    int count = 0;
+    for (Part part : parts()) {
+      count += wanted.test(part.profile()) ? part.count() : 0;
     }
-    return new PartitionGroup(
-        decisions, List.copyOf(leaders), DataLoss.sum(losses), electable, alarms);
+    return count;
   }
 
-  Decision.Kind kind() {
-    return decisions.get(0).kind();
+  /** The present or designated leaders. */
+  NavigableSet<Integer> leaders() {
+    NavigableSet<Integer> leaders = new TreeSet<>();
+    parts().forEach(part -> part.profile().leader().ifPresent(leaders::add));
+    return leaders;
+  }
+
+  /** If those leaders are elected. */
+  DataLoss loss() {
+    List<DataLoss> losses =
+        new ArrayList<>(
+            List.of(new DataLoss(OptionalLong.of(lost), 0, 0, 0, List.of(), List.of())));
+    parts().forEach(part -> losses.add(part.profile().doubt()));
+    return DataLoss.sum(losses);
   }
 }

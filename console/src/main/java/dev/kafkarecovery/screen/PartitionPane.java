@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.presenter.LedAgain;
@@ -12,7 +13,7 @@ import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.ReplicaText;
-import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -61,9 +62,10 @@ final class PartitionPane {
           DecisionText.capital(led.get().how()) + ".",
           led.get().alarm() ? Role.LOSS : Role.DONE);
     }
-    Optional<String> failure = incident.failure(id).map(ResultText::clause);
+    Optional<ElectionResult> failure = incident.failure(id);
     if (failure.isPresent()) {
-      y = draw(canvas, y, "Last election: %s.".formatted(failure.get()), Role.LOSS);
+      boolean past = incident.isPast(failure.get(), decision);
+      y = draw(canvas, y, RunText.lastElection(failure.get(), past), past ? Role.DIM : Role.LOSS);
     }
     Optional<String> choice = incident.choice(decision);
     if (choice.isPresent()) {
@@ -88,15 +90,6 @@ final class PartitionPane {
       }
     }
     return y;
-  }
-
-  /** Draws all replicas or none, because the one that is cut off could be the newest. */
-  void drawReplicasIfTheyFit(Canvas canvas, Decision decision) {
-    List<Row> rows = rows(decision, canvas.width());
-    int needed = drawTable(canvas.part(0, 0, canvas.width(), 0), rows);
-    if (needed <= canvas.height()) {
-      drawTable(canvas.part(0, needed < canvas.height() ? 1 : 0, canvas.width(), needed), rows);
-    }
   }
 
   /** Gives the row after the sentence. */
@@ -147,7 +140,7 @@ final class PartitionPane {
                     decision.partition(), leader.getAsInt(), incident.loss(decision), replica, now)
                 : ""),
         leads ? Role.STRONG : Role.TEXT,
-        replica.online() ? Role.DONE : coming ? Role.WAITING : Role.OFFLINE);
+        replica.online() && !replica.silent() ? Role.DONE : coming ? Role.WAITING : Role.OFFLINE);
   }
 
   private static int width(List<Row> rows, int column) {

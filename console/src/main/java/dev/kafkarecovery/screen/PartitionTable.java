@@ -4,146 +4,107 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.presenter.Incident;
-import dev.kafkarecovery.presenter.LedAgain;
 import dev.kafkarecovery.text.Words;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The rows of the main screen: a line for each group of partitions with one cause, and below it its
- * partitions where it is open. The cursor follows what it is on, whatever comes and goes.
+ * The rows of the main screen: the partitions in groups, which open as far as the window allows.
+ * The cursor follows what it is on, whatever comes and goes.
  */
 final class PartitionTable {
-  /**
-   * A line of the table.
-   *
-   * @param cause of the group
-   * @param partition empty for the line of the group itself
-   */
-  record Row(Situation cause, Optional<TopicPartition> partition) {}
+  /** How the offline partitions are grouped. */
+  enum View {
+    CAUSE,
+    TOPIC,
+    NONE
+  }
+
+  /** A preview of fewer rows than this, with its last line, is not worth showing. */
+  private static final int LEAST_PREVIEW = 2;
 
   private final Incident incident;
+  private final Selection selection;
 
-  /** All partitions by their cause. */
-  private final Map<Situation, GroupIndex> causes = new HashMap<>();
+  /** The groups that the operator opened or closed. The others share the room that is left. */
+  private final Map<PartitionGroup.Key, Boolean> opened = new HashMap<>();
 
-  /** What the filter leaves of them. */
-  private final Map<Situation, PartitionGroup> groups = new HashMap<>();
-
-  private final Set<Situation> open = new HashSet<>();
-  private final Set<TopicPartition> selected = new HashSet<>();
-
-  /** Causes of which every partition is selected, whatever the filter. */
-  private final Set<Situation> selectedCauses = new HashSet<>();
-
-  /** The same for what the filter leaves of the others, worked out when a row is drawn. */
-  private final Map<Situation, Boolean> selectedGroups = new HashMap<>();
-
-  private int selectedElectable;
-  private List<Row> rows = List.of();
-  private Optional<Row> cursor = Optional.empty();
-  private int position;
-  private int countWidth = 1;
+  private PartitionIndex index;
+  private List<PartitionGroup> groups = List.of();
+  private TableRows rows = new TableRows(0);
+  private View view = View.CAUSE;
+  private PartitionIndex.Order order = PartitionIndex.Order.NAME;
   private String filter = "";
+  private Optional<TableRows.Row> cursor = Optional.empty();
+  private int position;
+  private int lines;
+  private int countWidth = 1;
+  private int version;
 
   PartitionTable(Incident incident) {
     this.incident = incident;
+    index = new PartitionIndex(incident);
+    selection = new Selection(index);
   }
 
   /** Takes in what changed in the incident. */
   void update() {
-    causes.clear();
-    Stream.concat(
-            incident.decisions().stream(), incident.ledAgain().stream().map(LedAgain::decision))
-        .collect(Collectors.groupingBy(Situation::of))
-        .forEach(
-            (cause, decisions) -> causes.put(cause, new GroupIndex(incident, cause, decisions)));
-    selected.removeIf(id -> incident.decision(id).isEmpty());
-    countSelected();
-    show();
+    index = new PartitionIndex(incident);
+    selection.moveTo(index);
+    version++;
+    regroup();
   }
 
-  private void show() {
-    groups.clear();
-    causes.forEach(
-        (cause, index) -> {
-          PartitionGroup matching = index.matching(filter);
-          if (!matching.decisions().isEmpty()) {
-            groups.put(cause, matching);
-          }
-        });
-    countWidth =
-        Words.number(
-                groups.values().stream()
-                    .mapToInt(group -> group.decisions().size())
-                    .max()
-                    .orElse(0))
-            .length();
-    selectedGroups.clear();
-    arrange();
+  /** Changes whenever the columns have to be measured anew. */
+  int version() {
+    return version;
   }
 
-  private void countSelected() {
-    selectedGroups.clear();
-    selectedCauses.clear();
-    causes.keySet().forEach(this::checkSelected);
-    selectedElectable = (int) selected.stream().filter(this::electable).count();
+  View view() {
+    return view;
   }
 
-  private void checkSelected(Situation cause) {
-    selectedGroups.remove(cause);
-    if (allSelected(Objects.requireNonNull(causes.get(cause)).all())) {
-      selectedCauses.add(cause);
-    } else {
-      selectedCauses.remove(cause);
-    }
+  PartitionIndex.Order order() {
+    return order;
   }
 
-  private boolean allSelected(PartitionGroup group) {
-    return selected.size() >= group.decisions().size()
-        && group.decisions().stream().allMatch(one -> selected.contains(one.id()));
+  void nextView() {
+    view =
+        switch (view) {
+          case CAUSE -> View.TOPIC;
+          case TOPIC -> View.NONE;
+          case NONE -> View.CAUSE;
+        };
+    restart();
   }
 
-  private boolean electable(TopicPartition id) {
-    return incident.decision(id).filter(incident::electable).isPresent();
+  void nextOrder() {
+    order =
+        switch (order) {
+          case NAME -> PartitionIndex.Order.LOSS;
+          case LOSS -> PartitionIndex.Order.SIZE;
+          case SIZE -> PartitionIndex.Order.NAME;
+        };
+    restart();
   }
 
-  private static Duration timeLeft(Decision decision) {
-    return decision.timeLeft().asOptional().orElse(Duration.ofDays(1));
-  }
-
-  private void arrange() {
-    TableRows all = new TableRows();
-    groups.entrySet().stream()
-        .sorted(
-            Comparator.comparing(
-                    (Map.Entry<Situation, PartitionGroup> one) -> one.getValue().kind())
-                .thenComparing(one -> one.getKey().step() != Situation.Step.ELECT_WITHOUT_LOSS)
-                .thenComparing(one -> timeLeft(one.getValue().decisions().get(0)))
-                .thenComparing(one -> -one.getValue().decisions().size())
-                .thenComparing(one -> one.getValue().decisions().get(0).id()))
-        .forEach(
-            one ->
-                all.addGroup(
-                    one.getKey(), isOpen(one.getKey()) ? one.getValue().decisions() : List.of()));
-    rows = all;
-    move(cursor.flatMap(all::locate).orElse(position) - position);
-  }
-
-  /** Columns that the largest group's count takes. */
-  int countWidth() {
-    return countWidth;
+  private void restart() {
+    cursor = Optional.empty();
+    position = 0;
+    version++;
+    regroup();
   }
 
   String filter() {
@@ -152,48 +113,203 @@ final class PartitionTable {
 
   void filter(String words) {
     filter = words.strip().toLowerCase(Locale.ROOT);
-    show();
+    regroup();
   }
 
-  List<Row> rows() {
+  private void regroup() {
+    List<PartitionIndex.Profile> profiles = index.profiles();
+    Map<PartitionGroup.Key, PartitionGroup> shared = new HashMap<>();
+    PartitionGroup[] byProfile = new PartitionGroup[profiles.size()];
+    for (int id = 0; id < byProfile.length; id++) {
+      PartitionIndex.Profile profile = profiles.get(id);
+      if (view != View.TOPIC || !profile.offline()) {
+        byProfile[id] =
+            shared.computeIfAbsent(
+                view == View.NONE && profile.offline()
+                    ? PartitionGroup.Key.ALL
+                    : new PartitionGroup.Key(Optional.of(profile.cause()), Optional.empty()),
+                key -> new PartitionGroup(key, profiles));
+      }
+    }
+    PartitionGroup[] byTopic = new PartitionGroup[view == View.TOPIC ? index.topics().size() : 0];
+    for (PartitionIndex.Entry entry : index.matching(filter, order)) {
+      PartitionGroup group = byProfile[entry.profile];
+      if (group == null) {
+        if (byTopic[entry.topic] == null) {
+          byTopic[entry.topic] =
+              new PartitionGroup(
+                  new PartitionGroup.Key(
+                      Optional.empty(), Optional.of(index.topics().get(entry.topic))),
+                  profiles);
+        }
+        group = byTopic[entry.topic];
+      }
+      group.add(entry);
+    }
+    List<PartitionGroup> all =
+        new ArrayList<>(Stream.of(byTopic).filter(Objects::nonNull).toList());
+    shared.values().stream()
+        .filter(group -> !group.entries().isEmpty())
+        .sorted(PartitionTable::byUrgency)
+        .forEach(all::add);
+    if (order != PartitionIndex.Order.NAME) {
+      all.sort(
+          Comparator.comparingLong(
+              group ->
+                  group.key().online()
+                      ? 1
+                      : order == PartitionIndex.Order.LOSS ? -group.lost() : -group.size()));
+    }
+    groups = all;
+    countWidth =
+        Words.number(groups.stream().mapToInt(group -> group.entries().size()).max().orElse(0))
+            .length();
+    arrange();
+  }
+
+  private static int byUrgency(PartitionGroup one, PartitionGroup other) {
+    Function<PartitionGroup, Decision> first = group -> group.entries().get(0).decision;
+    return Comparator.comparing((PartitionGroup group) -> group.key().online())
+        .thenComparing(group -> first.apply(group).kind())
+        .thenComparing(
+            group -> Situation.of(first.apply(group)).step() != Situation.Step.ELECT_WITHOUT_LOSS)
+        .thenComparing(
+            group -> first.apply(group).timeLeft().asOptional().orElse(Duration.ofDays(1)))
+        .thenComparing(group -> -group.entries().size())
+        .thenComparing(group -> first.apply(group).id())
+        .compare(one, other);
+  }
+
+  /** Lets the groups share so many lines. */
+  void fit(int available) {
+    if (available != lines) {
+      lines = available;
+      arrange();
+    }
+  }
+
+  private void arrange() {
+    int[] shown = shares();
+    int at = cursor.map(this::groupOf).orElse(-1);
+    int place = at < 0 ? -1 : place(cursor.orElseThrow(), groups.get(at));
+    rows = new TableRows(groups.size());
+    for (int i = 0; i < shown.length; i++) {
+      // The partition under the cursor does not leave its preview.
+      boolean kept =
+          i == at
+              && cursor.orElseThrow().entry().isPresent()
+              && place >= shown[i]
+              && state(groups.get(i)).isEmpty();
+      rows.add(groups.get(i), kept ? place + 1 : shown[i]);
+    }
+    move(at < 0 ? 0 : rows.indexOf(at, place) - position);
+  }
+
+  /** The group that now has the row's partition, or else the row's group. */
+  private int groupOf(TableRows.Row row) {
+    int same = -1;
+    for (int i = 0; i < groups.size() && same < 0; i++) {
+      same = groups.get(i).key().equals(row.group().key()) ? i : -1;
+    }
+    if (view != View.CAUSE
+        || row.entry().isEmpty()
+        || (same >= 0 && place(row, groups.get(same)) >= 0)) {
+      return same;
+    }
+    int fallback = same;
+    return IntStream.range(0, groups.size())
+        .filter(i -> !groups.get(i).key().online() && place(row, groups.get(i)) >= 0)
+        .findFirst()
+        .orElse(fallback);
+  }
+
+  /** Where in this group the row's partition is; negative for its heading. */
+  private static int place(TableRows.Row row, PartitionGroup group) {
+    if (row.entry().isEmpty()) {
+      return row.heading() ? -1 : row.group().entries().size() - row.more();
+    }
+    TopicPartition id = row.entry().get().decision.id();
+    for (int i = 0; i < group.entries().size(); i++) {
+      if (group.entries().get(i).decision.id().equals(id)) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  /** Whether a group is open or closed; empty if it shows as much as fits. */
+  private Optional<Boolean> state(PartitionGroup group) {
+    Boolean chosen = opened.isEmpty() ? null : opened.get(group.key());
+    if (group.key().equals(PartitionGroup.Key.ALL) || (!filter.isEmpty() && groups.size() == 1)) {
+      return Optional.of(true);
+    }
+    return chosen == null && group.key().online()
+        ? Optional.of(false)
+        : Optional.ofNullable(chosen);
+  }
+
+  /** How many partitions each group shows. Small groups leave their share to the larger ones. */
+  private int[] shares() {
+    int[] shown = new int[groups.size()];
+    List<Integer> sharing = new ArrayList<>();
+    int left = lines - groups.size();
+    for (int i = 0; i < shown.length; i++) {
+      Optional<Boolean> state = state(groups.get(i));
+      shown[i] = state.orElse(false) ? groups.get(i).entries().size() : 0;
+      if (left > 0 && (state.isEmpty() || (state.get() && view != View.NONE))) {
+        sharing.add(i);
+      }
+    }
+    // Where there is too little for all, the first groups get it.
+    boolean scarce =
+        sharing.stream()
+                .mapToInt(i -> Math.min(LEAST_PREVIEW, groups.get(i).entries().size()))
+                .sum()
+            > left;
+    if (!scarce) {
+      sharing.sort(Comparator.comparingInt(i -> groups.get(i).entries().size()));
+    }
+    for (int done = 0; done < sharing.size(); done++) {
+      int i = sharing.get(done);
+      int size = groups.get(i).entries().size();
+      int share = scarce ? Math.min(left, LEAST_PREVIEW + 1) : left / (sharing.size() - done);
+      int preview = size <= share ? size : share < LEAST_PREVIEW ? 0 : share - 1;
+      left -= preview == 0 ? 0 : Math.min(size, share);
+      // An open group keeps its share, so that opening it does not move the rows above it.
+      shown[i] = Math.max(shown[i], preview);
+    }
+    return shown;
+  }
+
+  /** Columns that the largest group's count takes. */
+  int countWidth() {
+    return countWidth;
+  }
+
+  List<TableRows.Row> rows() {
     return rows;
   }
 
-  /** A group that {@link #rows} names. */
-  PartitionGroup group(Situation cause) {
-    return Optional.ofNullable(groups.get(cause)).orElseThrow();
+  List<PartitionGroup> groups() {
+    return groups;
   }
 
-  /**
-   * The first partition of a group, with its latest time left. If it has left the group since the
-   * last update, it is taken as it was: what is said of it must hold for the others.
-   */
-  Decision example(Situation cause) {
-    Decision first = group(cause).decisions().get(0);
-    return incident
-        .shown(first.id())
-        .filter(now -> now.equals(first) || Situation.of(now).equals(cause))
-        .orElse(first);
+  /** Whether the group of the row at this index shows any partition. */
+  boolean isOpen(int row) {
+    return rows.shown(row) > 0;
   }
 
-  boolean isOpen(Situation cause) {
-    return open.contains(cause) || (!filter.isEmpty() && groups.size() == 1);
-  }
-
+  /** Shows all of the group under the cursor, or nothing of it if all is shown. */
   void toggleOpen() {
     cursor.ifPresent(
         row -> {
-          if (!open.remove(row.cause())) {
-            open.add(row.cause());
-          } else {
-            cursor = Optional.of(new Row(row.cause(), Optional.empty()));
-          }
+          opened.put(row.group().key(), rows.shown(position) < row.group().entries().size());
           arrange();
         });
   }
 
   /** The row under the cursor; empty in an empty table. */
-  Optional<Row> cursor() {
+  Optional<TableRows.Row> cursor() {
     return cursor;
   }
 
@@ -206,97 +322,65 @@ final class PartitionTable {
     cursor = rows.isEmpty() ? Optional.empty() : Optional.of(rows.get(position));
   }
 
-  /** The offline partitions of the row under the cursor. */
-  List<TopicPartition> underCursor() {
-    return belowCursor().filter(this::offline).toList();
+  /** The partitions of the row under the cursor. */
+  List<PartitionIndex.Entry> underCursor() {
+    return cursor
+        .map(row -> row.entry().map(List::of).orElse(row.group().entries()))
+        .orElse(List.of());
   }
 
-  private Stream<TopicPartition> belowCursor() {
-    return cursor.stream()
-        .flatMap(row -> row.partition().map(Stream::of).orElseGet(() -> ids(row.cause())));
-  }
-
-  private boolean offline(TopicPartition id) {
-    return incident.decision(id).isPresent();
-  }
-
-  private Stream<TopicPartition> ids(Situation cause) {
-    return group(cause).decisions().stream().map(Decision::id);
-  }
-
-  boolean isSelected(TopicPartition id) {
-    return selected.contains(id);
-  }
-
-  boolean isSelected(Situation cause) {
-    return selectedCauses.contains(cause)
-        || selectedGroups.computeIfAbsent(cause, any -> allSelected(group(cause)));
-  }
-
-  /** How many are selected, also of those that the filter hides. */
-  int selected() {
-    return selected.size();
-  }
-
-  void select(Collection<TopicPartition> ids) {
-    selected.addAll(ids);
-    countSelected();
-  }
-
-  void selectNothing() {
-    selected.clear();
-    countSelected();
+  Selection selection() {
+    return selection;
   }
 
   /** Selects what is under the cursor, or takes it out if all of it is selected. */
   void toggleSelected() {
-    List<TopicPartition> ids = underCursor();
-    boolean remove = selected.containsAll(ids);
-    for (TopicPartition id : ids) {
-      boolean changed = remove ? selected.remove(id) : selected.add(id);
-      if (changed && electable(id)) {
-        selectedElectable += remove ? -1 : 1;
-      }
-    }
-    cursor.map(Row::cause).ifPresent(this::checkSelected);
+    cursor
+        .filter(row -> !row.group().key().online())
+        .ifPresent(
+            row ->
+                row.group()
+                    .selected(
+                        selection.set(
+                            underCursor(),
+                            !underCursor().stream().allMatch(entry -> entry.selected))));
+  }
+
+  /** Selects all that the filter leaves, or takes it out if all of it is selected. */
+  void toggleAll() {
+    List<PartitionGroup> offline = groups.stream().filter(group -> !group.key().online()).toList();
+    boolean wanted = !offline.stream().allMatch(PartitionGroup::selected);
+    offline.forEach(group -> group.selected(selection.set(group.entries(), wanted)));
+  }
+
+  /** Selects these partitions and no others. */
+  void select(Collection<TopicPartition> ids) {
+    selection.replace(ids);
+    regroup();
   }
 
   /** What an action is about: the selected partitions, else those under the cursor. */
-  Collection<TopicPartition> targets() {
-    return selected.isEmpty() ? underCursor() : selected.stream().filter(this::offline).toList();
+  Stream<Decision> targets() {
+    return (selection.count() == 0 ? underCursor().stream() : selection.entries())
+        .flatMap(entry -> incident.decision(entry.decision.id()).stream());
   }
 
   /** Whether there are any {@link #targets}. */
   boolean hasTargets() {
-    return selected.isEmpty()
-        ? belowCursor().anyMatch(this::offline)
-        : selected.stream().anyMatch(this::offline);
+    return count(PartitionIndex.Profile::offline) > 0 && targets().findAny().isPresent();
   }
 
-  /** Whether any of {@link #targets} has lost all its replicas. */
-  boolean anyAllLost() {
-    return selected.isEmpty()
-        ? cursor.filter(row -> group(row.cause()).decisions().get(0).allLost()).isPresent()
-        : selected.stream()
-            .anyMatch(id -> incident.decision(id).filter(Decision::allLost).isPresent());
-  }
-
-  /** How many of {@link #targets} have somebody to elect. */
-  int electable() {
-    if (!selected.isEmpty()) {
-      return selectedElectable;
+  /** How many of {@link #targets} are of this kind. */
+  int count(Predicate<PartitionIndex.Profile> wanted) {
+    if (selection.count() > 0) {
+      return selection.count(wanted);
     }
     return cursor
         .map(
             row ->
-                row.partition()
-                    .map(id -> electable(id) ? 1 : 0)
-                    .orElseGet(() -> group(row.cause()).electable()))
+                row.entry()
+                    .map(entry -> wanted.test(index.profiles().get(entry.profile)) ? 1 : 0)
+                    .orElseGet(() -> row.group().count(wanted)))
         .orElse(0);
-  }
-
-  /** The row of each group that the filter leaves, in no order. */
-  Stream<Row> groupRows() {
-    return groups.keySet().stream().map(cause -> new Row(cause, Optional.empty()));
   }
 }

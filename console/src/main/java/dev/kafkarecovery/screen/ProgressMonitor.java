@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.progress.InvalidOptionException;
 import dev.kafkarecovery.progress.RecoveryWatch;
+import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.Jobs;
@@ -88,7 +89,7 @@ final class ProgressMonitor {
                 sources.editor().isEmpty()
                     ? Optional.of("A saved snapshot has no log recovery progress.")
                     : incident.snapshot().isEmpty()
-                        ? Optional.of("No cluster metadata has been received yet.")
+                        ? Optional.of(StatusText.NO_METADATA)
                         : Optional.empty());
   }
 

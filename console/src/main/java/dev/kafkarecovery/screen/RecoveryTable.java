@@ -9,6 +9,7 @@ import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.LineInput;
 import dev.kafkarecovery.ui.TextScreen;
+import java.time.Clock;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -25,10 +26,10 @@ final class RecoveryTable {
   private boolean onSteps;
   private boolean offline = true;
 
-  RecoveryTable(Session session, PartitionTable partitions) {
+  RecoveryTable(Session session, PartitionTable partitions, Clock clock) {
     this.session = session;
     this.partitions = partitions;
-    pane = new TablePane(session.incident(), partitions);
+    pane = new TablePane(session.incident(), partitions, clock);
     steps = new StepsPane(() -> partitions.filter().isEmpty() ? session.steps() : List.of());
   }
 
@@ -84,11 +85,18 @@ final class RecoveryTable {
             !Collections.disjoint(
                 one.keys(),
                 List.of(
-                    Key.of(' '), Key.of('o'), Key.of('c'), Key.of('/'), Key.of(Key.Kind.ENTER))));
+                    Key.of(' '),
+                    Key.of('o'),
+                    Key.of('c'),
+                    Key.of('/'),
+                    Key.of('a'),
+                    Key.of(Key.Kind.ENTER))));
     Runnable details = () -> app.open(TextScreen.of(app, step.problem(), step.details()));
+    bindings.replaceAll(Binding::ifRoom);
     bindings.add(
         0, Binding.of(Key.Kind.ENTER, "details", "show the details of this step", details));
     bindings.add(
+        1,
         Binding.of(
             'c',
             step.review().isPresent() ? "review step" : "",
@@ -143,9 +151,5 @@ final class RecoveryTable {
       canvas.put(3, y++, line, verdict.role());
     }
     return y;
-  }
-
-  void drawDetails(Canvas canvas) {
-    steps.drawDetails(canvas);
   }
 }

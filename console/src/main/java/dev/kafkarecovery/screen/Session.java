@@ -1,12 +1,12 @@
 package dev.kafkarecovery.screen;
 
-import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.presenter.Checks;
 import dev.kafkarecovery.presenter.CollectStep;
 import dev.kafkarecovery.presenter.Connection;
 import dev.kafkarecovery.presenter.Desk;
+import dev.kafkarecovery.presenter.DiskPrompt;
 import dev.kafkarecovery.presenter.Elections;
 import dev.kafkarecovery.presenter.FilePrompts;
 import dev.kafkarecovery.presenter.Incident;
@@ -26,16 +26,11 @@ import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Jobs;
 import dev.kafkarecovery.ui.QuestionScreen;
 import dev.kafkarecovery.ui.Screen;
-import dev.kafkarecovery.ui.TextScreen;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
 import dev.kafkarecovery.workflow.repair.Repair;
-import java.io.File;
-import java.io.UncheckedIOException;
-import java.nio.file.InvalidPathException;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -52,6 +47,7 @@ final class Session {
   private final Checks checks;
   private final ReportKeeper reports;
   private final Memory memory;
+  private final DiskPrompt disks;
   private final Operations operations;
   private final FilePrompts files;
   private final Elections elections;
@@ -82,6 +78,7 @@ final class Session {
     checks = new Checks(desk);
     reports = new ReportKeeper(desk);
     memory = new Memory(desk, setup.disks());
+    disks = new DiskPrompt(desk, setup.disks(), memory);
     operations = new Operations(desk, checks, reports);
     files = new FilePrompts(desk, setup.settings().snapshotFolder());
     elections = new Elections(desk, operations, reports, files, () -> !steps().isEmpty());
@@ -245,46 +242,13 @@ final class Session {
     return mode + when + (unseen.isEmpty() ? "" : ", " + unseen);
   }
 
-  /** Why no disks can be added; empty if they can. */
-  Optional<String> noDisks() {
-    return setup.cluster().isPresent()
-        ? Optional.empty()
-        : Optional.of("Disks cannot be added to a saved snapshot.");
+  DiskPrompt disks() {
+    return disks;
   }
 
-  /** Reads log directories of stopped brokers from now on. They are separated by commas. */
-  void addDisks(String typed) {
-    String clusterId = incident.snapshot().orElseThrow().clusterId();
-    jobs.start(
-        () -> {
-          boolean one = new File(Words.withHome(typed)).exists();
-          List<String> added = new ArrayList<>();
-          List<String> problems = new ArrayList<>();
-          for (String directory : one ? List.of(typed) : List.of(typed.split(" *, *", -1))) {
-            try {
-              added.add(
-                  "%s (broker %d)"
-                      .formatted(
-                          directory, setup.disks().add(Words.withHome(directory), clusterId)));
-            } catch (ClusterException | InvalidPathException | UncheckedIOException e) {
-              problems.add(e.getMessage() + ".");
-            }
-          }
-          String counted =
-              "Now counted: %s."
-                  .formatted(added.isEmpty() ? "no new directory" : String.join(", ", added));
-          return problems.isEmpty()
-              ? List.of(counted)
-              : Stream.concat(problems.stream(), Stream.of("", counted)).toList();
-        },
-        lines -> {
-          memory.record();
-          if (lines.size() == 1) {
-            app.say(lines.get(0));
-          } else {
-            app.open(TextScreen.of(app, "Log directories not added", lines));
-          }
-        });
+  /** The options that reach this cluster, for printed commands. */
+  String options() {
+    return setup.options();
   }
 
   /** Leaves, after a question if something would be lost by it. */

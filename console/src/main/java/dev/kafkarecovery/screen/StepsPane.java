@@ -4,7 +4,6 @@ import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
-import dev.kafkarecovery.ui.Frame;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -138,19 +137,5 @@ final class StepsPane {
     for (int line = 0; line < lines.size(); line++) {
       canvas.put(x, y + line, lines.get(line), role);
     }
-  }
-
-  /** The box under the table. */
-  void drawDetails(Canvas canvas) {
-    StepRow row = cursor().orElseThrow();
-    Canvas inside = Frame.draw(canvas, Role.BORDER, row.problem(), "");
-    List<String> lines =
-        row.details().stream()
-            .limit(inside.height())
-            .flatMap(sentence -> Text.wrap(sentence, inside.width()).stream())
-            .toList();
-    put(inside, 0, 0, lines, Role.TEXT);
-    Frame.markOverflow(
-        canvas, lines.size() + Math.max(0, row.details().size() - inside.height()), "press enter");
   }
 }

@@ -1,67 +1,167 @@
 package dev.kafkarecovery.screen;
 
-import dev.kafkarecovery.screen.TableCells.Cells;
 import dev.kafkarecovery.terminal.Text;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
- * Where the columns of the main table start, sized by their content.
+ * Where the columns of the main table are. As the window narrows, the loss is shortened, then the
+ * leader and the next step go, then the replicas that matter least. No number is cut.
  *
- * @param fits whether every cell fits on one line
+ * @param slots the replicas' columns
+ * @param size where the sizes end; negative, like {@code leader} and {@code step}, if the column is
+ *     not shown
+ * @param brief whether the loss is shown without its brokers
  */
-record TableColumns(int leader, int loss, int step, boolean fits) {
+record TableColumns(
+    int nameWidth, List<Slot> slots, int size, int leader, int loss, int step, boolean brief) {
   static final int NAME = 6;
-  private static final int NARROWEST = 11;
+  private static final int LEAST_NAME = 12;
   private static final int WIDEST_NAME = 54;
+  private static final int WIDEST_STEP = 30;
+  private static final int MOST_SLOTS = 8;
 
-  /** Room for the heading beside the count of selected partitions. */
-  private static final int HEADING = 24;
+  /** The widths of a replica's parts, and where it begins. */
+  record Slot(int x, int broker, int end, int rest) {
+    private static final Slot NONE = new Slot(0, 0, 0, 0);
 
-  /** Lays out rows in which the cause of a group follows a count that is {@code indent} wide. */
-  static TableColumns of(List<Cells> rows, int indent, int width) {
-    int name = Math.max(HEADING, rows.stream().mapToInt(row -> name(row, indent)).max().orElse(0));
-    int leader =
-        Math.max(leaderTitle(width).length(), Text.widest(rows, row -> row.leader().text()));
-    int loss = Math.max("DATA LOSS".length(), Text.widest(rows, row -> row.loss().text()));
-    int step = Math.max(NARROWEST, rows.stream().mapToInt(TableColumns::step).max().orElse(0));
-    int gap = Math.min(4, (width - NAME - name - leader - loss - step) / 3);
-    boolean fits = gap > 0;
-    if (!fits) {
-      gap = 1;
-      loss = Math.min(loss, width * 3 / 10);
-      name = split(rows, indent, width - NAME - leader - loss - 3 * gap);
+    int width() {
+      return broker + 1 + end + rest;
     }
-    int start = NAME + name + gap;
-    return new TableColumns(start, start + leader + gap, start + leader + loss + 2 * gap, fits);
+
+    private Slot widened(TableCells.ReplicaCell cell) {
+      return new Slot(
+          0,
+          Math.max(broker, 1 + String.valueOf(cell.broker()).length()),
+          Math.max(end, cell.end().length()),
+          Math.max(rest, Text.width(TableColumns.rest(cell))));
+    }
   }
 
-  static String leaderTitle(int width) {
-    return width < 90 ? "LEADER" : "NEW LEADER";
+  /** What follows a log end. */
+  static String rest(TableCells.ReplicaCell cell) {
+    return (cell.epoch().isEmpty() ? "" : " " + cell.epoch())
+        + (cell.source().isEmpty() ? "" : " " + cell.source());
   }
 
-  /**
-   * The share of the first column, of the room it has with the last, that wraps the fewest rows.
-   */
-  private static int split(List<Cells> rows, int indent, int room) {
-    int best = room / 2;
-    for (int name = room * 2 / 5; name <= room * 2 / 3; name++) {
-      if (overflowing(rows, indent, name, room) < overflowing(rows, indent, best, room)) {
-        best = name;
+  /** The replicas of a row that so many columns show. */
+  static List<TableCells.ReplicaCell> shown(List<TableCells.ReplicaCell> replicas, int slots) {
+    return replicas.subList(0, Math.min(slots, replicas.size()));
+  }
+
+  /** The widest cells so far. They only grow, so that scrolling seldom moves the columns. */
+  static final class Needs {
+    private int name = "PARTITION ▴".length();
+    private int size = "SIZE ▾".length();
+    private int leader = "LEADER".length();
+    private int loss = "DATA LOSS ▾".length();
+    private int briefLoss = loss;
+    private int step = "NEXT STEP".length();
+    private int replicas = 1;
+
+    /** For each number of columns, their widths. */
+    private final Map<Integer, List<Slot>> slots = new HashMap<>();
+
+    /** Takes in these rows, and lays them out. */
+    TableColumns layout(List<TableCells.Cells> rows, boolean withSize, int width) {
+      for (TableCells.Cells row : rows) {
+        name =
+            row.row().entry().isPresent()
+                ? Math.max(name, Math.min(WIDEST_NAME, row.name().width()))
+                : name;
+        size = Math.max(size, row.size().width());
+        leader = Math.max(leader, row.leader().width());
+        loss = Math.max(loss, row.loss().width());
+        briefLoss = Math.max(briefLoss, row.briefLoss().width());
+        step = Math.max(step, Math.min(WIDEST_STEP, row.step().width()));
+        replicas = Math.max(replicas, Math.min(MOST_SLOTS, row.replicas().size()));
       }
+      List<Slot> all = slots(rows, replicas);
+      List<Integer> sizes = withSize ? List.of(size) : List.of();
+      Optional<TableColumns> found =
+          place(width, name, all, sizes, List.of(leader), loss, List.of(step))
+              .or(() -> place(width, name, all, sizes, List.of(leader), briefLoss, List.of(step)))
+              .or(() -> place(width, name, all, sizes, List.of(), briefLoss, List.of(step)));
+      for (int count = replicas; found.isEmpty() && count >= Math.min(2, replicas); count--) {
+        found = place(width, name, slots(rows, count), sizes, List.of(), briefLoss, List.of());
+      }
+      for (int count = Math.min(2, replicas); found.isEmpty() && count >= 0; count--) {
+        List<Slot> few = slots(rows, count);
+        int room =
+            width
+                - NAME
+                - briefLoss
+                - 1
+                - few.stream().mapToInt(slot -> slot.width() + 1).sum()
+                - (withSize ? size + 1 : 0);
+        found =
+            room < LEAST_NAME && count > 0
+                ? found
+                : place(
+                    Math.max(width, width - room + LEAST_NAME),
+                    Math.min(name, Math.max(LEAST_NAME, room)),
+                    few,
+                    sizes,
+                    List.of(),
+                    briefLoss,
+                    List.of());
+      }
+      return found.orElseThrow();
     }
-    return best;
-  }
 
-  private static long overflowing(List<Cells> rows, int indent, int name, int room) {
-    return rows.stream().filter(row -> name(row, indent) > name || step(row) > room - name).count();
-  }
+    private List<Slot> slots(List<TableCells.Cells> rows, int count) {
+      List<Slot> widths =
+          slots.computeIfAbsent(
+              count, any -> new ArrayList<>(Collections.nCopies(count, Slot.NONE)));
+      for (TableCells.Cells row : rows) {
+        List<TableCells.ReplicaCell> shown = shown(row.replicas(), count);
+        for (int i = 0; i < shown.size(); i++) {
+          widths.set(i, widths.get(i).widened(shown.get(i)));
+        }
+      }
+      return widths;
+    }
 
-  private static int name(Cells row, int indent) {
-    return Math.min(WIDEST_NAME, Text.width(row.name().text()) + (row.group() ? indent : 0));
-  }
-
-  /** A partition's note or failure takes what is left: the pane below has all of it. */
-  private static int step(Cells row) {
-    return row.group() ? Text.width(row.step().text()) : 0;
+    /** Empty if these columns do not fit. Each list has a width if that column is wanted. */
+    private Optional<TableColumns> place(
+        int width,
+        int names,
+        List<Slot> widths,
+        List<Integer> sizes,
+        List<Integer> leaders,
+        int losses,
+        List<Integer> steps) {
+      List<Integer> all = new ArrayList<>(List.of(names));
+      widths.forEach(slot -> all.add(slot.width()));
+      Stream.of(sizes, leaders, List.of(losses), steps).forEach(all::addAll);
+      int spare = width - NAME - all.stream().mapToInt(Integer::intValue).sum();
+      int gap = Math.min(width / 32, spare / (all.size() - 1));
+      if (gap < (steps.isEmpty() ? 1 : 2)) {
+        return Optional.empty();
+      }
+      int x = NAME + names + gap;
+      List<Slot> placed = new ArrayList<>();
+      for (Slot slot : widths) {
+        placed.add(new Slot(x, slot.broker(), slot.end(), slot.rest()));
+        x += slot.width() + gap;
+      }
+      int sizeAt = sizes.isEmpty() ? -1 : x + size;
+      x += sizes.isEmpty() ? 0 : size + gap;
+      int lossAt = x + (leaders.isEmpty() ? 0 : leader + gap);
+      return Optional.of(
+          new TableColumns(
+              names,
+              placed,
+              sizeAt,
+              leaders.isEmpty() ? -1 : x,
+              lossAt,
+              steps.isEmpty() ? -1 : lossAt + losses + gap,
+              losses < loss));
+    }
   }
 }

@@ -12,6 +12,9 @@ public interface Display extends AutoCloseable {
    */
   void show(Canvas canvas, boolean repaint);
 
+  /** Asks the terminal to put this text into the clipboard. It may ignore that. */
+  void copy(String text);
+
   /** Gives the terminal to the shell, and takes it again once the shell lets this job go on. */
   void suspend();
 

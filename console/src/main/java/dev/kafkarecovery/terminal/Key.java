@@ -18,6 +18,7 @@ public record Key(Kind kind, char character) implements Input {
     BACKSPACE,
     UP,
     DOWN,
+    RIGHT,
     PAGE_UP,
     PAGE_DOWN,
     HOME,
@@ -45,6 +46,7 @@ public record Key(Kind kind, char character) implements Input {
       case CTRL -> "^" + character;
       case UP -> "↑";
       case DOWN -> "↓";
+      case RIGHT -> "→";
       case ESCAPE -> "esc";
       case PAGE_UP -> "pgup";
       case PAGE_DOWN -> "pgdn";

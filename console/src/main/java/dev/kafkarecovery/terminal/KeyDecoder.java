@@ -145,6 +145,7 @@ public final class KeyDecoder {
     return switch (last) {
       case 'A' -> Key.Kind.UP;
       case 'B' -> Key.Kind.DOWN;
+      case 'C' -> Key.Kind.RIGHT;
       case 'F' -> Key.Kind.END;
       case 'H' -> Key.Kind.HOME;
       case 'M' -> Key.Kind.ENTER;

@@ -185,6 +185,17 @@ public final class LanternaDisplay implements Display {
   }
 
   @Override
+  public synchronized void copy(String text) {
+    if (!closed && terminal instanceof RecoveryTerminal ours) {
+      try {
+        ours.copy(text);
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
+      }
+    }
+  }
+
+  @Override
   public synchronized void suspend() {
     if (!closed && terminal instanceof RecoveryTerminal ours) {
       try {

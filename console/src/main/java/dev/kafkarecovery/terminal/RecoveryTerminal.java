@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Base64;
 
 /**
  * Lanterna's terminal with one write for a frame, its size from {@code stty size}, and its settings
@@ -48,6 +49,15 @@ final class RecoveryTerminal extends UnixTerminal {
   void beginFrame() throws IOException {
     inFrame = true;
     write(FRAME_BEGIN);
+  }
+
+  /** Sends OSC 52. */
+  void copy(String text) throws IOException {
+    write(
+        "\033]52;c;"
+            + Base64.getEncoder().encodeToString(text.getBytes(StandardCharsets.UTF_8))
+            + "\007");
+    flush();
   }
 
   void endFrame() throws IOException {

@@ -56,6 +56,10 @@ public final class Text {
     if (columns < 1) {
       return lines;
     }
+    if (text.length() <= columns) {
+      lines.add(text.stripLeading());
+      return lines;
+    }
     StringBuilder line = new StringBuilder();
     for (String word : text.split(" ", -1)) {
       String rest = word;

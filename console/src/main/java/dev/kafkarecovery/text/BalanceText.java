@@ -18,7 +18,7 @@ public final class BalanceText {
   /** Follows a count: {@code 20 abandoned by an earlier election}. */
   public static String fate(Fate fate) {
     return switch (fate) {
-      case PENDING -> "still to restore";
+      case PENDING -> "can be restored";
       case RESTORED -> "restored";
       case REMOVED_SINCE -> "restored earlier and since deleted or compacted";
       case COPIED -> "produced to another topic";

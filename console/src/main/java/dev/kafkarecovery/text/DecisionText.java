@@ -84,7 +84,7 @@ public final class DecisionText {
           sentences.add(RestartAdvice.comesBack(decision));
         }
       }
-      case NO_REPLICA -> noReplica(decision, sentences);
+      case NO_REPLICA -> noReplica(decision, recovery, sentences);
       case HAS_LEADER ->
           sentences.add(
               decision.partition().leader().isPresent()
@@ -282,10 +282,17 @@ public final class DecisionText {
     }
   }
 
-  private static void noReplica(Decision decision, List<String> sentences) {
+  private static void noReplica(
+      Decision decision, Map<Integer, BrokerRecovery> recovery, List<String> sentences) {
     sentences.add(
         decision.partition().replicas().stream()
-            .map(one -> "broker %d: %s".formatted(one.broker(), ReplicaText.state(one.state())))
+            .map(
+                one ->
+                    "broker %d: %s"
+                        .formatted(
+                            one.broker(),
+                            ReplicaText.state(
+                                one, Optional.ofNullable(recovery.get(one.broker())))))
             .collect(Collectors.joining(", ", "No replica is up (", ").")));
     List<Integer> inSync = decision.partition().lastInSync();
     List<Integer> emptied = lostRecords(decision.partition());

@@ -205,7 +205,7 @@ public record FindingText(NextStep step, Findings all) {
     }
     return brokers.isEmpty()
         ? ""
-        : " If followers on %s do not catch up, check for a throttle, and for \"marked as failed\" in the broker log (docs/repair.md, \"Lagging replicas\")."
+        : " If followers on %s do not catch up, check for a throttle, and for \"marked as failed\" in the broker log."
             .formatted(Words.brokers(brokers));
   }
 

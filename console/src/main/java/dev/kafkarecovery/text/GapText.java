@@ -115,7 +115,7 @@ public final class GapText {
       case LOG_DIRS ->
           "The disk of broker %s could not be read in full%s.".formatted(gap.subject(), detail);
       case LOG_FILE ->
-          "The disk of broker %s has a bad file%s. Its records can be read here, but repair the file before you start the broker (docs/disks.md)."
+          "The disk of broker %s has a bad file%s. Its records can be read here, but repair the file before you start the broker."
               .formatted(gap.subject(), detail);
       case KEEP_DOWN ->
           "Keep broker %s down: it lost records of offline partitions that are not listed here%s. Bring those online first."

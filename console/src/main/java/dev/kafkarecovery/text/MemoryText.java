@@ -74,7 +74,7 @@ public final class MemoryText {
               + " declared lost");
     }
     if (!disks.isEmpty()) {
-      parts.add("the disk of " + Words.brokers(disks));
+      parts.add((disks.size() == 1 ? "the disk of " : "the disks of ") + Words.brokers(disks));
     }
     Map<Boolean, Long> leaders =
         resumed.choices().all().stream()
@@ -114,6 +114,9 @@ public final class MemoryText {
 
   /** A sentence for each pair of an earlier and a present leader, with all its partitions. */
   public static List<String> replaced(Proposal proposal) {
+    if (proposal.replaced().isEmpty()) {
+      return List.of();
+    }
     record Swap(LeaderChoice.Named earlier, int leader) {}
     Map<Swap, List<TopicPartition>> swaps = new LinkedHashMap<>();
     for (PlannedElection election : proposal.plan().elections()) {
@@ -137,6 +140,28 @@ public final class MemoryText {
                         one.getKey().earlier().leader(),
                         Words.partitions(one.getValue())))
         .toList();
+  }
+
+  /** The same as one notice; empty if no leader differs. */
+  static Optional<Notice> replacedNotice(Proposal proposal) {
+    int count = proposal.replaced().size();
+    return Optional.of(proposal)
+        .filter(any -> count > 0)
+        .map(
+            any ->
+                new Notice(
+                    "%s %s from %s"
+                        .formatted(
+                            Words.count(count, "leader"),
+                            count == 1 ? "differs" : "differ",
+                            proposal.replaced().values().stream()
+                                .map(LeaderChoice.Named::source)
+                                .distinct()
+                                .sorted()
+                                .map(MemoryText::source)
+                                .collect(Collectors.joining(" or "))),
+                    replaced(proposal),
+                    List.of()));
   }
 
   /** {@code down twice in 30 min}. */

@@ -32,12 +32,17 @@ public final class OverrideText {
         .formatted(MemoryText.source(named.source()), ResultText.clause(why));
   }
 
-  /** {@code yours}, after a leader that is not the recommended one. */
+  /** For the row of a partition whose designated leader cannot lead. */
+  public static String stuckRow(LeaderChoice.Named named, ElectionResult why) {
+    return "%s cannot lead: %s".formatted(origin(named), ResultText.cause(why));
+  }
+
+  /** Who named a leader that is not the recommended one. */
   public static String origin(LeaderChoice.Named named) {
     return switch (named.source()) {
-      case OVERRIDE -> "yours";
-      case PLAN -> "plan";
-      case APPROVAL, REVIEW -> "approved";
+      case OVERRIDE -> "your choice";
+      case PLAN -> "plan's choice";
+      case APPROVAL, REVIEW -> "approved leader";
     };
   }
 

@@ -1,6 +1,11 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.RecoveryPlan;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
 
 /** Messages about writing a plan file. */
 public final class PlanFileText {
@@ -19,5 +24,41 @@ public final class PlanFileText {
   public static String nextStep(String connectionOptions, Path planFile) {
     return "Review it, then: bin/kafka-elect-leaders.sh %s --path-to-json-file %s"
         .formatted(connectionOptions, Words.path(planFile));
+  }
+
+  /** What the console is about to write. */
+  public static String offer(int partitions, int offline, boolean withReview) {
+    return "%s of %s%s. Nothing is overwritten."
+        .formatted(
+            Words.number(partitions),
+            Words.count(offline, "offline partition"),
+            withReview ? ", with the review in a .md file of the same name" : "");
+  }
+
+  /** Empty if an import replaces no override. */
+  public static Optional<Notice> overruled(List<TopicPartition> ids) {
+    return Optional.of(ids)
+        .filter(any -> !ids.isEmpty())
+        .map(
+            any ->
+                new Notice(
+                    "The plan replaced your override of "
+                        + Words.few(ComputedList.of(ids, TopicPartition::toString), 2),
+                    "",
+                    ids));
+  }
+
+  /** With the causes for which elections no longer fit their basis. */
+  public static String imported(int taken, RecoveryPlan plan, Path file, List<Notice> stale) {
+    return "Imported %s of %s from %s."
+            .formatted(
+                Words.number(taken),
+                Words.count(plan.elections().size(), "election"),
+                stale.isEmpty() ? file : file.getFileName())
+        + (plan.declaredLost().isEmpty()
+            ? ""
+            : " Declared lost: %s.".formatted(Words.brokers(plan.declaredLost())))
+        + stale.stream().map(notice -> " " + notice.headline() + ".").collect(Collectors.joining())
+        + (taken == 0 ? "" : " c reviews it.");
   }
 }

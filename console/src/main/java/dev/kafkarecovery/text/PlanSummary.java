@@ -1,19 +1,11 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.plan.DataLoss;
-import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Decision.Kind;
-import dev.kafkarecovery.plan.KeepDown;
 import dev.kafkarecovery.plan.PlannedElection;
-import dev.kafkarecovery.plan.Situation;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.TreeSet;
 
 /** What a plan costs in all, for whoever has to say yes to it. */
 public final class PlanSummary {
@@ -105,16 +97,10 @@ public final class PlanSummary {
     return what;
   }
 
-  /**
-   * The loss first, then what waiting would save.
-   *
-   * @param decisions about the partitions, as far as they are known
-   */
-  public List<String> sentences(Collection<Decision> decisions) {
-    List<String> sentences = new ArrayList<>();
+  /** The loss in one sentence. */
+  public String loss() {
     if (lossy == 0) {
-      sentences.add("Nothing is lost: every new leader was in sync, or has all records.");
-      return sentences;
+      return "Nothing is lost: every new leader was in sync, or has all records.";
     }
     List<String> what = new ArrayList<>();
     if (lost > 0) {
@@ -124,92 +110,46 @@ public final class PlanSummary {
       what.add("an unknown number of records in " + Words.count(unknown, "partition"));
     }
     what.addAll(unread());
-    sentences.add(
-        "DATA MAY BE LOST in %s: %s."
-            .formatted(Words.count(lossy, "partition"), String.join(", ", what)));
-    waiting(decisions, sentences);
-    return sentences;
+    return "DATA MAY BE LOST in %s: %s."
+        .formatted(Words.count(lossy, "partition"), String.join(", ", what));
   }
 
-  private void waiting(Collection<Decision> decisions, List<String> sentences) {
-    Set<Object> planned = new HashSet<>();
-    elections.forEach(one -> planned.add(one.id()));
-    Set<Integer> coming = new TreeSet<>();
-    Set<Integer> startable = new TreeSet<>();
-    Set<Integer> partly = new TreeSet<>();
-    Set<Integer> keepDown = new TreeSet<>();
-    Set<Integer> better = new TreeSet<>();
-    int improved = 0;
-    int canWait = 0;
-    int saved = 0;
-    for (Decision decision : decisions) {
-      if (planned.contains(decision.id())) {
-        keepDown.addAll(decision.keepDown());
-        better.addAll(decision.better());
-        improved += decision.better().isEmpty() ? 0 : 1;
-        KeepDown.wipedLastLeader(decision.partition())
-            .map(RestartAdvice::stopFirst)
-            .filter(sentence -> !sentences.contains(sentence))
-            .ifPresent(sentences::add);
-        if (!decision.heldBack().isEmpty()) {
-          canWait +=
-              decision.loss().none() || Situation.of(decision).evidence() != Situation.Evidence.READ
-                  ? 0
-                  : 1;
-          continue;
-        }
-        boolean starting = decision.kind() == Kind.AWAIT_BROKER;
-        saved += starting || decision.brokers().isEmpty() || decision.loss().none() ? 0 : 1;
-        partly.addAll(decision.partly());
-        (starting ? coming : startable).addAll(decision.brokers());
-      }
+  /** The same for the top of the console's review, with the elections that lose nothing. */
+  public String decision() {
+    if (lossy == 0) {
+      return loss();
     }
-    if (!keepDown.isEmpty()) {
-      sentences.add(
-          "Keep %s down until the partitions whose records %s lost have leaders.%s"
-              .formatted(
-                  Words.brokers(keepDown),
-                  keepDown.size() == 1 ? "it" : "they",
-                  canWait == 0
-                      ? ""
-                      : " %s of these can wait for a restart after that, and may then lose nothing."
-                          .formatted(Words.number(canWait))));
+    List<String> what = new ArrayList<>();
+    if (lost > 0) {
+      what.add(DecisionText.records(total, lost, "record"));
     }
-    if (!better.isEmpty()) {
-      sentences.add(
-          "Wait for %s if you can: %s may have more records than the new leaders of %s."
-              .formatted(
-                  Words.brokers(better),
-                  better.size() == 1 ? "it" : "they",
-                  Words.count(improved, "partition")));
+    if (!total.unreadBrokers().isEmpty()) {
+      what.add("an unknown number on " + Words.brokers(total.unreadBrokers()));
     }
-    partly.removeAll(better);
-    partly.removeAll(keepDown);
-    startable.removeAll(coming);
-    if (!coming.isEmpty()) {
-      sentences.add(
-          "%s %s starting. Wait: nothing is lost there if the data is intact."
-              .formatted(
-                  DecisionText.capital(Words.brokers(coming)), coming.size() == 1 ? "is" : "are"));
+    if (unknown > 0) {
+      what.add("an unknown number in " + Words.count(unknown, "partition"));
     }
-    if (!startable.isEmpty()) {
-      sentences.add(
-          "Bring %s back first if you can, but only with %s data intact: nothing is lost %sthen."
-              .formatted(
-                  Words.brokers(startable),
-                  startable.size() == 1 ? "its" : "their",
-                  saved < lossy ? "in %s ".formatted(Words.count(saved, "partition")) : ""));
-    }
-    partly.removeAll(coming);
-    partly.removeAll(startable);
-    if (!partly.isEmpty()) {
-      sentences.add(
-          "%s: that may reduce the loss."
-              .formatted(
-                  (startable.isEmpty()
-                          ? "Bring %s back first if you can"
-                          : "Otherwise bring %s back first")
-                      .formatted(Words.brokers(partly))));
-    }
+    int safe = elections.size() - lossy;
+    return (safe == 0
+            ? ""
+            : "%s %s nothing. ".formatted(Words.number(safe), safe == 1 ? "loses" : "lose"))
+        + "%s may lose data: %s."
+            .formatted(
+                Words.number(lossy),
+                String.join(", plus ", what)
+                    .replaceFirst("^an unknown number", "an unknown number of records"));
+  }
+
+  /** What is salvaged, in a few words. */
+  String savedBriefly(long unreadable) {
+    return removed <= unreadable
+        ? "Nothing can be salvaged"
+        : DecisionText.capital(DecisionText.records(total, removed - unreadable, "record"))
+            + " salvaged first";
+  }
+
+  /** {@code 30 abandoned records}. */
+  String abandonedRecords() {
+    return DecisionText.records(total, abandoned, "abandoned record");
   }
 }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.history.Outage;
@@ -13,16 +14,28 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The review of a proposal, the same in the tools and in the console. */
 public final class ProposalText {
+  private static final int MOST_NAMES = 200;
+
   private final Proposal proposal;
   private final List<PlannedElection> elections;
   private final PlanSummary summary;
+  private final Map<Integer, BrokerRecovery> recovery;
 
   public ProposalText(Proposal proposal) {
+    this(proposal, Map.of());
+  }
+
+  /** With the estimates of these brokers. */
+  public ProposalText(Proposal proposal, Map<Integer, BrokerRecovery> recovery) {
+    this.recovery = recovery;
     this.proposal = proposal;
     elections = proposal.plan().elections();
     summary = new PlanSummary(elections);
@@ -46,13 +59,20 @@ public final class ProposalText {
             .formatted(Words.number(proposal.lossy()), Words.number(elections.size()));
   }
 
+  /** What stands before the words to type, and explains their number. */
+  public String prompt() {
+    return proposal.newReplicas().isEmpty()
+        ? "%s may lose data. Type".formatted(Words.number(proposal.lossy()))
+        : stake() + " Type";
+  }
+
   /** The loss first, then what would avoid it. */
   public List<String> cost() {
     if (elections.isEmpty()) {
       return List.of();
     }
     if (proposal.newReplicas().isEmpty()) {
-      return summary.sentences(proposal.decisions().values());
+      return Stream.concat(Stream.of(summary.loss()), Notice.sentences(advice()).stream()).toList();
     }
     return List.of(
         "ALL REPLICAS ARE LOST for %s: %s."
@@ -65,30 +85,75 @@ public final class ProposalText {
                     DataLoss.sum(elections.stream().map(PlannedElection::loss).toList()))));
   }
 
+  /** What the console's review begins with. */
+  public List<String> decision() {
+    return proposal.newReplicas().isEmpty() ? List.of(summary.decision()) : cost();
+  }
+
+  private List<Notice> advice() {
+    return proposal.newReplicas().isEmpty()
+        ? new WaitAdvice(elections, proposal.decisions()).notices(recovery)
+        : List.of();
+  }
+
   /** What needs attention besides the loss. */
   public List<String> warnings() {
-    List<String> warnings = new ArrayList<>(MemoryText.replaced(proposal));
-    warnings.addAll(WarningText.sentences(elections, proposal.snapshot()));
-    WarningText.copy(proposal.remote(), "first").ifPresent(warnings::add);
-    if (proposal.lossy() > 0 && proposal.clients().isPresent()) {
-      warnings.addAll(clients());
-    }
-    proposal.clients().ifPresent(known -> warnings.addAll(afterwards(known)));
-    return warnings;
+    return Notice.sentences(
+        Stream.concat(MemoryText.replacedNotice(proposal).stream(), risks().stream()).toList());
+  }
+
+  /** Overrides and notes, what else is truncated, and what is saved. */
+  public List<String> remarks() {
+    return Notice.sentences(Stream.concat(remarkNotices().stream(), salvage().stream()).toList());
+  }
+
+  /** All that needs attention, the worst first. */
+  public List<Notice> notices() {
+    List<String> suspect =
+        LostBrokerText.warnings(proposal.plan().declaredLost(), proposal.snapshot());
+    return Stream.of(
+            Stream.of(
+                    new Notice(
+                        "A broker that is declared lost is live or unknown", suspect, List.of()))
+                .filter(any -> !suspect.isEmpty())
+                .toList(),
+            MemoryText.replacedNotice(proposal).stream().toList(),
+            ResultText.causes(proposal.unsent(), "left out"),
+            advice(),
+            risks())
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private List<Notice> risks() {
+    List<Notice> notices = new ArrayList<>(WarningText.notices(elections, proposal.snapshot()));
+    proposal
+        .clients()
+        .ifPresent(
+            known -> {
+              if (proposal.lossy() > 0) {
+                clients(known, notices);
+              }
+              afterwards(known, notices);
+            });
+    return notices;
   }
 
   /** What the check will find once there are leaders. */
-  private List<String> afterwards(Dependents clients) {
-    List<String> sentences = new ArrayList<>();
+  private void afterwards(Dependents clients, List<Notice> notices) {
     List<TopicPartition> blocked = proposal.belowMinIsr();
     if (!blocked.isEmpty()) {
-      sentences.add(
-          "Afterwards %s will be below min.insync.replicas: acks=all writes%s fail until brokers return or replicas are moved."
-              .formatted(
-                  Words.count(blocked.size(), "partition"),
-                  blocked.stream().anyMatch(TopicPartition::internal)
-                      ? ", and the groups or transactions stored there,"
-                      : ""));
+      notices.add(
+          new Notice(
+              "%s of these will reject acks=all".formatted(Words.number(blocked.size())),
+              List.of(
+                  "Afterwards %s of this election will be below min.insync.replicas: acks=all writes%s fail until brokers return or replicas are moved. Other partitions are not counted here."
+                      .formatted(
+                          Words.count(blocked.size(), "partition"),
+                          blocked.stream().anyMatch(TopicPartition::internal)
+                              ? ", and the groups or transactions stored there,"
+                              : "")),
+              blocked));
     }
     List<String> unread =
         elections.stream()
@@ -97,52 +162,177 @@ public final class ProposalText {
             .filter(topic -> !clients.minIsr().containsKey(topic))
             .toList();
     if (!unread.isEmpty()) {
-      sentences.add(
-          "min.insync.replicas of %s is unknown: acks=all writes may fail afterwards."
-              .formatted(Words.few(unread, 3)));
+      notices.add(
+          new Notice(
+              "min.insync.replicas of %s is unknown".formatted(Words.count(unread.size(), "topic")),
+              "min.insync.replicas of %s is unknown: acks=all writes may fail afterwards."
+                  .formatted(Words.few(unread, 3)),
+              ids(one -> !clients.minIsr().containsKey(one.id().topic()))));
     }
-    return sentences;
   }
 
-  private List<String> clients() {
+  private List<TopicPartition> ids(Predicate<PlannedElection> wanted) {
+    return elections.stream().filter(wanted).map(PlannedElection::id).toList();
+  }
+
+  private void clients(Dependents clients, List<Notice> notices) {
     Map<String, Long> groups = new TreeMap<>();
-    List<String> open = new ArrayList<>();
+    List<TopicPartition> read = new ArrayList<>();
+    List<TopicPartition> open = new ArrayList<>();
     long proven = 0;
     for (PlannedElection election : elections) {
-      if (!proposal.clients().orElseThrow().concerns(election.id())) {
-        continue;
-      }
-      Impact impact = proposal.impact(election);
-      impact.groups().forEach((group, offsets) -> groups.merge(group, offsets, Long::sum));
-      proven += impact.atLeast().orElse(0);
-      if (impact.openTransactions() > 0) {
-        open.add(election.id().toString());
+      if (clients.concerns(election.id())) {
+        Impact impact = proposal.impact(election);
+        impact.groups().forEach((group, offsets) -> groups.merge(group, offsets, Long::sum));
+        proven += impact.atLeast().orElse(0);
+        if (!impact.groups().isEmpty()) {
+          read.add(election.id());
+        }
+        if (impact.openTransactions() > 0) {
+          open.add(election.id());
+        }
       }
     }
-    List<String> sentences = new ArrayList<>();
     if (!groups.isEmpty()) {
-      sentences.add(
-          "Consumer groups past the truncation offset, to review afterwards: %s.%s"
-              .formatted(
-                  Words.few(ImpactText.groups(groups)),
-                  proven == 0
-                      ? ""
-                      : " Their commits prove a loss of at least %s."
-                          .formatted(Words.count(proven, "offset"))));
+      notices.add(
+          new Notice(
+              "%s may need rewinding".formatted(Words.count(groups.size(), "group")),
+              "Consumer groups past the truncation offset, to review afterwards: %s.%s"
+                  .formatted(
+                      Words.few(ImpactText.groups(groups), MOST_NAMES),
+                      proven == 0
+                          ? ""
+                          : " Their commits prove a loss of at least %s."
+                              .formatted(Words.count(proven, "offset"))),
+              read));
     }
     if (!open.isEmpty()) {
-      sentences.add(
-          "Open transactions in the new leaders' logs of %s: read_committed consumers may stop there until they are aborted."
-              .formatted(Words.few(open)));
+      notices.add(
+          new Notice(
+              "Open transactions in " + Words.count(open.size(), "partition"),
+              "Open transactions in the new leaders' logs of %s: read_committed consumers may stop there until they are aborted."
+                  .formatted(Words.few(open.stream().map(TopicPartition::toString).toList())),
+              open));
     }
-    if (!proposal.clients().orElseThrow().complete()) {
-      sentences.add(
-          "Some consumer groups or transactions could not be checked, so more may be affected. "
-              + (!proposal.offsetsFirst().isEmpty()
-                  ? "To see more, elect __consumer_offsets first."
-                  : "They are checked again after the election."));
+    if (!clients.complete()) {
+      notices.add(
+          new Notice(
+              "Some groups or transactions are unchecked",
+              "Some consumer groups or transactions could not be checked, so more may be affected. "
+                  + (!proposal.offsetsFirst().isEmpty()
+                      ? "To see more, elect __consumer_offsets first."
+                      : "They are checked again after the election."),
+              List.of()));
     }
-    return sentences;
+  }
+
+  /** Overrides and notes, and what else is truncated or becomes visible. */
+  public List<Notice> remarkNotices() {
+    List<Notice> notices = new ArrayList<>();
+    Map<Outage.Choice, List<TopicPartition>> choices = new LinkedHashMap<>();
+    int overrides = 0;
+    for (PlannedElection one : elections) {
+      OptionalInt recommended = proposal.overrides(one);
+      overrides += recommended.isPresent() ? 1 : 0;
+      if (recommended.isPresent() || !one.note().isEmpty()) {
+        choices
+            .computeIfAbsent(
+                new Outage.Choice(one.leader(), recommended, one.note(), ""),
+                any -> new ArrayList<>())
+            .add(one.id());
+      }
+    }
+    if (!choices.isEmpty()) {
+      notices.add(
+          new Notice(
+              overrides > 0
+                  ? "%s not the recommended %s"
+                      .formatted(
+                          Words.count(overrides, "leader") + " " + Words.are(overrides),
+                          overrides == 1 ? "one" : "ones")
+                  : "Notes on "
+                      + Words.count(
+                          choices.values().stream().mapToInt(List::size).sum(), "partition"),
+              choices.entrySet().stream()
+                  .map(
+                      one ->
+                          "%s: %s"
+                              .formatted(
+                                  Words.partitions(one.getValue()),
+                                  ImpactText.choice(one.getKey())))
+                  .toList(),
+              List.of()));
+    }
+    ImpactText.revived(DataLoss.sum(elections.stream().map(PlannedElection::loss).toList()))
+        .ifPresent(
+            sentence ->
+                notices.add(
+                    new Notice(
+                        "Abandoned records become visible again",
+                        sentence,
+                        ids(one -> one.loss().revived() > 0))));
+    summary
+        .abandoned()
+        .ifPresent(
+            sentence ->
+                notices.add(
+                    new Notice(
+                        DecisionText.capital(summary.abandonedRecords()) + " truncated too",
+                        sentence,
+                        ids(one -> one.loss().abandoned() > 0))));
+    return notices;
+  }
+
+  /** What is saved first; empty if nothing is truncated. */
+  public Optional<Notice> salvage() {
+    if (proposal.salvageDirectory().isEmpty()) {
+      return Optional.of(
+              new Notice(
+                  "Nothing is salvaged",
+                  "Nothing is salvaged. --salvage-dir would save the records that can still be read.",
+                  List.of()))
+          .filter(any -> summary.salvageable());
+    }
+    long offloaded = proposal.offloaded();
+    long lastSeen = proposal.onlyLastSeen();
+    return summary
+        .saved(proposal.salvageDirectory().get(), offloaded, lastSeen)
+        .map(
+            sentence ->
+                new Notice(summary.savedBriefly(offloaded + lastSeen), sentence, List.of()));
+  }
+
+  /** The whole review, for a second person. */
+  public String markdown(String cluster) {
+    List<String> lines =
+        new ArrayList<>(
+            List.of(
+                "# " + Markdown.escape(action() + " on " + cluster),
+                "",
+                "As of %s. %s"
+                    .formatted(
+                        Words.moment(proposal.snapshot().takenAt()),
+                        Markdown.escape(String.join(" ", decision()))),
+                ""));
+    if (!proposal.plan().declaredLost().isEmpty()) {
+      lines.add("- Declared lost: %s.".formatted(Words.brokers(proposal.plan().declaredLost())));
+    }
+    Stream.concat(notices().stream(), remarkNotices().stream())
+        .forEach(
+            notice ->
+                lines.add(
+                    "- **%s.** %s"
+                        .formatted(
+                            Markdown.escape(notice.headline()),
+                            Markdown.escape(
+                                String.join(" ", notice.sentences())
+                                    + (notice.partitions().isEmpty()
+                                        ? ""
+                                        : " Partitions: %s."
+                                            .formatted(Words.partitions(notice.partitions())))))));
+    lines.add("");
+    lines.addAll(table().markdown());
+    return String.join("\n", lines) + "\n";
   }
 
   /** The elections that are not sent because the cluster no longer allows them. */
@@ -151,37 +341,6 @@ public final class ProposalText {
         .filter(one -> !one.code().outcome().success())
         .map(one -> "%s: %s".formatted(one.id(), ResultText.clause(one)))
         .toList();
-  }
-
-  /** Overrides and notes, what else is truncated, and what is saved. */
-  public List<String> remarks() {
-    List<String> remarks = new ArrayList<>();
-    Map<Outage.Choice, List<String>> choices = new LinkedHashMap<>();
-    for (PlannedElection one : elections) {
-      if (proposal.overrides(one).isPresent() || !one.note().isEmpty()) {
-        choices
-            .computeIfAbsent(
-                new Outage.Choice(one.leader(), proposal.overrides(one), one.note(), ""),
-                any -> new ArrayList<>())
-            .add(one.id().toString());
-      }
-    }
-    choices.forEach(
-        (choice, ids) ->
-            remarks.add("%s: %s".formatted(Words.few(ids), ImpactText.choice(choice))));
-    ImpactText.revived(DataLoss.sum(elections.stream().map(PlannedElection::loss).toList()))
-        .ifPresent(remarks::add);
-    summary.abandoned().ifPresent(remarks::add);
-    proposal
-        .salvageDirectory()
-        .flatMap(
-            directory -> summary.saved(directory, proposal.offloaded(), proposal.onlyLastSeen()))
-        .ifPresent(remarks::add);
-    if (proposal.salvageDirectory().isEmpty() && summary.salvageable()) {
-      remarks.add(
-          "Nothing is salvaged. --salvage-dir would save the records that can still be read.");
-    }
-    return remarks;
   }
 
   /** The new leader of an election, or its new replicas. */

@@ -97,7 +97,9 @@ public final class RecoveryText {
           .formatted(Words.count(outlook.notSupplied(), "log"));
     }
     return outlook.bringsBack() == 0
-        ? ""
+        ? (outlook.better() == 0
+            ? ""
+            : "may have more in " + Words.count(outlook.better(), "partition"))
         : "brings back "
             + Words.count(outlook.bringsBack(), "partition")
             + (outlook.unverified() && !starting ? " if its data is intact" : "");

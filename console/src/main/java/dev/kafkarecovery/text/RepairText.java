@@ -122,7 +122,20 @@ public final class RepairText {
                   "As of %s: %s"
                       .formatted(Words.moment(check.at()), FindingText.verdict(check.findings())));
               for (Finding finding : check.findings()) {
-                List<String> names = finding.subjects().stream().limit(named).toList();
+                // A gap is named by its kind, as in the JSON.
+                List<String> names =
+                    finding.subjects().stream()
+                        .limit(named)
+                        .map(
+                            name ->
+                                finding.kind() == Finding.Kind.UNKNOWN
+                                        && name.matches("[A-Z_]{4,}( .*)?")
+                                    ? name.replaceFirst(" .*", "")
+                                            .toLowerCase(Locale.ROOT)
+                                            .replace('_', ' ')
+                                        + name.replaceFirst("\\S+", "")
+                                    : name)
+                        .toList();
                 facts.add(
                     "%s: %s%s"
                         .formatted(

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.LastSeen;
 import dev.kafkarecovery.cluster.Observed;
@@ -36,7 +37,7 @@ public final class ReplicaText {
     if (replica.online()) {
       return replica.log().why().isEmpty() || replica.log().isUnknown(Reason.NOT_REQUESTED)
           ? "online"
-          : "not readable";
+          : replica.silent() ? "not responding" : "not readable";
     }
     return recovery
         .filter(BrokerRecovery::comingBack)
@@ -45,7 +46,10 @@ public final class ReplicaText {
             () ->
                 replica.log().isUnknown(Reason.NO_REPLICA)
                     ? "down, log gone"
-                    : state(replica.state()));
+                    : replica.state() == Replica.State.FENCED
+                        ? RecoveryText.state(
+                            new Broker(replica.broker(), "", 0, "", Broker.State.FENCED), recovery)
+                        : state(replica.state()));
   }
 
   /** {@code 500}, or {@code was 500} for a log that cannot be read any more. */
@@ -174,5 +178,22 @@ public final class ReplicaText {
             + (log.sparse().isPresent() ? "up to " : "")
             + Words.count(removed, "abandoned record")
         : "truncates " + DecisionText.records(loss, removed, "record");
+  }
+
+  /** What follows a log end and epoch in the table: where they come from, or why there are none. */
+  public static String source(Replica replica, Optional<BrokerRecovery> recovery, Instant now) {
+    if (replica.lastSeen().isPresent()) {
+      return ago(replica.lastSeen().get(), now);
+    }
+    if (replica.onDisk()) {
+      return replica.state() == Replica.State.ON_DISK ? "disk" : "damaged";
+    }
+    if (recovery.filter(BrokerRecovery::comingBack).isPresent() && !replica.online()) {
+      return "loading";
+    }
+    if (replica.log().isKnown()) {
+      return replica.online() ? "" : "not serving";
+    }
+    return replica.log().isUnknown(Reason.NO_REPLICA) ? "no log" : replica.silent() ? "silent" : "";
   }
 }

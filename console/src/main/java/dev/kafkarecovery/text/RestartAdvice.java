@@ -43,7 +43,7 @@ final class RestartAdvice {
       boolean needed = decision.brokers().contains(broker);
       if (awaited(decision, Evidence.NOT_LOADABLE).contains(broker)) {
         sentences.add(
-            "Keep broker %d down: Kafka may not load this log (%s) and would lead with an empty one. Repair that (docs/disks.md), or salvage the log and elect first."
+            "Keep broker %d down: Kafka may not load this log (%s) and would lead with an empty one. Repair that, or salvage the log and elect first."
                 .formatted(
                     broker, replica.storage().flatMap(Replica.Storage::notLoadable).orElseThrow()));
       } else if (here.contains(broker) && !needed) {

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** The console's review of a restore. */
@@ -41,6 +42,11 @@ public record RestoreReview(RestoreProposal proposal) {
     return proposal.records() == 0
         ? "Restore no records"
         : "Restore " + Words.count(proposal.records(), "record");
+  }
+
+  public static String topicsLeftOut(Set<String> topics) {
+    return "Left out: %s. Their records stay salvaged, and the step stays open until you restore or dismiss them."
+        .formatted(Words.few(topics, 20));
   }
 
   public static String label(Fate fate) {

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -16,10 +17,13 @@ import dev.kafkarecovery.plan.PlannedElection.Basis;
 import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.plan.ResultCode.Outcome;
 import dev.kafkarecovery.workflow.election.Proposal;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** What became of elections, and what to do where they failed. */
 public final class ResultText {
@@ -53,7 +57,19 @@ public final class ResultText {
       case REPLICAS_CHANGED -> "its replicas differ from the plan; review it again";
       case LEADER_EPOCH_CHANGED -> "may have had a leader since the plan; review it again";
       case NOT_A_REPLICA -> "broker %d is not one of its replicas".formatted(designated);
-      case NOT_ONLINE -> "broker %d is down, or its log directory is offline".formatted(designated);
+      case NOT_ONLINE ->
+          "broker %d %s"
+              .formatted(
+                  designated,
+                  result
+                      .seen()
+                      .flatMap(seen -> seen.replica(designated))
+                      .map(
+                          replica ->
+                              replica.state() == Replica.State.LOG_DIR_OFFLINE
+                                  ? "has an offline log directory"
+                                  : "is not serving")
+                      .orElse("was not serving this partition"));
       case LOG_UNKNOWN -> logUnknown(result);
       case LOG_SHORTER ->
           "the log of broker %d has fewer records than in the plan; review it again"
@@ -118,6 +134,79 @@ public final class ResultText {
                             .impact()
                             .map(impact -> "; lost: " + DecisionText.loss(impact.loss()))
                             .orElse(""));
+  }
+
+  /**
+   * A notice for each cause of failure, the most frequent first: {@code 41 not elected: broker 2 is
+   * not responding}.
+   */
+  public static List<Notice> causes(List<ElectionResult> results, String outcome) {
+    Map<String, List<ElectionResult>> causes = new TreeMap<>();
+    results.stream()
+        .filter(one -> !one.code().outcome().success())
+        .forEach(
+            one ->
+                causes
+                    .computeIfAbsent(
+                        (one.code().sent() || one.leader().isPresent() ? "to check" : outcome)
+                            + ": "
+                            + cause(one),
+                        any -> new ArrayList<>())
+                    .add(one));
+    return causes.entrySet().stream()
+        .sorted(Comparator.comparing(one -> -one.getValue().size()))
+        .map(
+            one ->
+                new Notice(
+                    Words.number(one.getValue().size()) + " " + one.getKey(),
+                    "%s: %s."
+                        .formatted(
+                            (one.getValue().size() == 1 ? "" : "For example ")
+                                + one.getValue().get(0).id(),
+                            clause(one.getValue().get(0))),
+                    one.getValue().stream().map(ElectionResult::id).toList()))
+        .toList();
+  }
+
+  /** For a partition's row: {@code not elected: broker 2 is not responding}. */
+  public static String failure(ElectionResult result) {
+    return (result.code().sent() ? "" : "not elected: ") + cause(result);
+  }
+
+  /** Why an election failed, without what differs between partitions. */
+  public static String cause(ElectionResult result) {
+    int designated = result.election().leader();
+    return switch (result.code()) {
+      case LOG_UNKNOWN ->
+          result
+              .seen()
+              .flatMap(seen -> seen.replica(designated))
+              .map(ResultText::unreadable)
+              .orElseGet(() -> clause(result));
+      case LOSS_GREW ->
+          !result.detail().isEmpty()
+              ? result.detail()
+              : result.newlyUnread().stream()
+                  .findFirst()
+                  .map(ResultText::unreadable)
+                  .orElse("it would now lose more than you approved");
+      case OTHER_LEADER -> "another broker than %d was elected".formatted(designated);
+      case CAME_BACK_WITH_LOSS -> "Kafka elected a leader by itself, with a loss";
+      default -> clause(result);
+    };
+  }
+
+  private static String unreadable(Replica replica) {
+    return "broker %d %s"
+        .formatted(
+            replica.broker(),
+            replica.silent()
+                ? "is not responding"
+                : replica
+                    .log()
+                    .why()
+                    .map(why -> DecisionText.unknown(new Observed.Unknown<>(why.reason(), "")))
+                    .orElse("cannot be read"));
   }
 
   /** {@code 43 elected, 0 had a leader, 0 failed}. An unverified election is not called failed. */

@@ -2,6 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionListener.Step;
 import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.files.FileException;
@@ -11,11 +12,13 @@ import dev.kafkarecovery.workflow.election.Proposal;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Set;
 
 /** The progress and outcome of a run, in the tools and the console. */
 public final class RunText {
   public static final String BEING_ELECTED = "being elected";
+  public static final String FAILED_EARLIER = "failed earlier; cause gone";
   public static final String RESULT_UNKNOWN = "the command ended before this was known";
   public static final String NOT_CONFIRMED = "Not confirmed; nothing was sent.";
   public static final String NOTHING_TO_SEND = "Nothing can be sent";
@@ -76,6 +79,22 @@ public final class RunText {
     return "Next, unless you wait for the brokers named above: bin/kafka-unclean-recovery.sh --all-offline-partitions --automated-recovery --salvage-dir salvage "
         + (lost.isEmpty() ? "" : MemoryText.lostOption(lost) + " ")
         + connection;
+  }
+
+  /** For partitions that were selected and have nobody to elect. */
+  public static Notice withoutCandidate(List<TopicPartition> ids) {
+    return new Notice(
+        "%s left out: no replica can be elected".formatted(Words.number(ids.size())),
+        "No replica of these partitions is live and readable, or they are being elected already. Their rows show the next step.",
+        ids);
+  }
+
+  /** A partition's failure, and whether its cause is gone. */
+  public static String lastElection(ElectionResult failure, boolean past) {
+    return past
+        ? "The last election failed (%s). That cause is gone: review it again."
+            .formatted(ResultText.cause(failure))
+        : "Last election: %s.".formatted(ResultText.clause(failure));
   }
 
   public static String running(Proposal proposal) {

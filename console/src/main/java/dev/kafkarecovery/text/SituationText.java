@@ -1,10 +1,14 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 
 /** The cause and the next step of a group of partitions. */
 public final class SituationText {
@@ -50,6 +54,22 @@ public final class SituationText {
     return situation.cause() == Situation.Cause.LAST_IN_SYNC && brokers.size() == 1
         ? log + " on " + Words.ids(brokers)
         : log + ", " + cause;
+  }
+
+  /** The next step of a partition or its group, with the estimate of any broker to wait for. */
+  public static String nextStep(
+      Situation situation, Decision example, Map<Integer, BrokerRecovery> recovery) {
+    Optional<Duration> left =
+        situation.step() == Situation.Step.WAIT_FOR_MORE
+                || situation.kind() == Decision.Kind.NO_REPLICA
+            ? BrokerRecovery.timeLeft(situation.actOn(), recovery)
+            : Optional.empty();
+    return left.filter(
+            any ->
+                Set.of(Situation.Step.WAIT, Situation.Step.WAIT_FOR_MORE)
+                    .contains(situation.step()))
+        .map(time -> "wait %s for %s".formatted(Words.about(time), Words.ids(situation.actOn())))
+        .orElseGet(() -> nextStep(situation, example.timeLeft()));
   }
 
   /**

@@ -5,9 +5,12 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
 import java.time.Instant;
 import java.util.Map;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What is said about partitions that are online, missing or cannot be elected. */
 public final class StatusText {
+  public static final String NO_METADATA = "No cluster metadata has been received yet.";
   public static final String NO_MATCH = "No partition matches the filter.";
   public static final String EMPTY_LIST = "The list of partitions is empty: nothing to do.";
   public static final String NOTHING_TO_RECREATE =
@@ -48,5 +51,16 @@ public final class StatusText {
 
   public static String toCheck(int partitions) {
     return Words.number(partitions) + " to check";
+  }
+
+  /** The counts on a group's row, such as {@code 2 failed, 23 cannot lead}. */
+  public static String failures(int failed, int stuck, int past) {
+    return Stream.of(
+            Map.entry(failed, " failed"),
+            Map.entry(stuck, " cannot lead"),
+            Map.entry(past, " failed earlier"))
+        .filter(one -> one.getKey() > 0)
+        .map(one -> Words.number(one.getKey()) + one.getValue())
+        .collect(Collectors.joining(", "));
   }
 }

@@ -85,6 +85,13 @@ public record StepText(NextStep step, Findings all) {
                 "restore the controller (for KRaft, see docs/lost-quorum.md), then check again.");
   }
 
+  /** The same as a comment and a command. */
+  public List<String> forShell(String connection) {
+    return command(step.repair(), connection)
+        .map(command -> List.of("# " + lead() + ":", command))
+        .orElseGet(() -> List.of(line(connection)));
+  }
+
   private String lead() {
     return switch (step.action()) {
       case MOVE -> "Next, if %s will not come back".formatted(Words.brokers(all.downBrokers()));

@@ -302,7 +302,7 @@ record TopicText(IncidentReport report) {
               .result()
               .map(
                   code ->
-                      "still offline, "
+                      "still offline; at the last attempt, "
                           + (code == ResultCode.LOSS_GREW
                               ? "not elected: it would have lost more than was approved"
                               : code == ResultCode.IN_SYNC_ONLINE

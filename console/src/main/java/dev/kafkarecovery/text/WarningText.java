@@ -14,7 +14,10 @@ import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.plan.Truncation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /** The warnings of an election review, each with its remedy. */
@@ -22,21 +25,92 @@ public final class WarningText {
   private WarningText() {}
 
   public static List<String> sentences(List<PlannedElection> elections, ClusterSnapshot snapshot) {
-    return ElectionWarning.of(elections, snapshot).entrySet().stream()
-        .map(
-            one ->
-                sentence(one.getKey(), one.getValue())
-                    + snapshot
-                        .broker(one.getKey().broker())
-                        .flatMap(Broker::uptime)
-                        .filter(any -> one.getKey().kind() == ElectionWarning.Kind.LEADER_UNSTABLE)
-                        .map(
-                            uptime ->
-                                " It was %s, and is back since %s."
-                                    .formatted(
-                                        MemoryText.drops(uptime), Words.moment(uptime.since())))
-                        .orElse(""))
-        .toList();
+    return Notice.sentences(notices(elections, snapshot));
+  }
+
+  /**
+   * The most serious first. All that is about remote storage is one notice, with the ranges to
+   * copy.
+   */
+  static List<Notice> notices(List<PlannedElection> elections, ClusterSnapshot snapshot) {
+    List<Notice> notices = new ArrayList<>();
+    List<String> remote = new ArrayList<>();
+    Set<TopicPartition> tiered = new TreeSet<>();
+    ElectionWarning.of(elections, snapshot)
+        .forEach(
+            (warning, ids) -> {
+              Optional<String> headline = headline(warning, ids.size());
+              String sentence =
+                  sentence(warning, ids)
+                      + snapshot
+                          .broker(warning.broker())
+                          .flatMap(Broker::uptime)
+                          .filter(any -> warning.kind() == ElectionWarning.Kind.LEADER_UNSTABLE)
+                          .map(
+                              uptime ->
+                                  " It was %s, and is back since %s."
+                                      .formatted(
+                                          MemoryText.drops(uptime), Words.moment(uptime.since())))
+                          .orElse("");
+              if (headline.isPresent()) {
+                notices.add(new Notice(headline.get(), sentence, ids));
+              } else {
+                remote.add(sentence);
+                tiered.addAll(ids);
+              }
+            });
+    if (!tiered.isEmpty()) {
+      Map<TopicPartition, Integer> leaders =
+          elections.stream()
+              .collect(Collectors.toMap(PlannedElection::id, PlannedElection::leader));
+      copy(
+              snapshot.partitions().stream()
+                  .filter(one -> tiered.contains(one.id()))
+                  .flatMap(one -> RemoteRange.of(one, leaders.getOrDefault(one.id(), -1)).stream())
+                  .toList(),
+              "first")
+          .ifPresent(remote::add);
+      notices.add(
+          0,
+          new Notice(
+              "Copy remote segments of %s first".formatted(Words.count(tiered.size(), "partition")),
+              remote,
+              List.of()));
+    }
+    return notices;
+  }
+
+  /** Empty for a warning about remote storage. */
+  private static Optional<String> headline(ElectionWarning warning, int count) {
+    int broker = warning.broker();
+    String partitions = Words.count(count, "partition");
+    return Optional.of(
+            switch (warning.kind()) {
+              case REORDER_CORDONED, REORDER_CORDONED_DOWN ->
+                  "Broker %d is cordoned, which blocks %s".formatted(broker, partitions);
+              case ADDED_BROKER_DOWN ->
+                  "A reassignment of %s waits for broker %d".formatted(partitions, broker);
+              case REMOVES_UNREGISTERED ->
+                  "Unregistered broker %d is removed from %s".formatted(broker, partitions);
+              case MAY_REMOVE_UNREGISTERED ->
+                  "Broker %d is removed from %s if it is unregistered"
+                      .formatted(broker, partitions);
+              case LEADER_UNSTABLE ->
+                  "Broker %d, the new leader of %s, has been unstable"
+                      .formatted(broker, partitions);
+              case DISK_NEARLY_FULL ->
+                  "Broker %d, the new leader of %s, is nearly full".formatted(broker, partitions);
+              case OTHER_DISK_OFFLINE -> "Broker %d has an offline log directory".formatted(broker);
+              case LEADER_LEAVES ->
+                  "A reassignment removes broker %d from %s".formatted(broker, partitions);
+              case LEADER_CORDONED ->
+                  "Broker %d holds %s in a cordoned directory".formatted(broker, partitions);
+              case NO_LEADER_EPOCHS ->
+                  "More may be lost in %s without leader epochs".formatted(partitions);
+              case DISK_UNKNOWN -> "Free disk space is unknown for " + partitions;
+              case OFFLOADED_NOT_SALVAGEABLE, OFFLOADED_AT_RISK -> "";
+            })
+        .filter(words -> !words.isEmpty());
   }
 
   private static String sentence(ElectionWarning warning, List<TopicPartition> ids) {
@@ -85,7 +159,7 @@ public final class WarningText {
           "Some records that broker %d truncates from %s are only in tiered storage and cannot be salvaged from its disk."
               .formatted(broker, partitions);
       case OFFLOADED_AT_RISK ->
-          "More may be lost than shown in %s: broker %d has records only in tiered storage, and Kafka deletes remote segments that reach beyond its log. "
+          "More may be lost than shown in %s: broker %d has records only in tiered storage, and Kafka deletes remote segments that reach beyond its log."
               .formatted(partitions, broker);
       case NO_LEADER_EPOCHS ->
           "Logs of %s are in message format v0 or v1, without leader epochs. They are compared by length; if they diverged, more is lost than shown."
@@ -97,7 +171,7 @@ public final class WarningText {
   }
 
   /** Names every range, because none can be copied once Kafka has deleted it. */
-  public static Optional<String> copy(List<RemoteRange> ranges, String when) {
+  static Optional<String> copy(List<RemoteRange> ranges, String when) {
     return Optional.of(ranges)
         .filter(any -> !ranges.isEmpty())
         .map(
@@ -105,7 +179,7 @@ public final class WarningText {
                 "Copy the remote segments of these offsets in your object store %s: %s."
                     .formatted(
                         when,
-                        all.stream()
+                        RemoteRange.joined(all).stream()
                             .map(
                                 range ->
                                     "%s %d-%d".formatted(range.id(), range.from(), range.to() - 1))

@@ -165,6 +165,10 @@ public final class Words {
 
   /** All of them, with each topic named once: {@code audit-0; orders: 1, 3}. */
   public static String partitions(Collection<TopicPartition> ids) {
+    return String.join("; ", byTopic(ids));
+  }
+
+  static List<String> byTopic(Collection<TopicPartition> ids) {
     Map<String, List<String>> topics = new LinkedHashMap<>();
     ids.stream()
         .sorted()
@@ -179,6 +183,6 @@ public final class Words {
                 one.getKey()
                     + (one.getValue().size() == 1 ? "-" : ": ")
                     + String.join(", ", one.getValue()))
-        .collect(Collectors.joining("; "));
+        .toList();
   }
 }

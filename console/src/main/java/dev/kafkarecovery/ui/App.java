@@ -35,6 +35,7 @@ public final class App {
   private static final long KEY_FRAME_MS = 8;
 
   private static final long CONTINUED_MS = 300;
+  private static final int MESSAGE_LINES = 3;
 
   private final Clock clock;
   private final boolean ascii;
@@ -51,6 +52,7 @@ public final class App {
   private boolean suspend;
   private volatile boolean continued;
   private String message = "";
+  private Optional<String> clipboard = Optional.empty();
 
   /**
    * What the loop asks of the program that it runs.
@@ -94,6 +96,11 @@ public final class App {
   /** Says something above the footer until the next key. */
   public void say(String sentence) {
     message = sentence;
+  }
+
+  /** Has the terminal copy this text with the next frame. */
+  void copy(String text) {
+    clipboard = Optional.of(text);
   }
 
   /** Ends {@link #run}. */
@@ -186,6 +193,8 @@ public final class App {
     Canvas canvas = new Canvas(size.width(), size.height(), ascii);
     draw(canvas);
     display.show(canvas, repaint);
+    clipboard.ifPresent(display::copy);
+    clipboard = Optional.empty();
     Screen top = top();
     if (!small && seen != top) {
       seen = top;
@@ -216,37 +225,35 @@ public final class App {
     while (first > 0 && !screens.get(first).full()) {
       first--;
     }
-    int footer = message.isEmpty() ? 1 : 2;
-    Canvas above = canvas.part(0, 0, canvas.width(), canvas.height() - footer);
+    Footer keys = new Footer(top().bindings(), canvas.width(), canvas.height());
+    List<String> said =
+        message.isEmpty()
+            ? List.of()
+            : Text.wrap(
+                Text.cutWords(message, (canvas.width() - 2) * MESSAGE_LINES * 4 / 5),
+                canvas.width() - 2);
+    // A dialog does not move what lies below it.
+    int below =
+        Math.max(
+                keys.lines(),
+                first == screens.size() - 1
+                    ? 0
+                    : new Footer(screens.get(first).bindings(), canvas.width(), canvas.height())
+                        .lines())
+            + said.size();
+    Canvas above = canvas.part(0, 0, canvas.width(), canvas.height() - below);
     for (int i = first; i < screens.size(); i++) {
       if (i > first) {
         above.dim();
       }
       screens.get(i).draw(above);
     }
-    if (!message.isEmpty()) {
-      canvas.put(1, canvas.height() - 2, Text.cut(message, canvas.width() - 2), Role.NOTICE);
+    for (int y = 0; y < said.size(); y++) {
+      canvas.put(1, above.height() + y, said.get(y), Role.NOTICE);
     }
-    drawKeys(canvas, canvas.height() - 1);
-  }
-
-  /** Where not all keys fit, the first ones are left out: everybody knows space and enter. */
-  private void drawKeys(Canvas canvas, int y) {
-    List<Binding> shown =
-        new ArrayList<>(top().bindings().stream().filter(one -> !one.label().isEmpty()).toList());
-    while (shown.size() > 1 && shown.stream().mapToInt(App::width).sum() > canvas.width() + 1) {
-      shown.remove(0);
-    }
-    int x = 1;
-    for (Binding binding : shown) {
-      boolean off = disabled(binding).isPresent();
-      x = canvas.put(x, y, binding.key(), off ? Role.DISABLED : Role.KEY);
-      x = canvas.put(x + 1, y, binding.label(), off ? Role.DISABLED : Role.KEY_LABEL) + 2;
-    }
-  }
-
-  private static int width(Binding binding) {
-    return Text.width(binding.key()) + Text.width(binding.label()) + 3;
+    keys.draw(
+        canvas.part(0, canvas.height() - keys.lines(), canvas.width(), keys.lines()),
+        binding -> disabled(binding).isPresent());
   }
 
   private void take(Input input, long atNanos) {

@@ -13,6 +13,7 @@ import java.util.function.Supplier;
  * @param help a clause for the help; empty to leave it out there
  * @param disabled why it does nothing now; empty if it does
  * @param changes whether it leads to a change, which a read-only console refuses
+ * @param minor whether the footer shows it only where there is room to spare
  */
 public record Binding(
     List<Key> keys,
@@ -20,6 +21,7 @@ public record Binding(
     String help,
     Supplier<Optional<String>> disabled,
     boolean changes,
+    boolean minor,
     Runnable action) {
   private static final Supplier<Optional<String>> ENABLED = Optional::empty;
 
@@ -37,25 +39,30 @@ public record Binding(
   }
 
   public static Binding of(Key key, String label, String help, Runnable action) {
-    return new Binding(List.of(key), label, help, ENABLED, /* changes= */ false, action);
+    return new Binding(
+        List.of(key), label, help, ENABLED, /* changes= */ false, /* minor= */ false, action);
   }
 
   public Binding or(Key... others) {
     List<Key> all = new java.util.ArrayList<>(keys);
     all.addAll(List.of(others));
-    return new Binding(List.copyOf(all), label, help, disabled, changes, action);
+    return new Binding(List.copyOf(all), label, help, disabled, changes, minor, action);
   }
 
   public Binding labelled(String other) {
-    return new Binding(keys, other, help, disabled, changes, action);
+    return new Binding(keys, other, help, disabled, changes, minor, action);
   }
 
   public Binding unless(Supplier<Optional<String>> reason) {
-    return new Binding(keys, label, help, reason, changes, action);
+    return new Binding(keys, label, help, reason, changes, minor, action);
   }
 
   public Binding changing() {
-    return new Binding(keys, label, help, disabled, /* changes= */ true, action);
+    return new Binding(keys, label, help, disabled, /* changes= */ true, minor, action);
+  }
+
+  public Binding ifRoom() {
+    return new Binding(keys, label, help, disabled, changes, /* minor= */ true, action);
   }
 
   /** Such as {@code space}, {@code ^d} or {@code enter}. */

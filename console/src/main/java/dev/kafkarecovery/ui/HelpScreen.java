@@ -11,6 +11,8 @@ public final class HelpScreen {
   private static final int KEYS = 16;
   private static final List<String> WORDS =
       List.of(
+          "●2 500 e3: broker 2, the new leader, has log end 500 and epoch 3.",
+          "✎ is another leader than the recommended one. ✖ is a failure.",
           "ISR: in-sync replicas. ELR: not in sync, but have all committed records.",
           "Epoch: the leader epoch. The log with the highest last epoch is the newest.",
           "Abandoned records: an earlier election removed them from the partition.");

@@ -5,7 +5,9 @@ import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -36,7 +38,13 @@ public class TextScreen extends Screen {
 
   /** Sentences and headings in Markdown, broken into lines. */
   public static TextScreen of(App app, String title, List<String> sentences) {
-    return new TextScreen(app, () -> title, width -> wrap(sentences, width));
+    return new TextScreen(app, () -> title, once(width -> wrap(sentences, width)));
+  }
+
+  /** For a text that stays the same, and may be long. */
+  static IntFunction<List<Line>> once(IntFunction<List<Line>> lines) {
+    Map<Integer, List<Line>> wrapped = new HashMap<>();
+    return width -> wrapped.computeIfAbsent(width, lines::apply);
   }
 
   public static List<Line> wrap(List<String> sentences, int width) {
@@ -51,6 +59,17 @@ public class TextScreen extends Screen {
 
   @Override
   public List<Binding> bindings() {
+    return Stream.concat(
+            reading().stream(),
+            Copying.bindings(
+                app,
+                "this text",
+                () -> lines.apply(Integer.MAX_VALUE / 2).stream().map(Line::text).toList())
+                .stream())
+        .toList();
+  }
+
+  List<Binding> reading() {
     return Stream.concat(
             Stream.of(
                 Binding.of(Key.Kind.ESCAPE, "back", "go back", () -> app.close(this))
@@ -76,16 +95,22 @@ public class TextScreen extends Screen {
     return true;
   }
 
+  /** Draws what surrounds the text; gives the part that is left. */
+  Canvas frame(Canvas canvas, String position) {
+    return Frame.draw(canvas, Role.BORDER_ACTIVE, title.get(), position);
+  }
+
   @Override
   public void draw(Canvas canvas) {
     List<Line> all = lines.apply(canvas.width() - 4);
     int height = canvas.height() - 2;
     last = Math.max(0, all.size() - height);
     first = Math.min(first, last);
-    String position =
-        last == 0 ? "" : "%d-%d of %d".formatted(first + 1, first + height, all.size());
-    Canvas inside = Frame.draw(canvas, Role.BORDER_ACTIVE, title.get(), position);
-    for (int y = 0; y < inside.height() && first + y < all.size(); y++) {
+    Canvas inside =
+        frame(
+            canvas,
+            last == 0 ? "" : "%d-%d of %d".formatted(first + 1, first + height, all.size()));
+    for (int y = 0; y < height && first + y < all.size(); y++) {
       Line line = all.get(first + y);
       inside.put(0, y, line.text(), line.role());
     }

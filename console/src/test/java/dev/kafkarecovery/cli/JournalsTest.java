@@ -267,4 +267,17 @@ final class JournalsTest {
         .contains("3 of 3 partitions", "Saved and restored: unknown")
         .doesNotContain("Saved: 0");
   }
+
+  @Test
+  void a_cut_journal_is_dismissed_at_once_and_a_further_cut_is_reported() throws IOException {
+    rig.cluster.put(partition("cut", 0).alive(1, "0:5").elr(1));
+    rig.recover("--journal", "@own.jsonl");
+    Path own = folder.resolve("own.jsonl");
+    List<String> lines = Files.readAllLines(own);
+    Files.write(own, lines.subList(0, lines.size() - 1));
+    repair("dismiss", "journals", "--yes", "--journal", "@own.jsonl");
+    assertThat(findings("--journal", "@./own.jsonl")).doesNotContain("UNKNOWN");
+    Files.write(own, lines.subList(0, lines.size() - 2));
+    assertThat(findings("--journal", "@own.jsonl")).contains("UNKNOWN");
+  }
 }

@@ -161,7 +161,7 @@ final class MemoryTest {
   void records_that_were_to_be_salvaged_are_not_truncated_once_their_broker_is_down()
       throws IOException {
     HeadlessConsole console = rig.console("--salvage-dir", "@saved");
-    console.press("/", "orders-0", "enter", "end", "o", "up", "enter", "c");
+    console.press("/", "orders-0", "enter", "end", "o", "up", "enter", "enter", "c");
     rig.cluster.fence(2);
 
     rig.now = rig.now.plusSeconds(60);
@@ -192,8 +192,8 @@ final class MemoryTest {
     rig.tools.file("disk/meta.properties", "node.id=3");
     rig.tools.file("disk/orders-0/partition.metadata", "");
     HeadlessConsole first = rig.console();
-    first.press("b", " ", "d", "^u", folder.resolve("disk").toString(), "enter", "escape");
-    first.press("/", "orders-0", "enter", "end", "o", "up", "enter", "n", "INC-7", "enter");
+    first.press("b", " ", "enter", "r", folder.resolve("disk").toString(), "enter");
+    first.press("/", "orders-0", "enter", "end", "o", "up", "enter", "INC-7", "enter");
 
     HeadlessConsole second = rig.console();
     assertThat(second.press())
@@ -251,5 +251,22 @@ final class MemoryTest {
     assertThat(rig.console("--read-only").press("/", "orders-0", "enter", "end", "n", "x", "enter"))
         .contains("declared lost", "was 500");
     assertThat(rig.tools.files().stream().map(rig.tools::sized)).containsExactlyElementsOf(before);
+  }
+
+  @Test
+  void an_import_names_the_override_that_it_replaces() {
+    plan();
+    HeadlessConsole console = rig.console();
+    console.press("/", "orders-0", "enter", "end", "o", "up", "enter", "enter");
+    assertThat(console.press("i", planFile(), "enter")).contains("override of orders-0");
+  }
+
+  @Test
+  void the_tools_name_an_override_that_they_do_not_follow() {
+    rig.console().press("/", "orders-0", "enter", "end", "o", "up", "enter", "enter");
+    assertThat(rig.recover("--dry-run").err().lines().filter(line -> line.contains("differs")))
+        .singleElement()
+        .asString()
+        .contains("override", "broker 2 instead of 1: orders-0");
   }
 }

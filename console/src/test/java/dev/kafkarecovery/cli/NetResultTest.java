@@ -59,7 +59,7 @@ final class NetResultTest {
     rig.cluster.put(partition("other", 0).alive(1, "0:10").dead(3).isr(3));
     incident.lose(plain(0, 10, "a b"));
     String summary = repair("report", "--topic", "pay", "--output", "markdown").out();
-    assertThat(firstFact(summary, "pay")).contains("2 still to restore");
+    assertThat(firstFact(summary, "pay")).contains("2 can be restored");
     assertThat(summary).doesNotContain("other", "Journal");
     assertThat(repair("report", "--topic", "pay", "--output", "json").tree().get("topics"))
         .hasSize(1);

@@ -66,7 +66,10 @@ final class ParityTest {
             .err()
             .lines()
             .takeWhile(line -> !line.contains("To continue"))
-            .filter(line -> !line.contains("no replica can be elected"))
+            .filter(
+                line ->
+                    !line.contains("no replica can be elected")
+                        && !line.startsWith("DATA MAY BE LOST"))
             .toList();
     assertThat(said)
         .hasSizeGreaterThan(2)
@@ -116,7 +119,8 @@ final class ParityTest {
             .recovery(
                 WorkflowRig.with(SETTINGS, "--all-offline-partitions", "--automated-recovery"));
     HeadlessConsole screen = console.console(SETTINGS);
-    String review = screen.press(" ", "down", " ", "down", " ", "down", " ", "c");
+    screen.press("a", "c");
+    String review = screen.reviewInFull();
     screen.press("elect 4", "enter");
 
     assertSame(run, review);
@@ -137,7 +141,8 @@ final class ParityTest {
         answering("elect 1")
             .elect("--salvage-dir", "@saved", "--path-to-json-file", plan.toString());
     HeadlessConsole screen = console.console("--salvage-dir", "@saved");
-    String review = screen.press("i", "^u", plan.toString(), "enter", "c");
+    screen.press("i", plan.toString(), "enter", "c");
+    String review = screen.reviewInFull();
     screen.press("elect 1", "enter");
 
     assertSame(run, review);
@@ -155,7 +160,8 @@ final class ParityTest {
             .recovery(
                 WorkflowRig.with(SETTINGS, "--all-offline-partitions", "--create-empty-replicas"));
     HeadlessConsole screen = console.console(SETTINGS);
-    String review = screen.press("end", "c");
+    screen.press("end", "c");
+    String review = screen.reviewInFull();
     screen.press("empty 1", "enter");
 
     assertSame(run, review);

@@ -193,7 +193,7 @@ final class RecoveryTest {
         "{\"clusterId\":\"other\",\"partitions\":[{\"topic\":\"lossy\",\"partition\":0,\"designatedLeader\":3}]}|2|plan"
             + " for cluster other",
         "{\"partitions\":[{\"topic\":\"lossy\",\"partition\":0}]}|2|partitions[0].designatedLeader is missing",
-        "{\"partitions\":[{\"topic\":\"lossy\",\"partition\":0,\"designatedLeader\":1}]}|1|broker 1 is down",
+        "{\"partitions\":[{\"topic\":\"lossy\",\"partition\":0,\"designatedLeader\":1}]}|1|broker 1 is not serving",
         "{\"partitions\":[{\"topic\":\"lossy\",\"partition\":0,\"designatedLeader\":7}]}|1|broker 7 is not one of its replicas",
         "{\"partitions\":[{\"topic\":\"safe\",\"partition\":0,\"designatedLeader\":3}]}|1|broker 2 was in sync and is up",
         "{\"partitions\":[{\"topic\":\"ghost\",\"partition\":0,\"designatedLeader\":3}]}|1|ghost-0: does not exist",

@@ -58,7 +58,8 @@ final class RepairCommandTest {
       throws IOException {
     Rig.Run run = rig.recover("--lost-brokers", "3,4");
     assertThat(run.status()).isZero();
-    assertThat(run.err()).contains("2 partitions will be below min.insync.replicas");
+    assertThat(run.err())
+        .contains("2 partitions of this election will be below min.insync.replicas");
     List<String> followed = new ArrayList<>();
     for (int step = 0; step < 4; step++) {
       assertThat(repair("check").status()).isEqualTo(1);
@@ -131,7 +132,7 @@ final class RepairCommandTest {
     JsonNode document = new ObjectMapper().readTree(repair("check", "--output", "json").out());
     assertThat(document.findValuesAsText("kind"))
         .containsExactly("OFFLINE", "BELOW_MIN_ISR", "HANGING_TRANSACTIONS", "REPLICAS_OFFLINE");
-    assertThat(rig.console().press("down", "c"))
+    assertThat(rig.console().press("down", "down", "c"))
         .contains("acks=all writes fail", "Declare brokers 3 and 4");
   }
 
@@ -166,9 +167,11 @@ final class RepairCommandTest {
 
   @Test
   void the_console_explains_each_log_directory_that_it_cannot_add() {
-    assertThat(rig.console().press("b", "d", "no-such-disk-1,/no-such-disk-2", "enter"))
-        .contains(
-            "/no-such-disk-1 cannot be read", "/no-such-disk-2 cannot be read", "no new directory");
+    assertThat(
+            rig.console()
+                .press("r", "no-such-disk-1,/no-such-disk-2", "enter")
+                .replaceAll("[│\\s]+", " "))
+        .contains("no-such-disk-1 cannot be read", "/no-such-disk-2 cannot be read");
   }
 
   @Test

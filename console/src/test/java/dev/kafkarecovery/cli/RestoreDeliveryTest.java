@@ -93,7 +93,7 @@ final class RestoreDeliveryTest {
     assertThat(run.status()).isEqualTo(1);
     assertThat(run.err()).contains("WRITE").doesNotContain("in-sync");
     assertThat(incident.restored()).isEqualTo("a");
-    assertThat(incident.report()).contains("| 11-12 | 2 | still to restore");
+    assertThat(incident.report()).contains("| 11-12 | 2 | can be restored");
     assertThat(incident.produce().status()).isZero();
     assertThat(incident.restored()).isEqualTo("a b c");
   }
@@ -105,7 +105,7 @@ final class RestoreDeliveryTest {
     incident.produce();
 
     assertThat(incident.rig.console("--read-only").press("l"))
-        .contains("at least 1 restored, at most 2 still to restore");
+        .contains("at least 1 restored, at most 2 can be restored");
     incident.produce();
     assertThat(incident.report()).contains("Restored: 3 records.");
   }

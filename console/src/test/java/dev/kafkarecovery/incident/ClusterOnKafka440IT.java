@@ -136,7 +136,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
     shell.start(
         "%s --bootstrap-server %s --journal %s"
             .formatted(Shell.CONSOLE, lab.bootstrapServers(), folder.resolve("console.jsonl")));
-    shell.await("PARTITIONS").type("/" + partition).press("Enter");
+    shell.await("DATA LOSS").type("/" + partition).press("Enter");
     shell.await("  " + partition + "  ").type("jo").await("New leader of " + partition);
     shell.type("k").press("Enter").type("c").await("Type  " + answer).type(answer).press("Enter");
   }

@@ -23,18 +23,8 @@ record ConsoleOperator(Shell shell) {
         .start(
             "%s --bootstrap-server %s %s"
                 .formatted(Shell.CONSOLE, lab.bootstrapServers(), options));
-    shell.await("PARTITIONS").await(" records");
-    int groups =
-        (int)
-            shell
-                .screen()
-                .lines()
-                .takeWhile(line -> !line.contains("PROBLEM"))
-                .filter(line -> line.contains("▸"))
-                .count();
-    shell
-        .type(" j".repeat(groups - 1) + " ")
-        .await(lab.expected().partitions().size() + " selected");
+    shell.await("DATA LOSS").await(" records");
+    shell.type("a").await(lab.expected().partitions().size() + " selected");
     String consent = reviewAndConfirm();
     shell.await("Run finished").press("Escape").await("PROBLEM");
     return consent;

@@ -78,6 +78,9 @@ class ConsoleRig implements Display {
 
   final Path journal;
 
+  /** What was copied last. */
+  String clipboard = "";
+
   private final ExecutorService threads =
       Executors.newCachedThreadPool(
           task -> {
@@ -117,6 +120,7 @@ class ConsoleRig implements Display {
             live ? Optional.of(cluster) : Optional.empty(),
             Optional.empty(),
             "b1:9092",
+            "--bootstrap-server b1:9092",
             "prod-eu-1",
             Optional.of(readOnly).filter(why -> !why.isEmpty()),
             Set.of(),
@@ -303,13 +307,26 @@ class ConsoleRig implements Display {
   /**
    * Presses keys, each once its screen was drawn.
    *
-   * @param keys each a key such as {@code enter}, {@code page_down} or {@code ^d}, or a text
+   * @param keys each a key such as {@code enter}, {@code page_down} or {@code ^d}, or a text.
+   *     {@code @words} moves the cursor to the row with these words
    */
   ConsoleRig press(String... keys) {
     for (String key : keys) {
-      keys(key).forEach(this::press);
+      if (key.startsWith("@")) {
+        moveTo(key.substring(1));
+      } else {
+        keys(key).forEach(this::press);
+      }
     }
     return this;
+  }
+
+  private void moveTo(String words) {
+    press("home");
+    for (int moves = 0; !row("▶").contains(words); moves++) {
+      assertThat(moves).as("%s in %s", words, row("▶")).isLessThan(200);
+      press("down");
+    }
   }
 
   void press(Key key) {
@@ -420,6 +437,11 @@ class ConsoleRig implements Display {
   @Override
   public void show(Canvas canvas, boolean repaint) {
     shown = canvas;
+  }
+
+  @Override
+  public void copy(String text) {
+    clipboard = text;
   }
 
   @Override

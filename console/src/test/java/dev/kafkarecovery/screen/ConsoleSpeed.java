@@ -53,12 +53,18 @@ final class ConsoleSpeed extends ConsoleRig {
     Runnable look = speed.look(Integer.parseInt(arguments[0]));
     speed.measure("first snapshot", 1, look);
     speed.measure("a further snapshot, nothing changed", 10, look);
-    speed.press("cursor on groups", 150, "jk");
     speed.press("a group opens and closes", 20, "enter");
-    speed.press("cursor in an open group", 10, "enter", "jjjkkk", "enter");
-    speed.press("filter, each letter", 5, "/topic-17", "escape");
-    speed.press("filter by number, each digit", 5, "/275", "escape");
-    speed.press("all selected, one group after the other", 20, " j");
+    for (String view : List.of("by cause", "by topic", "no groups")) {
+
+      speed.press(view + ", cursor", 5, "j".repeat(100) + "k".repeat(100));
+      speed.press(view + ", another order", 2, "ttt");
+      speed.press(view + ", by loss", 1, "t");
+      speed.press(view + ", filter, each letter", 67, "/topic-17", "escape", "/275", "escape");
+      speed.press(view + ", by name again", 1, "tt");
+      speed.press("from " + view + " to the next view", 1, "v");
+    }
+    speed.press("selecting one row after the other", 20, " j");
+    speed.press("selecting all and none", 5, "a");
     speed.press("cursor, all selected", 50, "jk");
     speed.press("review of all opens and closes", 5, "c", "escape");
     Thread.sleep(5_000); // Compilers and the garbage collector finish first.
@@ -99,7 +105,8 @@ final class ConsoleSpeed extends ConsoleRig {
     List<Long> waited = new ArrayList<>();
     List<Long> worked = new ArrayList<>();
     for (int i = 0; i < rounds * events.length; i++) {
-      Thread.sleep(120);
+      // After this pause, the frame is not held back for the one before it.
+      Thread.sleep(events.length > 1 ? 20 : 120);
       long before = ManagementFactory.getThreadMXBean().getThreadCpuTime(loop.getId());
       long begun = System.nanoTime();
       app.post(events[i % events.length]);

@@ -46,8 +46,10 @@ class GoldenScreensTest {
   void screens_are_as_they_were_looked_at(Scene scene) throws IOException {
     ConsoleRig console = scene.show(FOLDER, /* ascii= */ false);
     StringBuilder text = new StringBuilder(console.text());
-    if (scene.ordinal() <= Scene.DISK_PARTITION.ordinal() || scene == Scene.REVIEW_WITH_LOSS) {
-      text.append(console.window(80, 24).text()).append(console.window(200, 50).text());
+    if (scene.ordinal() <= Scene.LAST_SEEN.ordinal() || scene == Scene.REVIEW_WITH_LOSS) {
+      text.append(console.window(120, 35).text())
+          .append(console.window(80, 24).text())
+          .append(console.window(200, 50).text());
     }
     if (scene == Scene.MAIN) {
       text.append(scene.show(FOLDER, /* ascii= */ true).text());
@@ -83,10 +85,10 @@ class GoldenScreensTest {
 
   /** The pictures of the documentation are the screens as they are. */
   @ParameterizedTest
-  @CsvSource({"main,GROUP,dark", "review,REVIEW_WITH_LOSS,dark"})
+  @CsvSource({"main,MAIN,dark", "review,REVIEW_WITH_LOSS,dark"})
   void pictures_are_the_screens_as_they_are(String name, Scene scene, String theme)
       throws IOException {
-    Canvas canvas = scene.show(FOLDER, /* ascii= */ false).canvas();
+    Canvas canvas = scene.show(FOLDER, /* ascii= */ false).window(130, 35).canvas();
     Golden.check(
         "docs/images/%s.svg", name, Svg.of(canvas, ThemeFile.find(HOME.resolve("themes"), theme)));
   }
@@ -99,10 +101,7 @@ class GoldenScreensTest {
         .doesNotContainPattern("\\S…");
     assertThat(Scene.DISK_PARTITION.show(FOLDER, /* ascii= */ false).window(width, height).text())
         .contains(
-            "12,000,000,100",
-            "stopped, on disk",
-            "truncates 90 records",
-            height < 30 ? "more lines: press enter" : "Broker 3: 1.1 TiB");
+            "12,000,000,100", "stopped, on disk", "truncates 90 records", "Broker 3: 1.1 TiB");
   }
 
   @Test

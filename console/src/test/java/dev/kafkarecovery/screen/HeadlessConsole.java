@@ -16,6 +16,23 @@ public final class HeadlessConsole {
     return rig.press(keys).text();
   }
 
+  /** The review on the screen, followed by the details of each of its warnings. */
+  public String reviewInFull() {
+    StringBuilder all = new StringBuilder(press());
+    for (long left = press().lines().filter(line -> line.matches("│ [▲•] .*")).count();
+        left > 0;
+        left--) {
+      all.append(press("right"));
+      press("escape", "down");
+    }
+    return all.toString();
+  }
+
+  /** What was copied last. */
+  public String clipboard() {
+    return rig.clipboard;
+  }
+
   /** Reads the cluster again. */
   public void look() {
     rig.look();
@@ -48,7 +65,7 @@ public final class HeadlessConsole {
     for (int moves = 0;
         screen.lines().noneMatch(line -> line.contains("▶") && line.contains(row));
         moves++) {
-      assertThat(moves).as(screen).isLessThan(10);
+      assertThat(moves).as(screen).isLessThan(30);
       screen = press("down");
     }
     return screen;

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What keys do, as claims. */
 class KeysTest {
   /** The group of ten partitions that were in sync on 102 last. */
-  private static final String[] LEDGER = {"down"};
+  private static final String[] LEDGER = {"@sync on 102"};
 
   private static final TopicPartition FIRST = new TopicPartition("payments.ledger", 0);
 
@@ -95,7 +95,7 @@ class KeysTest {
 
   @Test
   void the_cursor_follows_its_partition_when_others_come_and_go() {
-    ConsoleRig console = ledger("enter", "down", "down", "down");
+    ConsoleRig console = ledger("enter", "@ledger-2");
     assertThat(console.row("▶")).contains("payments.ledger-2");
     console.cluster.remove(FIRST);
     console.cluster.put(partition("new", 0).alive(101, "1:1").dead(102).elr(102));
@@ -116,7 +116,7 @@ class KeysTest {
 
   @Test
   void nothing_moves_under_an_open_dialog() {
-    ConsoleRig console = ledger("enter", "down", "o");
+    ConsoleRig console = ledger("down", "o");
     List<String> before = console.text().lines().skip(6).toList();
     console.cluster.put(partition("aaa", 0).alive(101, "1:1").dead(102).elr(102));
     console.look();
@@ -133,7 +133,7 @@ class KeysTest {
 
   @Test
   void nothing_is_done_with_a_partition_that_got_its_leader_under_a_dialog() {
-    ConsoleRig console = ledger("enter", "down", " ", "?");
+    ConsoleRig console = ledger("down", " ", "?");
     console.cluster.lead(FIRST, OptionalInt.of(105));
     console.look();
     assertThat(console.typeAhead("escape", "o").text())
@@ -143,7 +143,7 @@ class KeysTest {
   @Test
   void partitions_that_the_filter_hides_are_counted_where_they_are_selected() {
     ConsoleRig console = ledger(" ", "/", "billing", "enter");
-    assertThat(console.row("NEW LEADER")).contains("/billing", "10 selected");
+    assertThat(console.row("DATA LOSS")).contains("/billing", "10 selected");
     assertThat(console.press("n").text()).contains("Note for 10 partitions");
   }
 
@@ -202,9 +202,9 @@ class KeysTest {
     ConsoleRig console = show(Scene.MAIN);
     console.cluster.answer(
         Call.ELECTION, new Answer(Status.REFUSED, "POLICY_VIOLATION", "no"), false);
-    console.press("c", "y", "escape", "enter", "down");
+    console.press("c", "y", "escape", "down");
     console.look();
-    assertThat(console.row("▶")).contains("✖ the cluster refused it");
+    assertThat(console.row("▶")).contains("✖", "the cluster refused it");
     assertThat(console.press("c", "y", "escape").row("back online")).contains("1 back online");
   }
 
@@ -236,10 +236,10 @@ class KeysTest {
     ConsoleRig console = show(Scene.MAIN);
     console.cluster.put(partition("__consumer_offsets", 7).alive(101, "1:9").dead(102).elr(102));
     console.look();
-    console.window(80, 24).press(" ", "down", " ", "c");
+    console.window(80, 24).press(" ", "@sync on 102", " ", "c");
     assertThat(console.text())
-        .contains("enter elect", "^d only without loss", "^o offsets first")
-        .contains("^e save plan", "esc cancel");
+        .contains("enter elect", "^d lossless only", "^o offsets first")
+        .contains("^e export", "esc cancel");
     assertThat(console.press("^o").text())
         .contains("__consumer_offsets-7")
         .doesNotContain("orders");
@@ -247,8 +247,9 @@ class KeysTest {
 
   @Test
   void a_lost_broker_is_not_waited_for() {
-    assertThat(show(Scene.MAIN).row("sync on 106")).contains("start 106 if intact, or elect");
-    assertThat(show(Scene.BROKER_LOST).row("unknown (broker 106)")).endsWith(" elect");
+    assertThat(show(Scene.MAIN).window(140, 40).row("sync on 106"))
+        .contains("start 106 if intact, or elect");
+    assertThat(show(Scene.BROKER_LOST).window(140, 40).row("106 is lost")).endsWith(" elect");
   }
 
   @Test
@@ -289,7 +290,7 @@ class KeysTest {
         .deliverWhile(console.session.operations()::running, Duration.ofSeconds(30));
     assertThat(console.cluster.orders()).isEmpty();
     assertThat(console.session.elections().report())
-        .anyMatch(line -> line.contains("still offline, not sent"));
+        .anyMatch(line -> line.contains("at the last attempt, not sent"));
     assertThat(console.session.incomplete()).isTrue();
   }
 
@@ -305,7 +306,7 @@ class KeysTest {
 
   @Test
   void whoever_names_a_disk_has_not_said_that_the_broker_is_lost() {
-    ConsoleRig console = show(Scene.MAIN).press("b", "d", "/none", "enter", "enter");
+    ConsoleRig console = show(Scene.MAIN).press("b", " ", "d", "/none", "enter", "escape");
     assertThat(console.text()).doesNotContain("declared lost");
   }
 
@@ -317,7 +318,7 @@ class KeysTest {
 
   @Test
   void a_saved_snapshot_reads_no_disks() {
-    assertThat(show(Scene.SAVED).press("b", "d").text()).contains("Disks cannot be added");
+    assertThat(show(Scene.SAVED).press("escape", "r").text()).contains("Disks cannot be added");
   }
 
   @Test
@@ -329,30 +330,35 @@ class KeysTest {
   @Test
   void the_loss_is_that_of_the_chosen_leader() {
     ConsoleRig console = show(Scene.LEADER_CHOSEN);
-    assertThat(console.row("▶")).contains("101 (yours)", "173 records");
+    assertThat(console.row("▶")).contains("✎", "●101", "173 records");
     assertThat(console.press("c").row("ledger-0")).contains("101", "173 records");
   }
 
   @Test
-  void leaders_and_notes_go_into_a_plan_and_come_back() {
+  void leaders_and_notes_go_into_a_plan_and_come_back() throws IOException {
     String plan = folder.resolve("plan.json").toString();
     ConsoleRig console = show(Scene.LEADER_CHOSEN).press("n", "Ann said so", "enter");
     console.press("e", "^u", plan, "enter", "q");
     assertThat(console.status()).hasValue(0);
     assertThat(PlanFile.read(Path.of(plan)).elections())
+        .hasSize(31)
         .extracting(PlannedElection::id, PlannedElection::leader, PlannedElection::note)
-        .containsExactly(org.assertj.core.groups.Tuple.tuple(FIRST, 101, "Ann said so"));
+        .contains(org.assertj.core.groups.Tuple.tuple(FIRST, 101, "Ann said so"));
 
-    ConsoleRig other = ledger("enter", "i", "^u", plan, "enter");
-    assertThat(other.text()).contains("Imported 1 of 1 election from " + plan);
-    assertThat(other.row("ledger-0")).contains("✔", "101 (plan)", "note: Ann said so");
+    // A new scene empties the folder.
+    String written = Files.readString(Path.of(plan));
+    ConsoleRig other = ledger().window(200, 50);
+    Files.writeString(Path.of(plan), written);
+    other.press("i", plan, "enter");
+    assertThat(other.text()).contains("Imported 31 of 31 elections from " + plan);
+    assertThat(other.row("ledger-0")).contains("✔", "●101", "plan's choice: Ann said so");
     assertThat(other.press("q").status()).hasValue(0);
   }
 
   @Test
   void a_plan_saves_only_the_choices_that_are_in_it() {
-    ConsoleRig console = show(Scene.QUIT).press("n", "down", "o", "up", "up", "enter", "e");
-    console.press("^u", folder.resolve("plan.json").toString(), "enter", "q");
+    ConsoleRig console = show(Scene.QUIT).press("n", "@ledger-0", " ", "e");
+    console.press("^o", "^u", folder.resolve("plan.json").toString(), "enter", "q");
     assertThat(console.text()).contains("Quit without saving your overrides and notes?");
   }
 

@@ -6,22 +6,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.presenter.Incident;
-import dev.kafkarecovery.screen.PartitionTable.Row;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The table's totals by topic must agree with a plain search through all partitions. */
+/** The table's rows and totals must agree with a plain search through all partitions. */
 final class PartitionTableTest {
   private final Incident incident = new Incident();
   private final PartitionTable table = new PartitionTable(incident);
@@ -71,27 +72,76 @@ final class PartitionTableTest {
     table.filter(filter);
     assertThat(table.rows().stream().flatMap(row -> row.partition().stream()))
         .isEqualTo(expected.stream().map(Decision::id).toList());
-    assertThat(table.groupRows().map(row -> table.group(row.cause())))
-        .isEqualTo(expected.isEmpty() ? List.of() : List.of(PartitionGroup.of(expected, incident)));
+    assertThat(table.groups().stream().map(group -> group.loss().lost()))
+        .isEqualTo(
+            expected.isEmpty()
+                ? List.of()
+                : List.of(DataLoss.sum(expected.stream().map(Decision::loss).toList()).lost()));
   }
 
   @Test
-  void selection_is_counted_across_filters() {
-    Situation cause = table.rows().get(0).cause();
+  void selection_is_counted_across_filters_and_views() {
     table.filter("x1");
-    table.toggleSelected();
-    assertThat(table.isSelected(cause)).isTrue();
+    table.toggleAll();
+    assertThat(table.groups().get(0).selected()).isTrue();
     table.filter("");
-    assertThat(table.isSelected(cause)).isFalse();
-    assertThat(table.electable()).isEqualTo(25);
-    table.toggleSelected();
-    assertThat(table.isSelected(cause)).isTrue();
-    assertThat(table.electable()).isEqualTo(100);
+    assertThat(table.groups().get(0).selected()).isFalse();
+    assertThat(table.count(PartitionIndex.Profile::electable)).isEqualTo(25);
+    table.nextView();
+    assertThat(table.groups().stream().map(PartitionGroup::selected))
+        .containsExactly(false, false, false, true);
+    table.toggleAll();
     table.toggleOpen();
     table.move(1);
     table.toggleSelected();
-    assertThat(table.isSelected(cause)).isFalse();
-    assertThat(table.electable()).isEqualTo(99);
+    table.update();
+    assertThat(table.count(PartitionIndex.Profile::electable)).isEqualTo(99);
+  }
+
+  @Test
+  void groups_share_the_lines_and_small_ones_leave_theirs_to_the_others() {
+    table.nextView();
+    table.fit(20);
+    assertThat(
+            table.rows().stream()
+                .map(row -> row.heading() ? "h" : row.more() > 0 ? "+" + row.more() : "p")
+                .collect(Collectors.joining()))
+        .isEqualTo("hppp+22".repeat(4));
+    table.filter("1");
+    table.fit(70);
+    assertThat(table.rows()).hasSize(70);
+    assertThat(table.rows().stream().filter(row -> row.more() > 0)).hasSize(3);
+  }
+
+  @Test
+  void loss_and_size_sort_the_largest_first() {
+    incident.see(
+        new ClusterSnapshot(
+            "c",
+            Instant.EPOCH,
+            List.of(),
+            4,
+            Stream.of(
+                    partition("a", 0).alive(1, "0:500").elr(1),
+                    partition("b", 0).alive(1, "0:10").dead(3).isr(3),
+                    partition("c", 0).alive(1, "0:10").onDisk(3, "0:90").isr(3),
+                    partition("d", 0).dead(3).isr(3))
+                .map(Partitions::build)
+                .toList(),
+            List.of()),
+        Map.of());
+    table.update();
+    table.nextView();
+    table.nextView();
+    List<String> orders = new ArrayList<>();
+    for (int i = 0; i < 3; i++) {
+      orders.add(
+          table.rows().stream()
+              .map(row -> row.partition().orElseThrow().topic())
+              .collect(Collectors.joining()));
+      table.nextOrder();
+    }
+    assertThat(orders).containsExactly("abcd", "cbad", "acbd");
   }
 
   @Test
@@ -99,7 +149,8 @@ final class PartitionTableTest {
     table.toggleOpen();
     table.move(80);
     table.filter("x1");
-    assertThat(table.cursor().flatMap(Row::partition)).contains(new TopicPartition("x1", 4));
+    assertThat(table.cursor().flatMap(TableRows.Row::partition))
+        .contains(new TopicPartition("x1", 4));
     table.filter("orders");
     assertThat(table.position()).isZero();
   }

@@ -19,19 +19,39 @@ import java.util.stream.Stream;
 /** What is on the screen at some moment of an incident. */
 enum Scene {
   MAIN(),
-  GROUP("down", "enter", "down", "down", "down", "down"),
-  PARTITION("down", "enter", "down", "enter"),
+  GROUP("@sync on 102", "enter", "@ledger-3"),
+  PARTITION("@ledger-0", "enter"),
   DISKS(Scene::readDisks),
   DISK_PARTITION(
       console -> {
         readDisks(console);
         console.press("/", "orders", "enter", "end");
       }),
-  OTHER_LEADER("down", "enter", "down", "o", "up", "up"),
-  OTHER_LEADER_OF_GROUP("down", "down", "o"),
-  LEADER_CHOSEN("down", "enter", "down", "o", "up", "up", "enter"),
-  LOST_BROKERS("down", "down", "down", "b", " "),
-  BROKER_LOST("down", "down", "down", "b", " ", "enter"),
+  BY_TOPIC("v"),
+  NO_GROUPS("v", "v", "t"),
+  BY_SIZE("t", "t"),
+  LAST_SEEN(
+      console -> {
+        console
+            .atNight()
+            .press(
+                "@sync on 104",
+                "e",
+                "^u",
+                console.journal.resolveSibling("plan.json").toString(),
+                "enter");
+
+        console.cluster.freeze(103);
+        console.now = console.now.plusSeconds(40);
+        console.look();
+        console.press("@audit-0");
+      }),
+  OTHER_LEADER("@ledger-0", "o", "up", "up"),
+  OTHER_LEADER_OF_GROUP("@sync on 104", "o"),
+  OVERRIDE_REASON("@ledger-0", "o", "up", "up", "enter"),
+  LEADER_CHOSEN("@ledger-0", "o", "up", "up", "enter", "enter"),
+  LOST_BROKERS("@sync on 106", "b", " "),
+  BROKER_LOST("@sync on 106", "b", " ", "enter"),
   BEGIN_ANEW("/", "archive", "enter", "b", "enter", "b", "enter", "c"),
   REVIEW_WITHOUT_LOSS("c"),
   REVIEW_WITH_LOSS(
@@ -43,7 +63,7 @@ enum Scene {
                     new TopicPartition("payments.ledger", 3), Map.of("ledger-audit", 8_790_377L)),
                 Map.of(),
                 /* complete= */ true));
-        console.atNight().press(" ", "down", " ", "c");
+        console.atNight().press(" ", "@sync on 102", " ", "c");
       }),
   ELECTING(
       console -> {
@@ -55,14 +75,14 @@ enum Scene {
   FAILED(
       console -> {
         electOneInVain(console);
-        console.press("escape", "enter", "down");
+        console.press("escape", "@invoices-1");
       }),
   FILTER("/", "ledger"),
   NOTHING_FOUND("/", "ledgre"),
   HELP("?"),
   EVENTS("l"),
-  EXPORT("down", "e"),
-  QUIT("down", "o", "up", "up", "enter", "q"),
+  EXPORT("e"),
+  QUIT("@sync on 102", "o", "up", "up", "enter", "enter", "q"),
   CONNECTING(console -> {}),
   NOT_CONNECTED(console -> loseConnection(console)),
   STALE(
@@ -71,7 +91,7 @@ enum Scene {
         console.now = console.now.plusSeconds(75);
         loseConnection(console);
       }),
-  SAVED(console -> console.atNight().press("down", "c")),
+  SAVED(console -> console.atNight().press("@sync on 102", "c")),
   READ_ONLY(console -> console.atNight().press("c")),
   REPAIRS(Scene::electWithTwoLost),
   REPAIR_REVIEW(
@@ -178,7 +198,7 @@ enum Scene {
             ? "A saved snapshot."
             : this == READ_ONLY || this == QUIT ? "Started with --read-only." : "";
     // Nothing is resumed from an earlier scene.
-    Stream.of("journal.jsonl", ".journal.jsonl.end")
+    Stream.of("plan.json", "journal.jsonl", ".journal.jsonl.end")
         .forEach(
             name -> {
               var unused = folder.resolve(name).toFile().delete();

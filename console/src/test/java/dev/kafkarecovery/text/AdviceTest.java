@@ -48,7 +48,11 @@ final class AdviceTest {
             PartitionReport.brokers(snapshot, decisions, Map.of()),
             PartitionReport.summary(decisions).lines(),
             PartitionReport.reasons(decisions, Map.of()).lines(),
-            new PlanSummary(elections(snapshot)).sentences(decisions))
+            Notice.sentences(
+                new WaitAdvice(
+                        elections(snapshot),
+                        decisions.stream().collect(Collectors.toMap(Decision::id, one -> one)))
+                    .notices(Map.of())))
         .flatMap(List::stream)
         .collect(Collectors.joining("\n"));
   }
@@ -129,9 +133,10 @@ final class AdviceTest {
 
     assertThat(WarningText.sentences(elections(seen), seen))
         .satisfiesExactly(
+            one -> assertThat(one).contains("c-0", "cannot be salvaged"),
+            one -> assertThat(one).contains("c-0 50-831"),
             one -> assertThat(one).contains("b-0", "--broker 5 --delete-config cordoned.log.dirs"),
-            one -> assertThat(one).startsWith("Broker 3 is unregistered: a-0 will be reassigned"),
-            one -> assertThat(one).contains("c-0", "cannot be salvaged"));
+            one -> assertThat(one).startsWith("Broker 3 is unregistered: a-0 will be reassigned"));
     assertThat(everything(seen))
         .contains("950 records", "782 records that broker 4 truncates are only in tiered storage");
   }
@@ -198,8 +203,8 @@ final class AdviceTest {
         snapshot(intact().with(one -> one.withLog(one.log().map(log -> log.offloadedBefore(100)))));
 
     assertThat(WarningText.sentences(elections(stale), stale))
-        .singleElement()
-        .asString()
-        .contains("More may be lost than shown in intact-0");
+        .satisfiesExactly(
+            one -> assertThat(one).contains("More may be lost than shown in intact-0"),
+            one -> assertThat(one).contains("intact-0 0-99"));
   }
 }

@@ -1,7 +1,13 @@
 package dev.kafkarecovery.cluster;
 
 import java.time.Duration;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.stream.Stream;
 
 /**
  * How far a broker that does not serve yet has loaded its logs (KIP-831).
@@ -35,6 +41,23 @@ public record BrokerRecovery(
   /** True while it is expected to serve without anybody's doing. */
   public boolean comingBack() {
     return state == State.STARTING || state == State.RECOVERING || state == State.LOADED;
+  }
+
+  /**
+   * Until all these brokers have loaded their logs; empty unless each is starting and has an
+   * estimate.
+   */
+  public static Optional<Duration> timeLeft(
+      Collection<Integer> brokers, Map<Integer, BrokerRecovery> recovery) {
+    List<Duration> times =
+        brokers.stream()
+            .flatMap(broker -> Stream.ofNullable(recovery.get(broker)))
+            .filter(BrokerRecovery::comingBack)
+            .flatMap(known -> known.timeLeft.asOptional().stream())
+            .toList();
+    return times.size() < brokers.size()
+        ? Optional.empty()
+        : times.stream().max(Comparator.naturalOrder());
   }
 
   /** The part of the logs that is loaded, from 0 to 1; negative where it is unknown. */

@@ -54,6 +54,16 @@ public final class LogMemory {
     return later;
   }
 
+  /** Whether this offline partition has had no leader since it was offline at that epoch. */
+  public boolean sameOutage(PartitionState now, int earlierEpoch) {
+    SeenLogs known = partitions.get(now.id());
+    return PartitionState.sameOutage(earlierEpoch, now.leaderEpoch())
+        || (known != null
+            && known.topicId().equals(now.topicId())
+            && known.spans(earlierEpoch)
+            && known.spans(now.leaderEpoch()));
+  }
+
   /** The logs of these brokers were still the same at these times. */
   public void confirm(Map<Integer, Instant> times) {
     partitions.replaceAll(
@@ -100,7 +110,7 @@ public final class LogMemory {
     partitions.put(partition.id(), all);
     if (!changed.isEmpty()
         || (known != null && continues && known.leaderEpoch() < now.leaderEpoch())) {
-      news.accept(now.with(changed));
+      news.accept(all.with(changed));
     }
     return continues ? described(partition, all) : partition;
   }
@@ -140,8 +150,7 @@ public final class LogMemory {
         changed.add(kept);
       }
     }
-    return new SeenLogs(
-        other.id(), other.topicId(), Math.max(known.leaderEpoch(), other.leaderEpoch()), logs);
+    return other.spanning(known, logs);
   }
 
   /** A broker is asked only for the epochs that the other readable logs need, so they add up. */

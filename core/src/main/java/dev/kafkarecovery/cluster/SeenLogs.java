@@ -5,9 +5,21 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
-/** The last readings of the logs of a partition while it had no leader. */
-public record SeenLogs(TopicPartition id, String topicId, int leaderEpoch, List<LastSeen> logs) {
+/**
+ * The last readings of the logs of a partition while it had no leader.
+ *
+ * @param sinceEpoch the first leader epoch of this outage, if that is an earlier one
+ * @param inSync the last in-sync replicas; only kept where the cluster may use ZooKeeper
+ */
+public record SeenLogs(
+    TopicPartition id,
+    String topicId,
+    int leaderEpoch,
+    OptionalInt sinceEpoch,
+    Optional<List<Integer>> inSync,
+    List<LastSeen> logs) {
   public SeenLogs {
     logs = List.copyOf(logs);
   }
@@ -24,14 +36,56 @@ public record SeenLogs(TopicPartition id, String topicId, int leaderEpoch, List<
         replica.lastSeen().ifPresent(logs::add);
       }
     }
-    return new SeenLogs(partition.id(), partition.topicId(), partition.leaderEpoch(), logs);
+    return new SeenLogs(
+        partition.id(),
+        partition.topicId(),
+        partition.leaderEpoch(),
+        OptionalInt.empty(),
+        partition.elr().isKnown() ? Optional.empty() : Optional.of(partition.isr()),
+        logs);
   }
 
   /** Whether no replica can have followed a leader between these readings and those. */
   boolean sameOutage(SeenLogs other) {
     return topicId.equals(other.topicId)
-        && (PartitionState.sameOutage(leaderEpoch, other.leaderEpoch)
-            || PartitionState.sameOutage(other.leaderEpoch, leaderEpoch));
+        && (spans(other.leaderEpoch) || other.spans(leaderEpoch) || unchangedIn(other));
+  }
+
+  /** Whether a partition that is offline at this epoch is in this outage. */
+  boolean spans(int epoch) {
+    return epoch >= firstEpoch() && epoch <= leaderEpoch + 1;
+  }
+
+  private int firstEpoch() {
+    return sinceEpoch.orElse(leaderEpoch);
+  }
+
+  /**
+   * With ZooKeeper, each new controller raises the epoch of an offline partition. A leader in
+   * between would have changed the ISR, or the logs that can still be compared.
+   */
+  private boolean unchangedIn(SeenLogs other) {
+    List<Boolean> same =
+        logs.stream()
+            .flatMap(
+                mine ->
+                    other
+                        .log(mine.broker())
+                        .map(theirs -> theirs.log().sameEnd(mine.log()))
+                        .stream())
+            .toList();
+    return inSync.isPresent()
+        && inSync.equals(other.inSync)
+        && !same.isEmpty()
+        && !same.contains(false);
+  }
+
+  /** These logs, for the epochs of both readings. */
+  SeenLogs spanning(SeenLogs other, List<LastSeen> all) {
+    int first = Math.min(firstEpoch(), other.firstEpoch());
+    int last = Math.max(leaderEpoch, other.leaderEpoch);
+    return new SeenLogs(
+        id, topicId, last, first < last ? OptionalInt.of(first) : OptionalInt.empty(), inSync, all);
   }
 
   Optional<LastSeen> log(int broker) {
@@ -48,6 +102,6 @@ public record SeenLogs(TopicPartition id, String topicId, int leaderEpoch, List<
   }
 
   public SeenLogs with(List<LastSeen> others) {
-    return new SeenLogs(id, topicId, leaderEpoch, others);
+    return new SeenLogs(id, topicId, leaderEpoch, sinceEpoch, inSync, others);
   }
 }

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.execute;
 
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -11,6 +13,7 @@ import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.ResultCode;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -38,6 +41,39 @@ public record ElectionResult(
         || (code == ResultCode.HAS_LEADER
             && leader.equals(OptionalInt.of(election.leader()))
             && seen.filter(PartitionState::offline).isPresent());
+  }
+
+  /** Whether what kept this election from being sent is known to be over. */
+  public boolean causeGone(PartitionState now, ClusterSnapshot cluster, Set<Integer> declaredLost) {
+    return switch (code) {
+      case NOT_ONLINE, LOG_UNKNOWN, IN_SYNC_ONLINE, ELR_UNKNOWN, NOT_A_REPLICA ->
+          Preconditions.notElectable(election.leader(), now).isEmpty();
+      case LOSS_GREW ->
+          detail.isEmpty()
+              && election
+                  .basis()
+                  .filter(
+                      basis ->
+                          basis.loss().covers(DataLoss.of(now, election.leader(), declaredLost)))
+                  .isPresent();
+      case REASSIGNMENT ->
+          now.reassignment().asOptional().filter(one -> !one.inFlight()).isPresent();
+      case REASSIGNMENT_UNKNOWN -> now.reassignment().isKnown();
+      case NO_CONTROLLER -> !cluster.has(Gap.Kind.CONTROLLER);
+      default -> false;
+    };
+  }
+
+  /** The replicas that could be read when the loss was accepted, and cannot now. */
+  public List<Replica> newlyUnread() {
+    return seen.stream()
+        .flatMap(
+            partition ->
+                DataLoss.of(partition, election.leader(), Set.of()).unreadBrokers().stream()
+                    .filter(broker -> !election.loss().unreadBrokers().contains(broker))
+                    .flatMap(broker -> partition.replica(broker).stream()))
+        .filter(replica -> !replica.log().isKnown())
+        .toList();
   }
 
   /**

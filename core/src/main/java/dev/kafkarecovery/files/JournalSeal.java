@@ -22,6 +22,9 @@ import java.util.zip.CRC32;
  * one journal, line by line. Lines of releases before 0.4.0 have no checksums.
  */
 public final class JournalSeal {
+  /** What is wrong with a line whose predecessor is not there. */
+  public static final String GAP = "the lines that were written here are missing";
+
   private static final String SUM = ",\"sum\":\"";
   private static final int SUM_LENGTH = SUM.length() + 10;
   private static final int TAIL_LENGTH = 2 * SUM_LENGTH + 1;
@@ -119,7 +122,7 @@ public final class JournalSeal {
     if (isChanged(line)) {
       return Optional.of("it was changed after it was written");
     }
-    return follows ? Optional.empty() : Optional.of("a line before it is missing");
+    return follows ? Optional.empty() : Optional.of(GAP);
   }
 
   /** Whether the line with this checksum was among those verified. */

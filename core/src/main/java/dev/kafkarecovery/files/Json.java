@@ -72,6 +72,9 @@ public final class Json {
         json.writeNumberField(COUNTED, lost.getAsLong());
       } else if (lost.isPresent()) {
         json.writeNumber(lost.getAsLong());
+        if (json.currentValue() instanceof DataLoss loss && !loss.unreadBrokers().isEmpty()) {
+          json.writeBooleanField("plusUnknown", true);
+        }
       } else {
         json.writeString(UNKNOWN);
       }

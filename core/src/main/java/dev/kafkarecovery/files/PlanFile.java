@@ -33,6 +33,7 @@ public final class PlanFile {
       Optional<List<SeenLogs>> seen) {}
 
   /**
+   * @param recommendedLeader set where the designated one is an override
    * @param basisLeader the leader whom {@code basis} is about; who designates another has changed
    *     their mind, and the basis does not count
    */
@@ -40,6 +41,7 @@ public final class PlanFile {
       @JsonProperty(required = true) String topic,
       @JsonProperty(required = true) int partition,
       @JsonProperty(required = true) int designatedLeader,
+      Optional<Integer> recommendedLeader,
       Optional<Integer> basisLeader,
       Optional<Basis> basis,
       Optional<String> note) {
@@ -89,7 +91,8 @@ public final class PlanFile {
         document.created(),
         document.lostBrokers().orElse(Set.of()),
         elections,
-        document.seen().orElse(List.of()));
+        document.seen().orElse(List.of()),
+        Map.of());
   }
 
   /**
@@ -118,6 +121,7 @@ public final class PlanFile {
                         one.id().topic(),
                         one.id().partition(),
                         one.leader(),
+                        Optional.ofNullable(plan.recommended().get(one.id())),
                         one.basis().map(any -> one.leader()),
                         one.basis(),
                         Optional.of(one.note()).filter(note -> !note.isEmpty())))

@@ -81,11 +81,18 @@ final class EarlyRun {
                       0,
                       unseen,
                       List.of());
-              events.addAll(decided(id, leader.asInt(), "", -1, Impact.of(lost), at));
+              events.addAll(
+                  decided(
+                      id,
+                      leader.asInt(),
+                      line.path("notes").path(id.toString()).asText(),
+                      -1,
+                      Impact.of(lost),
+                      at));
               // A replica that truncates nothing has its log end here, so a saved tail tells more.
               List<Long> cuts =
                   loss.path("cutTo").valueStream().map(JsonNode::asLong).sorted().toList();
-              if (counted > 0 && !cuts.isEmpty()) {
+              if ((counted > 0 || !unseen.isEmpty()) && !cuts.isEmpty()) {
                 long from =
                     tails.getOrDefault(id, List.of()).stream()
                         .mapToLong(Tail::from)

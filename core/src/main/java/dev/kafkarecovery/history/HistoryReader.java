@@ -81,6 +81,7 @@ final class HistoryReader {
   private Optional<String> failure = Optional.empty();
   private boolean memory;
   private boolean torn;
+  private boolean cut;
 
   /** Whether an intact line names another cluster. */
   private boolean foreign;
@@ -101,11 +102,14 @@ final class HistoryReader {
   /** Gives a reader that is up to date: this one, if the journal was only appended to. */
   HistoryReader read() {
     JournalDigest.Stamp now = JournalDigest.Stamp.of(journal);
-    if (stamp.equals(Optional.of(now)) && failure.isEmpty()) {
+    if (stamp.equals(Optional.of(now)) && failure.isEmpty() && !cut) {
       return this;
     }
     boolean appended =
-        stamp.stream().allMatch(before -> before.size() < now.size()) && !torn && failure.isEmpty();
+        stamp.stream().allMatch(before -> before.size() < now.size())
+            && !torn
+            && !cut
+            && failure.isEmpty();
     HistoryReader reader = appended && parse(now) ? this : anew();
     if (reader.torn
         && Math.abs(System.currentTimeMillis() - now.modifiedMs()) < WRITING.toMillis()) {
@@ -136,9 +140,7 @@ final class HistoryReader {
                   takeLine(text, number);
                 }
               });
-      if (!seal.reached(end) && !faults.containsKey(parsed)) {
-        failure = Optional.of("%s: its last lines are missing".formatted(journal));
-      }
+      cut = !seal.reached(end) && !faults.containsKey(parsed);
     } catch (FileException e) {
       // A journal that a run opened and did not need is deleted again.
       failure =
@@ -318,18 +320,23 @@ final class HistoryReader {
     if (JournalFolder.ofOneProcess(journal) && foreign && !clusters.contains(clusterId)) {
       return List.of();
     }
+    // A cut end keeps its name when more is appended, so that its dismissal holds.
+    NavigableMap<Integer, String> all = new TreeMap<>(faults);
+    if (cut) {
+      all.put(parsed + 1, JournalSeal.GAP);
+    }
     return Stream.concat(
-            Stream.ofNullable(faults.firstEntry())
+            Stream.ofNullable(all.firstEntry())
                 .map(
                     first ->
                         "%s, line %d: %s%s"
                             .formatted(
-                                journal,
+                                journal.toAbsolutePath().normalize(),
                                 first.getKey(),
                                 first.getValue(),
-                                faults.size() == 1
+                                all.size() == 1
                                     ? ""
-                                    : " (%d lines are damaged)".formatted(faults.size()))),
+                                    : " (%d lines are damaged)".formatted(all.size()))),
             failure.stream())
         .toList();
   }

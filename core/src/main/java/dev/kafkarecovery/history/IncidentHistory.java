@@ -1,6 +1,7 @@
 package dev.kafkarecovery.history;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogMemory;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
@@ -127,7 +128,12 @@ public final class IncidentHistory {
     }
     List<Offline> seen =
         next.events().stream().filter(Offline.class::isInstance).map(Offline.class::cast).toList();
-    return !seen.isEmpty() && seen.stream().noneMatch(one -> knows(one.id(), one.leaderEpoch()));
+    return !seen.isEmpty()
+        && seen.stream()
+            .noneMatch(
+                one ->
+                    knows(one.id(), one.leaderEpoch())
+                        && current(one.id()).orElseThrow().state().open());
   }
 
   /** Takes in events that were just appended to a journal. */
@@ -213,7 +219,14 @@ public final class IncidentHistory {
         dismissedFaults.add(dismissed.subject());
       }
       notes.add(
-          new Note(Note.Kind.DISMISSED, "%s dismissed %s".formatted(by, dismissed.subject())));
+          new Note(
+              Note.Kind.DISMISSED,
+              (switch (dismissed.work()) {
+                    case RECORDS -> "%s decided not to restore the remaining records in %s";
+                    case SETTINGS -> "%s decided to keep the temporary %s";
+                    case JOURNALS -> "%s decided to go on without %s";
+                  })
+                  .formatted(by, dismissed.subject())));
     }
   }
 
@@ -308,9 +321,10 @@ public final class IncidentHistory {
    * The election that was agreed to in the outage that this partition is in, if not before this
    * time.
    */
-  public Optional<Decided> approved(PartitionState now, Instant since) {
+  public Optional<Decided> approved(PartitionState now, LogMemory logs, Instant since) {
     return current(now.id())
-        .filter(outage -> outage.state().open() && outage.spans(now.leaderEpoch()))
+        .filter(
+            outage -> outage.state().open() && logs.sameOutage(now, outage.outage().leaderEpoch()))
         .flatMap(outage -> outage.decidedSince(since))
         .filter(decided -> !decided.empty());
   }

@@ -50,7 +50,10 @@ final class OutageTracker {
 
   /** Whether a partition that is offline at this epoch is in this outage. */
   boolean spans(int epoch) {
-    return PartitionState.sameOutage(leaderEpoch, epoch);
+    // The first release journalled no epoch.
+    return (leaderEpoch < 0 || epoch < 0)
+        ? state.open()
+        : PartitionState.sameOutage(leaderEpoch, epoch);
   }
 
   /** Whether a journalled election ended it with the leader that was decided on. */

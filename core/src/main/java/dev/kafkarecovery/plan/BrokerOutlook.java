@@ -13,6 +13,7 @@ import java.util.TreeSet;
 public final class BrokerOutlook {
   private int bringsBack;
   private int lostLogs;
+  private int better;
   private int notSupplied;
   private boolean unverified;
   private boolean keepDown;
@@ -28,6 +29,8 @@ public final class BrokerOutlook {
         if (decision.brokers().contains(replica.broker())
             || decision.keepDown().contains(replica.broker())) {
           all.computeIfAbsent(replica.broker(), any -> new BrokerOutlook()).add(decision, replica);
+        } else if (decision.better().contains(replica.broker())) {
+          all.computeIfAbsent(replica.broker(), any -> new BrokerOutlook()).better++;
         }
       }
     }
@@ -47,6 +50,11 @@ public final class BrokerOutlook {
   /** How many partitions get a leader when this broker alone comes back. */
   public int bringsBack() {
     return bringsBack;
+  }
+
+  /** Of how many other partitions it may have a newer log than any electable replica. */
+  public int better() {
+    return better;
   }
 
   /** Whether anything speaks against starting it now. */

@@ -186,6 +186,22 @@ public record DataLoss(
     if (agreed.isEmpty()) {
       return new DataLoss(OptionalLong.empty(), 0, 0, 0, unseen, gone);
     }
+    if (remembered && !newest.equals(leader)) {
+      // Logs that were read at different times may share no known epoch. The others still count.
+      for (Replica replica : partition.replicas()) {
+        replica
+            .latestLog()
+            .filter(
+                log ->
+                    !log.empty()
+                        && (Truncation.divergence(newest, log).isEmpty()
+                            || Truncation.divergence(leader, log).isEmpty()))
+            .filter(logs::remove)
+            .filter(any -> !unseen.contains(replica.broker()) && !gone.contains(replica.broker()))
+            .ifPresent(any -> unseen.add(replica.broker()));
+      }
+      Collections.sort(unseen);
+    }
     long newer = 0;
     long older = 0;
     long abandoned = 0;

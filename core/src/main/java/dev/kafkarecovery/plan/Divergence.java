@@ -81,7 +81,8 @@ public record Divergence(
 
   /** Whether a commit made before the election cannot belong to the leader's history. */
   public boolean invalidates(long committed) {
-    return committed > leaderEnd
+    // Without an epoch, the leader's end is only a lower bound.
+    return (committed > leaderEnd && epoch != NO_EPOCH)
         || branches.stream().anyMatch(branch -> branch.current() && branch.holds(committed));
   }
 

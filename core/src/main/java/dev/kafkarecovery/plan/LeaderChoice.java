@@ -30,10 +30,11 @@ public record LeaderChoice(
   /** A leader, and where it was named. */
   public record Named(int leader, Source source) {}
 
-  /** The plan or review that named another leader than this one. */
+  /** The override, plan or review that named another leader than this one. */
   public Optional<Named> replacedBy(int leader) {
-    return agreed
-        .filter(one -> one.leader() != leader)
+    return designated
+        .filter(one -> one.source() == Source.OVERRIDE && one.leader() != leader)
+        .or(() -> agreed.filter(one -> one.leader() != leader))
         .or(
             () ->
                 reviewed.stream()

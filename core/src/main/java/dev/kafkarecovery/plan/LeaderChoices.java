@@ -1,5 +1,6 @@
 package dev.kafkarecovery.plan;
 
+import dev.kafkarecovery.cluster.LogMemory;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.Collection;
@@ -21,10 +22,10 @@ public final class LeaderChoices {
   private final Set<TopicPartition> unrecorded = new HashSet<>();
 
   /** Takes a choice from a journal, if the partition is still in that outage. */
-  public void resume(LeaderChoice choice, PartitionState now) {
+  public void resume(LeaderChoice choice, PartitionState now, LogMemory logs) {
     if (now.offline()
         && choice.topicId().equals(now.topicId())
-        && PartitionState.sameOutage(choice.leaderEpoch(), now.leaderEpoch())) {
+        && logs.sameOutage(now, choice.leaderEpoch())) {
       choices.put(choice.id(), choice);
     }
   }
@@ -86,6 +87,17 @@ public final class LeaderChoices {
       // The election journals its decisions itself.
       unrecorded.remove(partition.id());
     }
+  }
+
+  /** A tool wrote a plan with this leader. What a console designated stays. */
+  public void planned(PartitionState partition, int leader) {
+    LeaderChoice old = of(partition);
+    put(
+        partition,
+        old.designated(),
+        Optional.of(new LeaderChoice.Named(leader, LeaderChoice.Source.PLAN)),
+        old.reviewed(),
+        old.note());
   }
 
   /** A review shows this leader; gives the plan or review that named another. */

@@ -29,6 +29,21 @@ public record RemoteRange(TopicPartition id, long from, long to, boolean lost) {
     return ranges;
   }
 
+  /** The same offsets, with each range that continues the one before it joined to that. */
+  public static List<RemoteRange> joined(List<RemoteRange> ranges) {
+    List<RemoteRange> all = new ArrayList<>();
+    for (RemoteRange next : ranges) {
+      RemoteRange last = all.isEmpty() ? null : all.get(all.size() - 1);
+      if (last != null && last.id.equals(next.id) && last.to == next.from) {
+        all.set(
+            all.size() - 1, new RemoteRange(last.id, last.from, next.to, last.lost || next.lost));
+      } else {
+        all.add(next);
+      }
+    }
+    return all;
+  }
+
   /** What other replicas truncate under this leader and do not have on their disks. */
   public static Optional<RemoteRange> lost(PartitionState partition, int leader) {
     long from = Long.MAX_VALUE;

@@ -37,6 +37,17 @@ public final class ReplicaRanking {
     return ranked;
   }
 
+  /** The same for showing them: a log that was last seen counts as it was. */
+  public static List<Replica> rankSeen(PartitionState partition) {
+    List<Replica> ranked = rank(partition);
+    if (partition.remembers()) {
+      ranked.sort(
+          Comparator.comparing(
+              replica -> replica.latestLog().orElse(null), Comparator.nullsLast(NEWEST_FIRST)));
+    }
+    return ranked;
+  }
+
   /** Whether none of these replicas stands before one with a newer log. */
   static boolean isRanked(List<Replica> replicas) {
     for (int i = 1; i < replicas.size(); i++) {

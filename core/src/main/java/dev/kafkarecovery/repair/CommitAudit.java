@@ -343,7 +343,9 @@ public final class CommitAudit {
       if (to.isPresent()) {
         return rewind(
             to.getAsLong(),
-            predates && divergences.stream().anyMatch(one -> one.invalidates(commit.offset())),
+            beyondEnd
+                || (predates
+                    && divergences.stream().anyMatch(one -> one.invalidates(commit.offset()))),
             /* estimated= */ false);
       }
       if (seen.isPresent() && (beyondEnd || divergences.isEmpty())) {

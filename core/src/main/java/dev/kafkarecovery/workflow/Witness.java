@@ -125,11 +125,12 @@ public final class Witness {
     for (PartitionState partition : snapshot.partitions()) {
       Optional<Recollection.Chosen> chosen =
           Optional.ofNullable(past().choices().get(partition.id()));
-      chosen.ifPresent(one -> choices.resume(one.choice(), partition));
+      chosen.ifPresent(one -> choices.resume(one.choice(), partition, past().logs()));
       // An approval is newer than its review, which may be journalled later.
       history
           .approved(
               partition,
+              past().logs(),
               chosen
                   .filter(one -> one.choice().agreed().isPresent())
                   .map(Recollection.Chosen::at)

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -141,5 +142,37 @@ final class LogMemoryTest {
         .containsExactly(2);
     assertThat(planner.decide(orders().alive(1, "0:420").starting(2, "0:420").build()).better())
         .isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3, 0:420, 80", "2, 0:420, 0", "3, 0:440, 0"})
+  void without_an_elr_it_outlasts_controller_failovers_while_nothing_else_changes(
+      int inSync, String log, long lost) {
+    see(orders().alive(1, "0:420").alive(2, "0:500").noElr(), 5);
+    PartitionState later = see(orders().alive(1, log).dead(2).isr(inSync).noElr(), 8);
+    assertThat(decide(later).loss().lost()).hasValue(lost);
+    assertThat(memory.sameOutage(later, 5)).isEqualTo(lost > 0);
+  }
+
+  @Test
+  void a_returning_broker_that_cannot_be_compared_does_not_hide_a_known_loss() {
+    // A live broker tells only the epochs that the other readable logs need.
+    UnaryOperator<Replica> partial =
+        one ->
+            one.withLog(
+                one.log().map(log -> log.withEpochs(log.epochs().stream().limit(2).toList())));
+    see(
+        orders().alive(2, "1:90 2:100").with(partial).alive(4, "1:90 7:118").with(partial).dead(1),
+        8);
+    PartitionState later =
+        see(
+            orders()
+                .alive(2, "1:90 2:100")
+                .with(partial)
+                .dead(4)
+                .alive(1, "2:100 3:105")
+                .with(partial),
+            8);
+    assertThat(DataLoss.of(later, 2, Set.of()).lost()).hasValue(28);
   }
 }

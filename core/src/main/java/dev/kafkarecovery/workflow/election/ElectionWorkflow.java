@@ -8,11 +8,11 @@ import dev.kafkarecovery.execute.ExecutionListener;
 import dev.kafkarecovery.execute.PlanExecutor;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.LeaderChoices;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.workflow.RecoveryContext;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -22,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
@@ -86,6 +85,20 @@ public final class ElectionWorkflow extends LeaderWorkflow {
       Collection<Decision> decisions,
       OptionalLong maxLoss,
       BrokerWait wait) {
+    return new ElectionWorkflow(
+        context,
+        proposal(plan, snapshot, decisions, maxLoss, wait, context.salvageDirectory()),
+        wait);
+  }
+
+  /** The same where nothing can be elected, as for a saved snapshot. */
+  public static Proposal proposal(
+      RecoveryPlan plan,
+      ClusterSnapshot snapshot,
+      Collection<Decision> decisions,
+      OptionalLong maxLoss,
+      BrokerWait wait,
+      Optional<Path> salvageDirectory) {
     Set<TopicPartition> concerned = new HashSet<>(wait.partitions());
     plan.elections().forEach(one -> concerned.add(one.id()));
     Map<TopicPartition, Decision> byId =
@@ -120,35 +133,22 @@ public final class ElectionWorkflow extends LeaderWorkflow {
         overLimit.add(current);
       }
     }
-    return new ElectionWorkflow(
-        context,
-        new Proposal(
-            snapshot,
-            new RecoveryPlan(
-                Optional.of(snapshot.clusterId()), plan.created(), plan.declaredLost(), ready),
-            unsent,
-            overLimit,
-            byId,
-            Map.of(),
-            Optional.empty(),
-            context.salvageDirectory(),
-            Map.of()),
-        wait);
+    return new Proposal(
+        snapshot,
+        new RecoveryPlan(
+            Optional.of(snapshot.clusterId()), plan.created(), plan.declaredLost(), ready),
+        unsent,
+        overLimit,
+        byId,
+        Map.of(),
+        Optional.empty(),
+        salvageDirectory,
+        Map.of());
   }
 
-  /**
-   * The same with the leaders that differ from a plan or an earlier review. This one becomes the
-   * last review.
-   */
+  /** See {@link Proposal#reviewed}. */
   public ElectionWorkflow reviewed(LeaderChoices choices) {
-    Proposal proposal = proposal();
-    Map<TopicPartition, LeaderChoice.Named> replaced = new TreeMap<>();
-    for (PlannedElection election : proposal.plan().elections()) {
-      choices
-          .review(proposal.state(election), election.leader())
-          .ifPresent(earlier -> replaced.put(election.id(), earlier));
-    }
-    return new ElectionWorkflow(context, proposal.replacing(replaced), wait);
+    return new ElectionWorkflow(context, proposal().reviewed(choices), wait);
   }
 
   @Override

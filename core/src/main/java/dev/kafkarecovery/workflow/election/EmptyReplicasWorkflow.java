@@ -19,6 +19,7 @@ import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.ReplicaPlacement;
 import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.workflow.RecoveryContext;
+import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -51,6 +52,17 @@ public final class EmptyReplicasWorkflow extends LeaderWorkflow {
       Collection<Decision> decisions,
       Set<Integer> declaredLost,
       Map<TopicPartition, String> notes) {
+    return new EmptyReplicasWorkflow(
+        context, proposal(snapshot, decisions, declaredLost, notes, context.salvageDirectory()));
+  }
+
+  /** The same where nothing can be changed, as for a saved snapshot. */
+  public static Proposal proposal(
+      ClusterSnapshot snapshot,
+      Collection<Decision> decisions,
+      Set<Integer> declaredLost,
+      Map<TopicPartition, String> notes,
+      Optional<Path> salvageDirectory) {
     List<Decision> lost =
         decisions.stream()
             .filter(Decision::allLost)
@@ -88,22 +100,20 @@ public final class EmptyReplicasWorkflow extends LeaderWorkflow {
         elections.add(PlannedElection.of(partition, brokers.get(0), declaredLost, note));
       }
     }
-    return new EmptyReplicasWorkflow(
-        context,
-        new Proposal(
-            snapshot,
-            new RecoveryPlan(
-                Optional.of(snapshot.clusterId()),
-                Optional.of(snapshot.takenAt()),
-                declaredLost,
-                elections),
-            unsent,
-            List.of(),
-            byId,
-            replicas,
-            Optional.empty(),
-            context.salvageDirectory(),
-            Map.of()));
+    return new Proposal(
+        snapshot,
+        new RecoveryPlan(
+            Optional.of(snapshot.clusterId()),
+            Optional.of(snapshot.takenAt()),
+            declaredLost,
+            elections),
+        unsent,
+        List.of(),
+        byId,
+        replicas,
+        Optional.empty(),
+        salvageDirectory,
+        Map.of());
   }
 
   @Override

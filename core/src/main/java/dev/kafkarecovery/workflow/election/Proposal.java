@@ -14,6 +14,7 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.LeaderChoice;
+import dev.kafkarecovery.plan.LeaderChoices;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RemoteRange;
@@ -23,6 +24,7 @@ import dev.kafkarecovery.repair.CommitAudit;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.workflow.Consent;
 import java.nio.file.Path;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -58,7 +60,7 @@ public record Proposal(
     return (int) plan.elections().stream().filter(one -> !one.losesNothing()).count();
   }
 
-  Consent consent() {
+  public Consent consent() {
     if (!newReplicas.isEmpty()) {
       return Consent.typed("empty " + newReplicas.size());
     }
@@ -174,7 +176,7 @@ public record Proposal(
         .toList();
   }
 
-  Proposal with(Dependents known) {
+  public Proposal with(Dependents known) {
     return new Proposal(
         snapshot,
         plan,
@@ -187,7 +189,18 @@ public record Proposal(
         replaced);
   }
 
-  Proposal replacing(Map<TopicPartition, LeaderChoice.Named> earlier) {
+  /**
+   * The same with the leaders that differ from a plan or an earlier review. This one becomes the
+   * last review.
+   */
+  public Proposal reviewed(LeaderChoices choices) {
+    Map<TopicPartition, LeaderChoice.Named> earlier = new HashMap<>();
+    plan.elections()
+        .forEach(
+            one ->
+                choices
+                    .review(state(one), one.leader())
+                    .ifPresent(named -> earlier.put(one.id(), named)));
     return new Proposal(
         snapshot,
         plan,

@@ -1,0 +1,137 @@
+package dev.kafkarecovery.ui;
+
+import dev.kafkarecovery.files.TextFile;
+import dev.kafkarecovery.terminal.Canvas;
+import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.text.Sanitizer;
+import dev.kafkarecovery.text.Words;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** The keys that copy text: to the clipboard, or onto a screen from which it can be selected. */
+public final class Copying {
+  /** Terminals drop a longer OSC 52 sequence, or a part of it. */
+  private static final int MOST_BYTES = 74_000;
+
+  private Copying() {}
+
+  /**
+   * The keys for this text.
+   *
+   * @param what for the help, such as {@code the report}
+   */
+  public static List<Binding> bindings(App app, String what, Supplier<List<String>> text) {
+    return List.of(
+        Binding.of(
+                'y',
+                "copy",
+                "copy %s to the clipboard (OSC 52)".formatted(what),
+                () -> copy(app, text.get()))
+            .ifRoom(),
+        Binding.of(
+            'Y',
+            "",
+            "show it as plain text, to select with the mouse or write to a file",
+            () -> app.open(new PlainScreen(app, text.get()))));
+  }
+
+  private static String joined(List<String> lines) {
+    return lines.stream().map(Sanitizer::clean).collect(Collectors.joining("\n"));
+  }
+
+  private static void copy(App app, List<String> lines) {
+    String text = joined(lines);
+    if (text.getBytes(StandardCharsets.UTF_8).length > MOST_BYTES) {
+      app.say("That is too long for the clipboard. Press Y, then w to write it to a file.");
+    } else {
+      app.copy(text);
+      app.say(
+          "%s sent to the clipboard. If your terminal ignores that, press Y."
+              .formatted(Words.count(lines.size(), "line")));
+    }
+  }
+
+  /** A command goes on with a backslash, so that it can be selected and run. */
+  static List<String> wrap(String line, int width) {
+    if (line.startsWith("# ")) {
+      return Text.wrap(line.substring(2), width - 2).stream().map("# "::concat).toList();
+    }
+    if (!line.startsWith("bin/")) {
+      return Text.wrap(line, width);
+    }
+    List<String> lines = new ArrayList<>();
+    StringBuilder current = new StringBuilder();
+    boolean single = false;
+    boolean escaped = false;
+    for (int i = 0; i < line.length(); i++) {
+      char next = line.charAt(i);
+      int nextOption = line.indexOf(" --", i);
+      boolean optionTooLong =
+          !single
+              && line.startsWith(" --", i - 1)
+              && current.length() + (nextOption < 0 ? line.length() : nextOption) - i > width - 3;
+      if (!escaped && (optionTooLong || current.length() >= width - 3)) {
+        // Within single quotes a backslash would be part of the word.
+        String quote = single ? "'" : "";
+        lines.add(current + quote + "\\");
+        current = new StringBuilder(quote);
+      }
+      current.append(next);
+      single ^= next == '\'' && !escaped;
+      escaped = next == '\\' && !single && !escaped;
+    }
+    lines.add(current.toString());
+    return lines;
+  }
+
+  /** Text without a frame, which a selection would include. */
+  private static final class PlainScreen extends TextScreen {
+    private final App app;
+    private final List<String> text;
+
+    PlainScreen(App app, List<String> text) {
+      super(
+          app,
+          () -> "",
+          once(
+              width ->
+                  text.stream()
+                      .flatMap(line -> Copying.wrap(line, width).stream())
+                      .map(Line::of)
+                      .toList()));
+      this.app = app;
+      this.text = text;
+    }
+
+    @Override
+    Canvas frame(Canvas canvas, String position) {
+      return canvas;
+    }
+
+    @Override
+    public List<Binding> bindings() {
+      List<Binding> bindings = new ArrayList<>(reading());
+      bindings.add(
+          Binding.of(
+              'w',
+              "write to a file",
+              "write it to a file",
+              () ->
+                  app.open(
+                      PromptScreen.forFile(
+                          app,
+                          "Write to a file",
+                          () -> PromptScreen.NEW_FILE,
+                          "copied.txt",
+                          List.of(),
+                          file -> {
+                            TextFile.write(file, joined(text) + "\n", /* overwrite= */ false);
+                            return "Written: " + file.toAbsolutePath();
+                          }))));
+      return bindings;
+    }
+  }
+}
