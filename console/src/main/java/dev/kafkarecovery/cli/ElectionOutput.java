@@ -233,7 +233,7 @@ final class ElectionOutput {
         findings =
             Optional.of(
                 FindingsOutput.of(
-                    new RepairCheck(context).afterChange(), connection, options.journal()));
+                    new RepairCheck(context).confirmed(), connection, options.journal()));
       }
     } catch (ClusterException e) {
       warn(

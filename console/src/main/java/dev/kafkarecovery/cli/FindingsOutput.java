@@ -90,7 +90,7 @@ record FindingsOutput(Findings findings, String connection) {
     next(texts).forEach(output::line);
   }
 
-  private static void printDetails(Output output, FindingText text) {
+  private void printDetails(Output output, FindingText text) {
     List<String> lines = text.details();
     int most = text.finding().kind() == Finding.Kind.NO_CONTROLLER ? lines.size() : DETAILS;
     output.line(FindingText.problem(text.finding()) + ". " + lines.get(0));
@@ -99,6 +99,9 @@ record FindingsOutput(Findings findings, String connection) {
       output.line(
           "  and %s more (--output json lists all)"
               .formatted(Words.number(lines.size() - most - 1L)));
+    }
+    if (text.step().optional() && text.step().repair().isPresent()) {
+      output.line("  " + words(text.step()).line(connection));
     }
     output.line("");
   }

@@ -5,6 +5,7 @@ import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairRequest;
+import dev.kafkarecovery.repair.Rewind;
 import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.text.RateText;
 import dev.kafkarecovery.text.Words;
@@ -16,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -129,8 +131,27 @@ public final class RepairCommand implements Callable<Integer> {
               paramLabel = "<dir>",
               description = "Where records from --log-dirs are saved first.")
           @Nullable Path salvage,
+      @Option(
+              names = "--recreate",
+              paramLabel = "<id,...>",
+              split = ",",
+              hideParamSyntax = true,
+              description =
+                  "Only delete these live brokers' followers that stand still, and copy them again.")
+          @Nullable Set<Integer> recreate,
       @Mixin RepairTool run)
       throws InterruptedException {
+    if (recreate != null) {
+      alone(
+          "--recreate",
+          !lost.ids().isEmpty() || internalOnly || lower || throttle != null || export != null);
+      return run.repair(
+          environment,
+          Optional.of("recreating followers"),
+          Optional.empty(),
+          new RepairRequest.Recreate(recreate),
+          (repair, found, output) -> {});
+    }
     OptionalLong rate = throttle == null ? OptionalLong.empty() : RateText.parse(throttle);
     if (throttle != null && rate.isEmpty()) {
       throw new UsageException("--throttle " + RateText.mistake(throttle));
@@ -223,8 +244,44 @@ public final class RepairCommand implements Callable<Integer> {
               description =
                   "For commits that fit both histories: risk repeating records, or skipping them.")
           @Nullable Choice uncertain,
+      @Option(
+              names = "--to-log-start",
+              description = "Only move commits whose records were deleted to the oldest record.")
+          boolean toStart,
+      @Option(
+              names = "--skip-corrupt",
+              description = "Only move commits past the corrupt batch that they stand at.")
+          boolean skipCorrupt,
+      @Option(
+              names = "--to-epoch-end",
+              description =
+                  "Only rewind commits with an old leader epoch to the end of that epoch.")
+          boolean toEpochEnd,
       @Mixin RepairTool run)
       throws InterruptedException {
+    if (toStart || skipCorrupt || toEpochEnd) {
+      alone(
+          toStart ? "--to-log-start" : skipCorrupt ? "--skip-corrupt" : "--to-epoch-end",
+          Stream.of(toStart, skipCorrupt, toEpochEnd, uncertain != null).filter(on -> on).count()
+              > 1);
+      Rewind.Cause cause =
+          toStart
+              ? Rewind.Cause.BEFORE_LOG_START
+              : skipCorrupt ? Rewind.Cause.CORRUPT : Rewind.Cause.OLD_EPOCH;
+      return run.repair(
+          environment,
+          Optional.of("changing offsets"),
+          Optional.empty(),
+          new RepairRequest.Reset(cause, given(groups)),
+          (repair, found, output) ->
+              warnUnmatched(
+                  groups,
+                  group ->
+                      found.symptoms().resets(cause).stream()
+                          .anyMatch(one -> one.group().equals(group)),
+                  "Group '%s' has no such commit.",
+                  output));
+    }
 
     RepairRequest.Uncertain choice =
         uncertain == null
@@ -263,8 +320,22 @@ public final class RepairCommand implements Callable<Integer> {
               paramLabel = "<transactional-id>",
               description = "Only record that this stuck ID is no longer used. Can be repeated.")
           @Nullable Set<String> abandon,
+      @Option(
+              names = "--raise-epochs",
+              description =
+                  "Only fence the IDs that were set back, until their producers can write.")
+          boolean raise,
       @Mixin RepairTool run)
       throws InterruptedException {
+    if (raise) {
+      alone("--raise-epochs", fence != null || abandon != null);
+      return run.repair(
+          environment,
+          Optional.of("fencing producers"),
+          Optional.empty(),
+          new RepairRequest.RaiseEpochs(),
+          (repair, found, output) -> {});
+    }
     if (fence != null && abandon != null) {
       throw new UsageException(
           "--fence and --abandon cannot be combined: run them one after the other");
@@ -280,8 +351,10 @@ public final class RepairCommand implements Callable<Integer> {
           warnUnmatched(abandon, found.stuck()::contains, "'%s' is not listed as stuck.", output);
           warnUnmatched(
               fence,
-              id -> found.transactions().stream().anyMatch(one -> one.name().equals(id)),
-              "'%s' has no transaction from before the election, and is not fenced.",
+              id ->
+                  Stream.concat(found.transactions().stream(), found.symptoms().running().stream())
+                      .anyMatch(one -> one.name().equals(id)),
+              "'%s' has no open transaction in any partition, and is not fenced.",
               output);
         });
   }
@@ -325,6 +398,13 @@ public final class RepairCommand implements Callable<Integer> {
             Unfinished.valueOf(work.name().toUpperCase(Locale.ROOT)), given(only)),
         (repair, found, output) ->
             warnUnmatched(only, any -> repair.planned() > 0, "No finding is about '%s'.", output));
+  }
+
+  private static void alone(String option, boolean combined) {
+    if (combined) {
+      throw new UsageException(
+          option + " is a repair of its own: run it without the options of other repairs");
+    }
   }
 
   private static Set<String> given(@Nullable Set<String> names) {

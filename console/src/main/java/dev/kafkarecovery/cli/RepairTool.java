@@ -82,7 +82,7 @@ final class RepairTool {
     Output output = output(environment);
     try (Cluster cluster = connection.open(environment)) {
       RecoveryContext context = context(environment, cluster, Optional.empty(), output);
-      Findings found = new RepairCheck(context).run();
+      Findings found = new RepairCheck(context).watched();
       recall(context, found, found.downBrokers(), output);
       output.title(
           "%s on %s"
@@ -104,7 +104,7 @@ final class RepairTool {
     Output output = new Output(environment, format);
     try (Cluster cluster = connection.open(environment)) {
       RecoveryContext context = context(environment, cluster, Optional.empty(), output);
-      Findings found = new RepairCheck(context).run();
+      Findings found = new RepairCheck(context).confirmed();
       recall(context, found, found.downBrokers(), output);
       Optional<IncidentReport> report =
           context
@@ -210,7 +210,7 @@ final class RepairTool {
         context.log().journals().check();
       }
       RepairCheck check = new RepairCheck(context);
-      Findings found = check.afterChange();
+      Findings found = check.before(request);
       recall(
           context,
           found,
@@ -231,7 +231,7 @@ final class RepairTool {
         }
       } else if (runner.run(repair, new Presenter(review, output))) {
 
-        found = check.afterChange();
+        found = check.confirmed();
         context
             .report()
             .ifPresent(report -> Journals.writeReport(context.log(), report, connection, output));

@@ -77,7 +77,7 @@ public final class Checks {
       RepairCheck current = check.orElseThrow();
       desk.jobs()
           .start(
-              () -> run(current, /* afterChange= */ false),
+              () -> run(current),
               took -> {
                 checking = false;
                 rest =
@@ -91,15 +91,14 @@ public final class Checks {
   /** The check that follows an operation, for that operation's job. */
   Jobs.Task<Duration> afterChange() {
     RepairCheck current = check.orElseThrow();
-    return () -> run(current, /* afterChange= */ true);
+    return () -> run(current);
   }
 
   /** One at a time, so that results arrive in order. Gives the time that it took. */
-  private synchronized Duration run(RepairCheck current, boolean afterChange)
-      throws InterruptedException {
+  private synchronized Duration run(RepairCheck current) throws InterruptedException {
     long begun = Ticker.SYSTEM.nanoTime();
     try {
-      Checked checked = worded(afterChange ? current.afterChange() : current.run());
+      Checked checked = worded(current.confirmed());
       desk.jobs()
           .post(
               () -> {

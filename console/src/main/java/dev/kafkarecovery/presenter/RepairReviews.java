@@ -30,6 +30,8 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Proposes a step's repair from a new check, and opens its review.
@@ -52,7 +54,17 @@ record RepairReviews(
       return;
     }
     Incident incident = desk.incident();
-    Runnable review = () -> open(kind, move.withLost(Set.copyOf(incident.lostBrokers())), "");
+    // A live broker cannot be declared lost. The review names its failed log directory instead.
+    Set<Integer> failedDisks = checks.findings().orElseThrow().symptoms().failedDirs().keySet();
+    List<Integer> down = move.lost().stream().filter(id -> !failedDisks.contains(id)).toList();
+    Runnable review =
+        () ->
+            open(
+                kind,
+                move.withLost(
+                    Stream.concat(incident.lostBrokers().stream(), failedDisks.stream())
+                        .collect(Collectors.toSet())),
+                "");
     if (operations.running(MoveWorkflow.class)) {
       desk.app()
           .say(
@@ -60,8 +72,7 @@ record RepairReviews(
                   + (checks.notWritable() > 0
                       ? ": wait, or press m to lower min ISR meanwhile."
                       : ": wait for the result."));
-    } else if (move.lost().isEmpty()
-        || !Collections.disjoint(move.lost(), incident.lostBrokers())) {
+    } else if (down.isEmpty() || !Collections.disjoint(down, incident.lostBrokers())) {
       review.run();
     } else {
       desk.app()
@@ -69,9 +80,9 @@ record RepairReviews(
               new QuestionScreen(
                   desk.app(),
                   "Only replicas of lost brokers are moved. Declare %s lost, and review the move? If some may come back, answer no and choose with b."
-                      .formatted(Words.brokers(move.lost())),
+                      .formatted(Words.brokers(down)),
                   () -> {
-                    move.lost().forEach(incident.choices()::toggleLost);
+                    down.forEach(incident.choices()::toggleLost);
                     review.run();
                   }));
     }
@@ -91,7 +102,7 @@ record RepairReviews(
             () -> {
               Findings found =
                   new RepairCheck(context)
-                      .run()
+                      .before(request)
                       .only(kind, name -> only.isEmpty() || only.equals(name));
               Repair repair = Repair.propose(context, found, request, disks.partitions());
               RepairReview review = RepairReview.of(repair);
@@ -143,6 +154,27 @@ record RepairReviews(
                           offsets.groups(), keep ? Uncertain.REWIND : Uncertain.KEEP),
                       only)),
           only("group", name -> open(kind, request, name)));
+    }
+    if (request instanceof RepairRequest.Reset reset) {
+      return List.of(
+          only(
+              "group",
+              name ->
+                  open(
+                      kind,
+                      new RepairRequest.Reset(
+                          reset.cause(), name.isEmpty() ? Set.of() : Set.of(name)),
+                      "")));
+    }
+    if (kind == Kind.LONG_TRANSACTIONS) {
+      return List.of(
+          only(
+              "transactional ID",
+              name ->
+                  open(
+                      kind,
+                      name.isEmpty() ? request : new RepairRequest.Transactions(Set.of(name)),
+                      "")));
     }
     return kind == Kind.OPEN_TRANSACTIONS
         ? List.of(only("transactional ID", name -> open(kind, request, name)))

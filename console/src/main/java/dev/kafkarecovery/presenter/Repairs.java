@@ -110,7 +110,7 @@ public final class Repairs {
         step.label(),
         role,
         OptionalDouble.empty(),
-        next.repair().isPresent() && !next.waits(),
+        next.repair().isPresent() && !next.waits() && !next.optional(),
         step.details(),
         next.repair().map(request -> () -> reviews.begin(next, request)));
   }

@@ -52,7 +52,7 @@ public final class ConsentScreen extends Screen {
   @Override
   public List<Binding> bindings() {
     return Stream.of(
-            List.of(confirm),
+            List.of(app.disabled(confirm).isPresent() ? confirm.labelled("") : confirm),
             options,
             List.of(Binding.of(Key.Kind.ESCAPE, "cancel", "change nothing", () -> app.close(this))),
             page.scrolling())

@@ -65,7 +65,8 @@ record DetailsPane(Incident incident, PartitionTable table, Instant now) {
     PartitionGroup.Part part = group.parts().get(0);
     Decision example = new TableCells(incident, table, now).example(part);
     List<String> sentences = new ArrayList<>(incident.choice(example).stream().toList());
-    sentences.addAll(DecisionText.sentences(example, incident.recovery()));
+    sentences.addAll(
+        DecisionText.sentences(example, incident.leader(example), incident.recovery()));
     frame(
         canvas,
         put(inside, sentences),

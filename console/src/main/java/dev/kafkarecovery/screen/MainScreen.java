@@ -184,7 +184,7 @@ final class MainScreen extends Screen {
     if (electable == 0) {
       return anyAllLost() ? "create empty replicas" : "elect";
     }
-    return "elect ("
+    return (app.readOnly() ? "review (" : "elect (")
         + Words.number(electable)
         + (electable == all ? "" : " of " + Words.number(all))
         + ")";

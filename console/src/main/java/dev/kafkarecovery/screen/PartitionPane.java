@@ -74,7 +74,8 @@ final class PartitionPane {
     if (!incident.note(id).isEmpty()) {
       y = draw(canvas, y, "Note: " + incident.note(id), Role.TEXT);
     }
-    for (String sentence : DecisionText.sentences(decision, incident.recovery())) {
+    for (String sentence :
+        DecisionText.sentences(decision, incident.leader(decision), incident.recovery())) {
       y = draw(canvas, y, sentence, Role.DIM);
     }
     for (Replica replica : partition.replicas()) {

@@ -251,15 +251,30 @@ final class PartitionTable {
   /** How many partitions each group shows. Small groups leave their share to the larger ones. */
   private int[] shares() {
     int[] shown = new int[groups.size()];
-    List<Integer> sharing = new ArrayList<>();
+    List<Integer> withLogs = new ArrayList<>();
+    List<Integer> without = new ArrayList<>();
     int left = lines - groups.size();
     for (int i = 0; i < shown.length; i++) {
-      Optional<Boolean> state = state(groups.get(i));
-      shown[i] = state.orElse(false) ? groups.get(i).entries().size() : 0;
+      PartitionGroup group = groups.get(i);
+      Optional<Boolean> state = state(group);
+      shown[i] = state.orElse(false) ? group.entries().size() : 0;
       if (left > 0 && (state.isEmpty() || (state.get() && view != View.NONE))) {
-        sharing.add(i);
+        (state.isEmpty()
+                    && group.entries().get(0).decision.partition().replicas().stream()
+                        .allMatch(one -> one.latestLog().isEmpty())
+                ? without
+                : withLogs)
+            .add(i);
       }
     }
+    // Rows without any log end tell the least.
+    var unused = share(without, share(withLogs, left, shown), shown);
+    return shown;
+  }
+
+  /** Gives the lines that remain. */
+  private int share(List<Integer> sharing, int available, int[] shown) {
+    int left = available;
     // Where there is too little for all, the first groups get it.
     boolean scarce =
         sharing.stream()
@@ -278,7 +293,7 @@ final class PartitionTable {
       // An open group keeps its share, so that opening it does not move the rows above it.
       shown[i] = Math.max(shown[i], preview);
     }
-    return shown;
+    return left;
   }
 
   /** Columns that the largest group's count takes. */

@@ -23,7 +23,7 @@ record TableColumns(
   static final int NAME = 6;
   private static final int LEAST_NAME = 12;
   private static final int WIDEST_NAME = 54;
-  private static final int WIDEST_STEP = 30;
+  private static final int WIDEST_STEP = 36;
   private static final int MOST_SLOTS = 8;
 
   /** The widths of a replica's parts, and where it begins. */

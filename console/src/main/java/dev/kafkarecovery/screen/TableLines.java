@@ -72,7 +72,7 @@ record TableLines(TableColumns columns, int width, int countWidth, int headingWi
     }
     for (TableCells.Cell cell :
         columns.step() < 0 ? List.of(cells.step(), cells.remark()) : List.of(cells.remark())) {
-      if (!cell.text().isEmpty() && x + cell.width() < (line == 0 ? limit : width)) {
+      if (!cell.text().isEmpty() && x + cell.width() < (line == 0 ? limit - 1 : width)) {
         blocks.add(new Block(x, line, cell.text(), cell.role()));
         x += cell.width() + 2;
       } else if (!cell.text().isEmpty()) {

@@ -19,6 +19,7 @@ public record Key(Kind kind, char character) implements Input {
     UP,
     DOWN,
     RIGHT,
+    LEFT,
     PAGE_UP,
     PAGE_DOWN,
     HOME,
@@ -47,6 +48,7 @@ public record Key(Kind kind, char character) implements Input {
       case UP -> "↑";
       case DOWN -> "↓";
       case RIGHT -> "→";
+      case LEFT -> "←";
       case ESCAPE -> "esc";
       case PAGE_UP -> "pgup";
       case PAGE_DOWN -> "pgdn";

@@ -146,6 +146,7 @@ public final class KeyDecoder {
       case 'A' -> Key.Kind.UP;
       case 'B' -> Key.Kind.DOWN;
       case 'C' -> Key.Kind.RIGHT;
+      case 'D' -> Key.Kind.LEFT;
       case 'F' -> Key.Kind.END;
       case 'H' -> Key.Kind.HOME;
       case 'M' -> Key.Kind.ENTER;

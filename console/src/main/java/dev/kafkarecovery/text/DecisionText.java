@@ -16,8 +16,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** What a decision means, in a few words for tables and in sentences for details. */
 public final class DecisionText {
@@ -71,6 +73,20 @@ public final class DecisionText {
         .toList();
   }
 
+  /** The same where this leader is designated. What holds only for the recommended one says so. */
+  public static List<String> sentences(
+      Decision decision, OptionalInt leader, Map<Integer, BrokerRecovery> recovery) {
+    return Stream.concat(
+            Stream.of("The following is about the recommended leader, not yours.")
+                .filter(
+                    any ->
+                        decision.leader().isPresent()
+                            && leader.isPresent()
+                            && !leader.equals(decision.leader())),
+            sentences(decision, recovery).stream())
+        .toList();
+  }
+
   /** All of it in whole sentences. */
   public static List<String> sentences(Decision decision, Map<Integer, BrokerRecovery> recovery) {
     List<String> sentences = new ArrayList<>(RestartAdvice.warnings(decision));
@@ -90,6 +106,11 @@ public final class DecisionText {
               decision.partition().leader().isPresent()
                   ? "Broker %d leads.".formatted(decision.partition().leader().getAsInt())
                   : "It has a leader that is not visible on this listener.");
+    }
+    if (decision.kind() == Decision.Kind.NO_REPLICA && !decision.better().isEmpty()) {
+      sentences.add(
+          "Otherwise %s can be elected once started, which may lose records."
+              .formatted(Words.brokers(decision.better())));
     }
     sentences.addAll(MemoryText.lastSeen(decision));
     if (diskOffline(decision)) {

@@ -16,13 +16,14 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A finding in words, the same in the tools and in the console. */
 public record FindingText(NextStep step, Findings all) {
-  public static final String UNFINISHED =
-      "Nothing blocks applications, but the recovery is not finished.";
+  private static final String CLEAR =
+      "No blocking problem found (checked: leaders, minimum ISR, coordinators, offsets, transactions)";
+  public static final String UNFINISHED = CLEAR + ", but the recovery is not finished.";
 
   /** {@code 53 partitions below min ISR}. */
   public static String problem(Finding finding) {
@@ -48,6 +49,15 @@ public record FindingText(NextStep step, Findings all) {
       case UNKNOWN -> Words.count(n, "check") + " incomplete";
       case GROUPS_SET_BACK -> Words.count(n, "group") + " possibly set back";
       case GROUPS_MOVED_ON -> Words.count(n, "commit") + " of running consumers";
+      case LEADERS_NOT_SERVING -> Words.count(n, "leader") + " not serving";
+      case INTERNAL_TOPIC_MISSING, TRANSACTIONS_CANNOT_START ->
+          Words.count(n, "internal topic") + " cannot be created";
+      case PRODUCER_EPOCHS_SET_BACK -> Words.count(n, "transactional ID") + " set back";
+      case GROUPS_AT_CORRUPT_BATCH -> Words.count(n, "group") + " at a corrupt batch";
+      case GROUPS_BEFORE_LOG_START -> Words.count(n, "group") + " before the log start";
+      case GROUPS_OLD_EPOCH -> Words.count(n, "group") + " with an old leader epoch";
+      case LONG_TRANSACTIONS -> Words.count(n, "transaction") + " open for long";
+      case REASSIGNMENTS_STALLED -> Words.count(n, "reassignment") + " not advancing";
     };
   }
 
@@ -63,15 +73,17 @@ public record FindingText(NextStep step, Findings all) {
     }
     return found.contains(Finding.Severity.PENDING)
         ? UNFINISHED
-        : "Nothing blocks applications, and no repair is left.";
+        : CLEAR + ", and no repair is left.";
   }
 
-  /** What the check could not know without a journal. */
+  /** What the check could not know without a journal, and what else it left out. */
   public static Optional<String> limit(Findings all) {
-    return all.history().anyElection()
-        ? Optional.empty()
-        : Optional.of(
-            "No election is journalled here, so commits without a leader epoch were only compared with the log end.");
+    return Stream.concat(
+            Stream.of(
+                    "No election is journalled here, so commits without a leader epoch were only compared with the log end.")
+                .filter(any -> !all.history().anyElection()),
+            all.symptoms().limits().stream())
+        .reduce((some, more) -> some + " " + more);
   }
 
   public Finding finding() {
@@ -81,7 +93,21 @@ public record FindingText(NextStep step, Findings all) {
   public String effect() {
     return switch (finding().kind()) {
       case NO_CONTROLLER -> "no failover, no repairs";
-      case OFFLINE -> "reads and writes fail";
+      case OFFLINE, LEADERS_NOT_SERVING -> "reads and writes fail";
+      case INTERNAL_TOPIC_MISSING -> "groups cannot start";
+      case TRANSACTIONS_CANNOT_START -> "transactions cannot start";
+      case PRODUCER_EPOCHS_SET_BACK -> "their producers fail";
+      case GROUPS_AT_CORRUPT_BATCH -> "consumers stand still";
+      case GROUPS_BEFORE_LOG_START ->
+          "missed "
+              + Words.count(
+                  -all.symptoms().resets(Rewind.Cause.BEFORE_LOG_START).stream()
+                      .mapToLong(Rewind::distance)
+                      .sum(),
+                  "offset");
+      case GROUPS_OLD_EPOCH -> "probably none";
+      case LONG_TRANSACTIONS -> "read_committed waits";
+      case REASSIGNMENTS_STALLED -> "the move does not end";
       case INTERNAL_BELOW_MIN_ISR, COORDINATOR_UNAVAILABLE -> {
         boolean groups = concerns(ClusterHealth.OFFSETS);
         boolean transactions = concerns(ClusterHealth.TRANSACTIONS);
@@ -119,24 +145,32 @@ public record FindingText(NextStep step, Findings all) {
 
   /** What it means, then who is affected. */
   public List<String> details() {
-    List<String> lines =
-        new ArrayList<>(List.of(explanation() + hiddenCommits() + followerAdvice() + dismissal()));
+    List<String> symptom = new SymptomText(all).details(finding().kind());
+    if (!symptom.isEmpty()) {
+      return symptom;
+    }
+    List<String> lines = new ArrayList<>(List.of(explanation() + hiddenCommits() + dismissal()));
+    lines.addAll(SymptomText.still(all.still(finding().kind())));
     switch (finding().kind()) {
       case GROUPS_WILL_SKIP, GROUPS_UNCERTAIN ->
           rewinds()
               .forEach(
                   one ->
                       lines.add(
-                          "%s: committed %d, histories diverge at %d%s"
+                          (one.estimated() && !one.certain()
+                                  ? "%s: committed %d beyond the log end, without a known truncation; would go to %d%s"
+                                  : "%s: committed %d, histories diverge at %d%s")
                               .formatted(
                                   one.planned().subject(),
                                   one.commit().offset(),
                                   one.to(),
-                                  one.estimated() ? " (estimated: no journalled election)" : "")));
+                                  one.estimated() && one.certain()
+                                      ? " (estimated: no journalled election)"
+                                      : "")));
       case GROUPS_UNCHECKED ->
           all.unchecked()
               .forEach((group, type) -> lines.add("%s: %s group".formatted(group, type)));
-      case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS ->
+      case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS, LONG_TRANSACTIONS ->
           transactions()
               .forEach(
                   one ->
@@ -155,7 +189,8 @@ public record FindingText(NextStep step, Findings all) {
       case GROUPS_SET_BACK -> all.setBack().forEach((group, what) -> lines.add(group + " " + what));
       case GROUPS_MOVED_ON ->
           all.movedOn().forEach(one -> lines.add(one.subject() + ": " + one.detail()));
-      case COORDINATOR_UNAVAILABLE, NOT_RESTORED, STUCK_TRANSACTIONAL_IDS, TEMPORARY_SETTINGS ->
+      case STUCK_TRANSACTIONAL_IDS -> lines.addAll(new SymptomText(all).stuck());
+      case COORDINATOR_UNAVAILABLE, NOT_RESTORED, TEMPORARY_SETTINGS ->
           lines.addAll(finding().subjects());
       default ->
           partitions().stream()
@@ -197,24 +232,27 @@ public record FindingText(NextStep step, Findings all) {
         : "";
   }
 
-  private String followerAdvice() {
-    Set<Integer> brokers = new TreeSet<>();
-    if (Set.of(Kind.INTERNAL_BELOW_MIN_ISR, Kind.BELOW_MIN_ISR, Kind.REPLICAS_OUT_OF_SYNC)
-        .contains(finding().kind())) {
-      partitions().forEach(one -> brokers.addAll(one.outOfSync()));
-    }
-    return brokers.isEmpty()
-        ? ""
-        : " If followers on %s do not catch up, check for a throttle, and for \"marked as failed\" in the broker log."
-            .formatted(Words.brokers(brokers));
-  }
-
   private String explanation() {
     if (step.action() == NextStep.Action.CONTINUE_MOVE) {
       return "A move has begun. If no console or kafka-repair is running it any more, continue it: Kafka does not send its remaining steps or remove its throttle.";
     }
 
+    if (step.action() == NextStep.Action.FIX_FOLLOWERS
+        || step.action() == NextStep.Action.RECREATE) {
+      return "These replicas are live, but outside the ISR and not advancing, so waiting does not help."
+          + (finding().kind() == Kind.REPLICAS_OUT_OF_SYNC
+              ? ""
+              : " You can lower min ISR meanwhile.");
+    }
+    if (step.action() == NextStep.Action.RELOAD_COORDINATORS) {
+      return "Their coordinators have not delivered a marker, so initTransactions() times out. After a refusal, Kafka tries again only when the coordinator loads anew.";
+    }
+    if (step.action() == NextStep.Action.KEEP_SETTINGS) {
+      return "The previous min.insync.replicas is above the replica count. Before Kafka 3.7, reverting it makes acks=all writes fail again, unless you add replicas first.";
+    }
     return switch (finding().kind()) {
+      case LONG_TRANSACTIONS ->
+          "They have been open for more than a minute, which some applications intend. Fence only if the producer is gone.";
       case NO_CONTROLLER -> "The other findings may rest on stale metadata.";
       case OFFLINE ->
           "Groups and transactions that use these partitions can be checked once they have leaders.";
@@ -223,17 +261,18 @@ public record FindingText(NextStep step, Findings all) {
               ? "Enough replicas are live, but not in sync yet. If catching up takes too long, lower min ISR meanwhile."
               : step.action() == NextStep.Action.LOWER_MIN_ISR
                   ? "min.insync.replicas is higher than the replica count, which Kafka before 3.7 does not allow for."
-                  : "Too few replicas are live. Start the brokers that are down, or move their replicas if they are lost. If copying takes too long, lower min ISR meanwhile.";
+                  : "Too few replicas are live. %s, or move the replicas if they are lost. If copying takes too long, lower min ISR meanwhile."
+                      .formatted(new SymptomText(all).restart());
       case COORDINATOR_UNAVAILABLE ->
           "These partitions have leaders, but their coordinators are loading or not responding. If it lasts, read those brokers' logs.";
       case GROUPS_WILL_SKIP ->
           "These commits belong to truncated records, so new records at those offsets would be skipped. Rewind before the consumers restart."
               + stop();
       case GROUPS_UNCERTAIN ->
-          "These commits fit both the truncated and the present history. Rewinding may repeat records; keeping them may skip records."
+          "These commits may belong to truncated records, or to the present history. Rewinding may repeat records; keeping them may skip records."
               + stop();
       case GROUPS_UNCHECKED ->
-          "Their positions are not committed offsets. For share groups, compare kafka-share-groups.sh --describe with the lost offsets in the report.";
+          "Their positions could not be read. For share groups, compare kafka-share-groups.sh --describe with the lost offsets in the report.";
       case HIGH_WATERMARK_BEHIND ->
           "Consumers cannot read the last records until the next write, or until another replica joins the ISR. In __consumer_offsets this also hides the latest commits from this check: keep the groups stored there stopped, because they may need a rewind."
               + (partitions().stream().anyMatch(one -> one.isr().size() > 1)
@@ -244,11 +283,11 @@ public record FindingText(NextStep step, Findings all) {
       case OPEN_TRANSACTIONS ->
           "They are not known to hang. Kafka ends an Ongoing transaction when its producer finishes it or restarts, or at its timeout. One that no coordinator lists never ends, unless its ID is only hidden from this user. Fence only if the producer is gone.";
       case STUCK_TRANSACTIONAL_IDS ->
-          "Their coordinators were set back to a producer epoch that the partitions refuse, so initTransactions() times out. Give these applications a new transactional.id, then abandon the old ones.";
+          "Their coordinators were set back to a producer epoch that the partitions refuse, so initTransactions() times out. Give these applications a new transactional.id, then abandon the old ones. Kafka Streams takes new ones if you delete kafka-streams-process-metadata in its state.dir.";
       case REPLICAS_OFFLINE ->
-          "Start %s, or move the replicas if the data is lost for good."
-              .formatted(Words.brokers(all.downBrokers()));
-      case REPLICAS_OUT_OF_SYNC -> "These replicas are live, but not in the ISR.";
+          "%s, or move the replicas if the data is lost for good."
+              .formatted(new SymptomText(all).restart());
+      case REPLICAS_OUT_OF_SYNC -> "These replicas are live, but not in the ISR yet.";
       case REPLICAS_SWAPPED ->
           "A run that advanced their high watermarks ended before it had restored their replica order.";
       case NOT_RESTORED ->
@@ -259,6 +298,7 @@ public record FindingText(NextStep step, Findings all) {
           "__consumer_offsets was elected with possible data loss. A group that lost all its commits starts where auto.offset.reset says.";
       case GROUPS_MOVED_ON ->
           "Their present commits are valid in the new history, so they are not rewound.";
+      default -> throw new IllegalArgumentException("a symptom: " + finding().kind());
     };
   }
 
@@ -305,6 +345,8 @@ public record FindingText(NextStep step, Findings all) {
   }
 
   private List<BlockingTransaction> transactions() {
-    return all.transactions(finding().kind() == Kind.HANGING_TRANSACTIONS);
+    return finding().kind() == Kind.LONG_TRANSACTIONS
+        ? all.symptoms().longRunning()
+        : all.transactions(finding().kind() == Kind.HANGING_TRANSACTIONS);
   }
 }

@@ -23,6 +23,11 @@ final class NetText {
     List<String> sentences = new ArrayList<>();
     if (net.salvagedRecords() > 0) {
       sentences.add(salvaged(net));
+      if (net.others() > 0) {
+        sentences.add(
+            "Also saved, but not lost: %s (abandoned, duplicate or still in the log)."
+                .formatted(Words.number(net.others())));
+      }
     }
     if (net.untracked() > 0) {
       sentences.add(

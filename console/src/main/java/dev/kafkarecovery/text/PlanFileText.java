@@ -28,10 +28,11 @@ public final class PlanFileText {
 
   /** What the console is about to write. */
   public static String offer(int partitions, int offline, boolean withReview) {
-    return "%s of %s%s. Nothing is overwritten."
+    return "%s of %s%s%s. Nothing is overwritten."
         .formatted(
             Words.number(partitions),
             Words.count(offline, "offline partition"),
+            partitions < offline ? " (those with a leader to elect)" : "",
             withReview ? ", with the review in a .md file of the same name" : "");
   }
 

@@ -2,6 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.plan.DataLoss;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -325,11 +327,24 @@ public final class ProposalText {
                         .formatted(
                             Markdown.escape(notice.headline()),
                             Markdown.escape(
-                                String.join(" ", notice.sentences())
+                                notice.sentences().stream()
+                                        .map(one -> one.endsWith(".") ? one : one + ".")
+                                        .collect(Collectors.joining(" "))
                                     + (notice.partitions().isEmpty()
                                         ? ""
                                         : " Partitions: %s."
                                             .formatted(Words.partitions(notice.partitions())))))));
+    Set<TopicPartition> planned = proposal.partitions();
+    List<TopicPartition> others =
+        proposal.snapshot().partitions().stream()
+            .filter(one -> one.offline() && !planned.contains(one.id()))
+            .map(PartitionState::id)
+            .toList();
+    if (!others.isEmpty()) {
+      lines.add(
+          "- Offline and not in this plan, because they were not selected or no replica can be elected: %s."
+              .formatted(Markdown.escape(Words.partitions(others))));
+    }
     lines.add("");
     lines.addAll(table().markdown());
     return String.join("\n", lines) + "\n";

@@ -8,9 +8,11 @@ import dev.kafkarecovery.repair.ReplicaMove;
 import dev.kafkarecovery.repair.Rewind;
 import dev.kafkarecovery.workflow.repair.AbandonWorkflow;
 import dev.kafkarecovery.workflow.repair.DismissWorkflow;
+import dev.kafkarecovery.workflow.repair.EpochWorkflow;
 import dev.kafkarecovery.workflow.repair.MinIsrWorkflow;
 import dev.kafkarecovery.workflow.repair.MoveWorkflow;
 import dev.kafkarecovery.workflow.repair.OffsetsWorkflow;
+import dev.kafkarecovery.workflow.repair.RecreateWorkflow;
 import dev.kafkarecovery.workflow.repair.Repair;
 import dev.kafkarecovery.workflow.repair.SettingsWorkflow;
 import dev.kafkarecovery.workflow.repair.TransactionsWorkflow;
@@ -21,6 +23,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 
 /**
  * What the operator reads before agreeing to a repair.
@@ -41,7 +44,25 @@ public record RepairReview(
       return of(restore);
     }
     if (repair instanceof OffsetsWorkflow offsets) {
-      return of(offsets);
+      return OffsetsReview.of(offsets);
+    }
+    if (repair instanceof EpochWorkflow) {
+      return new RepairReview(
+          repair,
+          "Raise the epochs of " + Words.count(repair.planned(), "transactional ID"),
+          List.of(
+              "A producer that still runs with one of these IDs is fenced, and its open transaction is aborted. Restart it afterwards."),
+          List.of(
+              "Each ID is fenced once for every epoch that its coordinator is behind. Committed records stay."));
+    }
+    if (repair instanceof RecreateWorkflow) {
+      return new RepairReview(
+          repair,
+          "Recreate " + Words.count(repair.planned(), "follower"),
+          List.of(
+              "These followers' logs are DELETED, with any record that the leader lacks. To keep those, copy the partitions' folders first.",
+              "Until they have caught up, writes have fewer copies or are refused."),
+          List.of("Each broker is removed from its partition and added again."));
     }
     if (repair instanceof DismissWorkflow dismiss) {
       return of(dismiss);
@@ -56,8 +77,18 @@ public record RepairReview(
     List<ReplicaMove> moves = plan.moves();
     Findings findings = move.findings();
     List<String> warnings =
-        new ArrayList<>(
-            LostBrokerText.warnings(move.request().lost(), findings.health().cluster()));
+        new ArrayList<>(LostBrokerText.warnings(move.lostBrokers(), findings.health().cluster()));
+    findings
+        .symptoms()
+        .failedDirs()
+        .forEach(
+            (broker, dirs) -> {
+              if (move.request().lost().contains(broker) && !moves.isEmpty()) {
+                warnings.add(
+                    "Of broker %d, only the replicas in the failed log directory %s are given up. Its other directories can take new ones."
+                        .formatted(broker, String.join(", ", dirs)));
+              }
+            });
     if (moves.isEmpty()) {
       return new RepairReview(
           move,
@@ -233,57 +264,11 @@ public record RepairReview(
     return new RepairReview(
         restore,
         "Restore " + Words.count(restore.planned(), "temporary setting"),
-        List.of(),
+        Stream.of(
+                "Before Kafka 3.7, a minimum ISR above the replica count refuses acks=all writes again.")
+            .filter(any -> restore.blocksAgain())
+            .toList(),
         List.of("A value that somebody else has changed since is left as it is."));
-  }
-
-  private static RepairReview of(OffsetsWorkflow offsets) {
-    List<Rewind> rewinds = offsets.rewinds();
-    List<String> warnings = new ArrayList<>();
-    if (offsets.planned() > rewinds.size()) {
-      warnings.add(
-          "The groups that are kept as they are may skip records. The check stops asking about them, and the report names them.");
-    }
-    if (rewinds.stream().anyMatch(one -> !one.certain())) {
-      warnings.add(
-          "Uncertain commits may be valid. If so, their groups process up to %s twice."
-              .formatted(
-                  Words.count(
-                      rewinds.stream()
-                          .filter(one -> !one.certain())
-                          .mapToLong(Rewind::distance)
-                          .sum(),
-                      "record")));
-    }
-    if (rewinds.stream().anyMatch(Rewind::estimated)) {
-      warnings.add(
-          "No journalled election explains the commits on %s. Those offsets come from the leader's epochs; if there was an election, the histories may diverge earlier."
-              .formatted(
-                  Words.few(
-                      rewinds.stream()
-                          .filter(Rewind::estimated)
-                          .map(one -> one.id().toString())
-                          .distinct()
-                          .toList())));
-    }
-    if (rewinds.isEmpty()) {
-      return new RepairReview(
-          offsets,
-          offsets.planned() > 0
-              ? "Keep " + Words.count(offsets.planned(), "position")
-              : "Rewind groups",
-          warnings,
-          List.of());
-    }
-    return new RepairReview(
-        offsets,
-        "Rewind " + Words.count(rewinds.stream().map(Rewind::group).distinct().count(), "group"),
-        warnings,
-        List.of(
-            "The groups go back %s in total, to where the histories diverge. Their other commits stay."
-                .formatted(
-                    Words.count(rewinds.stream().mapToLong(Rewind::distance).sum(), "offset")),
-            "Consumers that assign their own partitions do not show as active: stop them too."));
   }
 
   private static RepairReview of(TransactionsWorkflow transactions) {

@@ -2,6 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
@@ -76,12 +77,12 @@ public final class RepairText {
       case SET -> "Settings changed temporarily";
       case RESTORE_SETTING -> "Settings reverted";
       case ADVANCE -> "High watermarks advanced";
-      case REWIND -> "Offset rewinds, by partition";
+      case REWIND -> "Offset changes, by partition";
       case KEEP -> "Positions kept";
       case ABORT -> "Aborts, by partition";
       case ABANDON -> "Transactional IDs abandoned";
       case DISMISS -> "Dismissals";
-      case FENCE -> "Aborts by fencing, by partition";
+      case FENCE -> "Fencing";
     };
   }
 
@@ -120,7 +121,15 @@ public final class RepairText {
             check -> {
               facts.add(
                   "As of %s: %s"
-                      .formatted(Words.moment(check.at()), FindingText.verdict(check.findings())));
+                          .formatted(
+                              Words.moment(check.at()), FindingText.verdict(check.findings()))
+                      + (report
+                                  .recoveredAt()
+                                  .filter(end -> check.at().isBefore(end.plusSeconds(10)))
+                                  .isPresent()
+                              && !check.findings().isEmpty()
+                          ? " Right after the elections, these counts are still settling."
+                          : ""));
               for (Finding finding : check.findings()) {
                 // A gap is named by its kind, as in the JSON.
                 List<String> names =
@@ -171,7 +180,9 @@ public final class RepairText {
       table.row(
           Words.time(entry.at(), report.begunAt()),
           entry.by(),
-          word(one.action()),
+          one.what() instanceof RepairChange.Reset reset && reset.to() > reset.from()
+              ? "skip"
+              : word(one.action()),
           one.subject(),
           one.change(),
           word(one.status()) + (one.detail().isEmpty() ? "" : ": " + one.detail()));

@@ -35,7 +35,10 @@ public final class SituationText {
           case NOT_AUTHORIZED -> "no READ permission";
           case SILENT -> "replicas not responding";
           case LOGS_UNREADABLE -> "logs cannot be read";
-          case NEEDS_BROKER -> "no replica up, needs " + Words.ids(brokers);
+          case NEEDS_BROKER ->
+              situation.step() == Situation.Step.START_OR_WAIT
+                  ? "no replica up, %s starting".formatted(Words.ids(situation.actOn()))
+                  : "no replica up, needs " + Words.ids(brokers);
           case ALL_LOST -> "no replica up, all lost";
           case ONLINE -> "back online";
         };
@@ -99,6 +102,8 @@ public final class SituationText {
             case DAMAGED -> "salvage %s first".formatted(brokers);
             default -> "start %s if intact%s".formatted(brokers, orElect);
           };
+      case START_OR_WAIT ->
+          "start %s, or wait for %s".formatted(Words.ids(situation.about()), brokers);
       case REPAIR -> "repair " + brokers + orElect;
       case KEEP_DOWN_AND_ELECT -> "keep %s down, elect".formatted(brokers);
       case KEEP_DOWN -> "keep %s down for now".formatted(brokers);

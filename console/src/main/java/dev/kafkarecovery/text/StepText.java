@@ -45,6 +45,18 @@ public record StepText(NextStep step, Findings all) {
       case AWAIT_WRITE -> "wait for a write";
       case AWAIT_TRANSACTIONS, AWAIT_ANSWERS -> "see details";
       case TELL_OWNERS -> "tell their owners";
+      case RAISE_EPOCHS -> later ? "fence, after " + earlier() : "raise their epochs";
+      case KEEP_SETTINGS -> "keep the settings";
+      case RELOAD_COORDINATORS -> "move their coordinators";
+      case RESET ->
+          switch (step.finding().kind().resetCause().orElseThrow()) {
+            case CORRUPT -> "skip the batch";
+            case BEFORE_LOG_START -> "reset to the log start";
+            case OLD_EPOCH, DIVERGED -> "see details";
+          };
+      case RECREATE -> later ? "recreate, after the move" : "recreate the followers";
+      case FIX_FOLLOWERS, FIX_LEADERS -> "see the probable cause";
+      case ADD_BROKERS -> "add brokers";
     };
   }
 
@@ -94,7 +106,27 @@ public record StepText(NextStep step, Findings all) {
 
   private String lead() {
     return switch (step.action()) {
-      case MOVE -> "Next, if %s will not come back".formatted(Words.brokers(all.downBrokers()));
+      case MOVE -> "Next, if %s will not come back".formatted(new SymptomText(all).down());
+      case RAISE_EPOCHS ->
+          step.after().isEmpty()
+              ? "Next, once you have stopped their producers"
+              : "Next, after " + earlier();
+      case KEEP_SETTINGS -> "Next, to keep the lower min ISR (min-isr --restore reverts it)";
+      case RESET ->
+          switch (step.finding().kind().resetCause().orElseThrow()) {
+            case CORRUPT -> "Only if these groups can do without the corrupt records";
+            case BEFORE_LOG_START -> "To go on with the oldest record, once they are stopped";
+            case OLD_EPOCH, DIVERGED -> "Only if there was an unclean election";
+          };
+      case RECREATE ->
+          step.after().isEmpty()
+              ? "Next, if their brokers' logs say \"marked as failed\""
+              : "Next, after " + earlier();
+      case FIX_FOLLOWERS -> "Next, once you have removed what keeps the followers from copying";
+      case RELOAD_COORDINATORS ->
+          "Next, once their coordinators have moved or restarted (check names them)";
+      case FIX_LEADERS -> "Next, once you have repaired or stopped those leaders";
+      case ADD_BROKERS -> "Next, once you have added brokers or lowered the setting";
       case STOP_AND_REWIND ->
           "Next, once you have stopped "
               + Words.few(
@@ -185,6 +217,23 @@ public record StepText(NextStep step, Findings all) {
               ? ""
               : " --uncertain " + offsets.uncertain().name().toLowerCase(Locale.ROOT))
           + each("--group", offsets.groups());
+    }
+    if (request instanceof RepairRequest.Reset reset) {
+      return "offsets "
+          + switch (reset.cause()) {
+            case CORRUPT -> "--skip-corrupt";
+            case BEFORE_LOG_START -> "--to-log-start";
+            case OLD_EPOCH, DIVERGED -> "--to-epoch-end";
+          }
+          + each("--group", reset.groups());
+    }
+    if (request instanceof RepairRequest.RaiseEpochs) {
+      return "transactions --raise-epochs";
+    }
+    if (request instanceof RepairRequest.Recreate recreate) {
+      return recreate.brokers().stream()
+          .map(String::valueOf)
+          .collect(Collectors.joining(",", "replicas --recreate ", ""));
     }
     if (request instanceof RepairRequest.Dismiss dismiss) {
       return "dismiss "

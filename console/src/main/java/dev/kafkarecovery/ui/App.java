@@ -72,6 +72,10 @@ public final class App {
     owner = program;
   }
 
+  public boolean readOnly() {
+    return owner.readOnly().get().isPresent();
+  }
+
   /** Why a key does nothing now; empty if it does. */
   public Optional<String> disabled(Binding binding) {
     return owner.readOnly().get().filter(any -> binding.changes()).or(binding.disabled());

@@ -73,7 +73,7 @@ public class TextScreen extends Screen {
     return Stream.concat(
             Stream.of(
                 Binding.of(Key.Kind.ESCAPE, "back", "go back", () -> app.close(this))
-                    .or(Key.of('q'), Key.of(Key.Kind.ENTER))),
+                    .or(Key.of('q'), Key.of(Key.Kind.ENTER), Key.of(Key.Kind.LEFT))),
             scrolling().stream())
         .toList();
   }

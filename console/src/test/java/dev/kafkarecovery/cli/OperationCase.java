@@ -7,9 +7,11 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
+import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
@@ -20,9 +22,11 @@ import dev.kafkarecovery.workflow.election.EmptyReplicasWorkflow;
 import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
 import dev.kafkarecovery.workflow.repair.AbandonWorkflow;
 import dev.kafkarecovery.workflow.repair.DismissWorkflow;
+import dev.kafkarecovery.workflow.repair.EpochWorkflow;
 import dev.kafkarecovery.workflow.repair.MinIsrWorkflow;
 import dev.kafkarecovery.workflow.repair.MoveWorkflow;
 import dev.kafkarecovery.workflow.repair.OffsetsWorkflow;
+import dev.kafkarecovery.workflow.repair.RecreateWorkflow;
 import dev.kafkarecovery.workflow.repair.SettingsWorkflow;
 import dev.kafkarecovery.workflow.repair.TransactionsWorkflow;
 import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
@@ -30,11 +34,13 @@ import dev.kafkarecovery.workflow.salvage.RestoreWorkflow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Consumer;
 
@@ -152,6 +158,46 @@ enum OperationCase {
                                 Set.of(),
                                 /* stuck= */ true)))));
       }),
+  RAISE_EPOCHS(
+      EpochWorkflow.class,
+      "kafka-repair transactions --raise-epochs",
+      "set back",
+      "fence 1",
+      incident -> {
+        leadAlone(incident);
+        incident
+            .rig
+            .cluster
+            .repairs()
+            .epochs
+            .add(
+                new ProducerEpochs(
+                    7,
+                    new Coordinated(
+                        "payouts", "CompleteCommit", 2, 1, 1, Set.of(), /* stuck= */ false),
+                    9));
+      }),
+  SKIP_CORRUPT(
+      OffsetsWorkflow.class,
+      "kafka-repair offsets --skip-corrupt",
+      "corrupt batch",
+      "skip 1",
+      incident -> {
+        leadAlone(incident);
+        incident.rig.cluster.repairs().committed("billing", PAY, 5);
+        incident
+            .rig
+            .cluster
+            .repairs()
+            .corrupt
+            .put(1, new BatchCheck(PAY, 5, /* corrupt= */ true, OptionalLong.of(7)));
+      }),
+  RECREATE_FOLLOWER(
+      RecreateWorkflow.class,
+      "kafka-repair replicas --recreate 2",
+      "lagging replicas",
+      "recreate 1",
+      OperationCase::failAFollower),
   DISMISS(
       DismissWorkflow.class,
       "kafka-repair dismiss settings",
@@ -198,6 +244,14 @@ enum OperationCase {
 
   private static void leadAlone(RestoreRig incident) {
     incident.rig.cluster.put(pay().alive(1, "0:10").dead(3).leader(1).isr(1));
+  }
+
+  private static void failAFollower(RestoreRig incident) {
+    FakeCluster cluster = incident.rig.cluster;
+    cluster.put(
+        pay().alive(1, "0:10").alive(2, "0:3").leader(1).isr(1),
+        partition("other", 0).alive(1, "0:1").alive(2, "0:1").leader(1).isr(1, 2));
+    cluster.repairs().step = () -> cluster.repairs().copies = !cluster.orders().isEmpty();
   }
 
   private static void killAnElection(RestoreRig incident) {
@@ -254,6 +308,11 @@ enum OperationCase {
       options.addAll(List.of("--lost-brokers", "3"));
     }
     HeadlessConsole console = incident.rig.console(options.toArray(String[]::new));
+    if (this == RECREATE_FOLLOWER) {
+      // The console compares one check with the next.
+      console.settled();
+      incident.rig.cluster.ticker().advance(Duration.ofSeconds(5));
+    }
     if (!row.isEmpty()) {
       console.select(row);
     }

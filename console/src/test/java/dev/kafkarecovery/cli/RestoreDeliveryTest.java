@@ -239,4 +239,23 @@ final class RestoreDeliveryTest {
     assertThat(incident.restored()).isEqualTo("a b c");
     assertThat(leader.produced(PAY)).allMatch(record -> record.headers().length == 0);
   }
+
+  @Test
+  void minimum_isr_is_not_capped_before_kafka_3_7() throws Exception {
+    incident.lose(plain(0, 10, "a"));
+    leader.config.put("min.insync.replicas", "2");
+    leader.inSync = 1;
+    leader.replicas = 1;
+    leader.capsMinIsr = false;
+    assertThat(incident.produce("--dry-run").status()).isEqualTo(1);
+  }
+
+  @Test
+  void a_topic_that_stamps_records_gets_the_original_time_in_a_header() {
+    incident.lose(plain(0, 10, "a"));
+    leader.config.put("message.timestamp.type", "LogAppendTime");
+    incident.produce();
+    assertThat(leader.produced(PAY).get(0).headers())
+        .contains(new RecordHeader("salvage.timestamp", Utils.utf8("" + WRITTEN_MS)));
+  }
 }

@@ -24,6 +24,7 @@ public record ClusterHealth(
     List<String> unknown) {
   public static final String OFFSETS = "__consumer_offsets";
   public static final String TRANSACTIONS = "__transaction_state";
+  public static final String SHARE_STATE = "__share_group_state";
 
   public Optional<PartitionHealth> partition(TopicPartition id) {
     return Optional.ofNullable(partitions.get(id));

@@ -1,9 +1,11 @@
 package dev.kafkarecovery.cluster;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 
 /** What is read and changed after the elections. The rules of {@link Cluster} apply. */
 public interface ClusterRepairs {
@@ -32,6 +34,28 @@ public interface ClusterRepairs {
       ClusterHealth health, Set<TopicPartition> partitions, Duration timeLimit)
       throws InterruptedException;
 
+  /** The same with all replicas of each broker. */
+  Map<Integer, DiskUsage> disks(ClusterHealth health, Duration timeLimit)
+      throws InterruptedException;
+
+  /** The log ends of these replicas, by broker. One that did not answer is missing. */
+  Map<Integer, Map<TopicPartition, Observed<Long>>> logEnds(
+      ClusterHealth health, Map<Integer, List<TopicPartition>> replicas, Duration timeLimit)
+      throws InterruptedException;
+
+  /**
+   * Verifies the batches that hold these offsets. One that could not be read is missing.
+   *
+   * @param replica the broker to ask; negative for the leaders
+   */
+  List<BatchCheck> batches(
+      ClusterHealth health, int replica, Map<TopicPartition, Set<Long>> offsets, Duration timeLimit)
+      throws InterruptedException;
+
+  /** Those of these internal topics that do not exist, and that Kafka cannot create now. */
+  Observed<List<MissingTopic>> uncreatable(
+      ClusterHealth health, Set<String> topics, Duration timeLimit) throws InterruptedException;
+
   /** Each topic's or broker's own value; empty if it inherits one, or if the topic is gone. */
   Map<SettingKey, Observed<Optional<String>>> settings(Set<SettingKey> keys, Duration timeLimit)
       throws InterruptedException;
@@ -40,7 +64,8 @@ public interface ClusterRepairs {
   Map<SettingKey, Answer> configure(Map<SettingKey, Optional<String>> values, Duration timeLimit)
       throws InterruptedException;
 
-  Answer commit(String group, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit)
+  Answer commit(
+      String group, boolean share, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit)
       throws InterruptedException;
 
   /** Writes an abort marker into one partition, once: a second one could hit a live transaction. */
@@ -49,4 +74,8 @@ public interface ClusterRepairs {
 
   /** Has the coordinator abort a transaction in all its partitions, and fence its producer. */
   Answer fence(String transactionalId, Duration timeLimit) throws InterruptedException;
+
+  /** Fences a producer again and again, until its coordinator has reached the partitions' epoch. */
+  Answer raiseEpoch(ProducerEpochs producer, BooleanSupplier stop, Duration timeLimit)
+      throws InterruptedException;
 }

@@ -19,8 +19,9 @@ public record ConsumerGroups(
   public static final ConsumerGroups NONE =
       new ConsumerGroups(List.of(), Map.of(), Set.of(), List.of());
 
-  /** A group is active while it has members. */
-  public record Group(String name, boolean active, Map<TopicPartition, GroupCommit> commits) {}
+  /** A group is active while it has members. A share group's commits are its start offsets. */
+  public record Group(
+      String name, boolean active, boolean share, Map<TopicPartition, GroupCommit> commits) {}
 
   public boolean complete() {
     return unavailable.isEmpty() && unknown.isEmpty();

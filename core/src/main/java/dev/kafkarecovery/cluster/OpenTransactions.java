@@ -10,9 +10,14 @@ import java.util.Set;
  * @param unavailable partitions of {@code __transaction_state} whose coordinator did not answer
  * @param unread partitions whose producers could not be read, and why
  * @param stuck transactional IDs whose coordinator cannot end their transaction
+ * @param epochs of those, and of the IDs that were set back
+ * @param lastWriteMs the latest timestamp of any producer, in the partitions with an open
+ *     transaction
  */
 public record OpenTransactions(
     List<OpenTransaction> open,
     Set<TopicPartition> unavailable,
     Map<TopicPartition, String> unread,
-    Set<String> stuck) {}
+    Set<String> stuck,
+    List<ProducerEpochs> epochs,
+    Map<TopicPartition, Long> lastWriteMs) {}

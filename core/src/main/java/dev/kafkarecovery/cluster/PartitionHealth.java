@@ -11,6 +11,7 @@ import java.util.OptionalInt;
  * @param down replicas whose broker or log directory is offline
  * @param minIsr the leader's {@code min.insync.replicas}; empty if it was not read
  * @param capped whether the leader caps that at the replica count, as Kafka does from 3.7
+ * @param error with which the leader refuses every client; empty if it does not
  */
 public record PartitionHealth(
     TopicPartition id,
@@ -23,7 +24,35 @@ public record PartitionHealth(
     Reassignment reassignment,
     OptionalInt minIsr,
     boolean capped,
-    Service service) {
+    Service service,
+    String error) {
+  public PartitionHealth(
+      TopicPartition id,
+      String topicId,
+      int leader,
+      int leaderEpoch,
+      List<Integer> replicas,
+      List<Integer> isr,
+      List<Integer> down,
+      Reassignment reassignment,
+      OptionalInt minIsr,
+      boolean capped,
+      Service service) {
+    this(
+        id,
+        topicId,
+        leader,
+        leaderEpoch,
+        replicas,
+        isr,
+        down,
+        reassignment,
+        minIsr,
+        capped,
+        service,
+        "");
+  }
+
   /** What the leader answered. */
   public enum Service {
     OFFLINE,
@@ -67,6 +96,13 @@ public record PartitionHealth(
     return service == Service.STALLED && capped && underReplicated() && !reassignment.inFlight();
   }
 
+  /**
+   * Whether even all its replicas are too few for this minimum, as they can be before Kafka 3.7.
+   */
+  public boolean neverSatisfies(int minimum) {
+    return !capped && replicas.size() < minimum;
+  }
+
   public boolean underReplicated() {
     return isr.size() < replicas.size();
   }
@@ -92,11 +128,49 @@ public record PartitionHealth(
 
   public PartitionHealth with(Reassignment inFlight) {
     return new PartitionHealth(
-        id, topicId, leader, leaderEpoch, replicas, isr, down, inFlight, minIsr, capped, service);
+        id,
+        topicId,
+        leader,
+        leaderEpoch,
+        replicas,
+        isr,
+        down,
+        inFlight,
+        minIsr,
+        capped,
+        service,
+        error);
   }
 
   public PartitionHealth answered(OptionalInt minimum, boolean caps, Service answer) {
     return new PartitionHealth(
-        id, topicId, leader, leaderEpoch, replicas, isr, down, reassignment, minimum, caps, answer);
+        id,
+        topicId,
+        leader,
+        leaderEpoch,
+        replicas,
+        isr,
+        down,
+        reassignment,
+        minimum,
+        caps,
+        answer,
+        error);
+  }
+
+  public PartitionHealth refusing(String kafkaError) {
+    return new PartitionHealth(
+        id,
+        topicId,
+        leader,
+        leaderEpoch,
+        replicas,
+        isr,
+        down,
+        reassignment,
+        minIsr,
+        capped,
+        service,
+        kafkaError);
   }
 }

@@ -49,7 +49,8 @@ public interface TopicClient extends AutoCloseable {
       String topicId,
       List<PartitionInfo> partitions,
       Map<String, String> config,
-      List<String> denied) {}
+      List<String> denied,
+      boolean capsMinIsr) {}
 
   /** The leader of a partition, and how many replicas it has. */
   record PartitionInfo(OptionalInt leader, int replicas, int inSync) {}

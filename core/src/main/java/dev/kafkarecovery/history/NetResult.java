@@ -17,6 +17,7 @@ import java.util.TreeSet;
  * @param remote lost offsets that were last seen in remote storage
  * @param untracked lost offsets of which the journals do not tell whether they were saved
  * @param empty counted offsets that turned out to hold no record
+ * @param others saved records that were not lost: abandoned, duplicate, or still in the log
  * @param unread brokers that may have had more
  * @param uncounted whether a loss could not be counted for another reason
  * @param interrupted whether a restore may have written more
@@ -27,6 +28,7 @@ public record NetResult(
     long remote,
     long untracked,
     long empty,
+    long others,
     Set<Integer> unread,
     boolean uncounted,
     boolean interrupted) {
@@ -40,6 +42,7 @@ public record NetResult(
     long remote = 0;
     long untracked = 0;
     long empty = 0;
+    long others = 0;
     boolean uncounted = false;
     boolean interrupted = false;
     for (IncidentReport.Topic topic : topics) {
@@ -60,6 +63,8 @@ public record NetResult(
           unexplained -= range.fate() == Fate.ABANDONED ? 0 : range.records();
           if (!NOT_LOST.contains(range.fate())) {
             salvaged.merge(range.fate(), range.records(), Long::sum);
+          } else {
+            others += range.records();
           }
         }
         boolean located = true;
@@ -86,7 +91,7 @@ public record NetResult(
       }
     }
     return new NetResult(
-        salvaged, unsalvaged, remote, untracked, empty, unread, uncounted, interrupted);
+        salvaged, unsalvaged, remote, untracked, empty, others, unread, uncounted, interrupted);
   }
 
   public long salvagedRecords() {

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.LogDirectory;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -44,6 +45,28 @@ record BrokerStorage(
                 request
                     .topics()
                     .add(new DescribableLogDirTopic().setTopic(topic).setPartitions(numbers)));
+    return read(broker, request, deadline);
+  }
+
+  /** With every replica that the broker has, also of topics that this user cannot see. */
+  static BrokerStorage readAll(BrokerConnection broker, Deadline deadline)
+      throws BrokerException, InterruptedException {
+    return read(broker, new DescribeLogDirsRequestData().setTopics(null), deadline);
+  }
+
+  DiskUsage usage() {
+    DiskUsage usage = new DiskUsage(directories, new HashMap<>(), new HashMap<>());
+    replicas.forEach(
+        (id, storage) -> {
+          usage.sizes().put(id, storage.sizeBytes());
+          usage.places().put(id, storage.logDir());
+        });
+    return usage;
+  }
+
+  private static BrokerStorage read(
+      BrokerConnection broker, DescribeLogDirsRequestData request, Deadline deadline)
+      throws BrokerException, InterruptedException {
     var results =
         broker.send(Requests.of(request), DescribeLogDirsResponse.class, deadline).data().results();
     if (results.isEmpty()) {

@@ -5,7 +5,6 @@ import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
-import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -37,7 +36,7 @@ final class DependentsReader {
       throws InterruptedException {
     ClusterHealth health = repairs.assignments(Set.of(ClusterHealth.OFFSETS), timeLimit);
     Deadline deadline = Deadline.after(timeLimit);
-    Map<Integer, CompletableFuture<Observed<OpenTransactions>>> asked = new TreeMap<>();
+    Map<Integer, CompletableFuture<Observed<ProducerStates>>> asked = new TreeMap<>();
     boolean none = neverHadTransactions(brokers, deadline);
     Map<Integer, Node> nodes = none ? Map.of() : new Leaders(brokers, health).nodes();
     nodes.forEach(
@@ -49,7 +48,9 @@ final class DependentsReader {
                   .toList();
           asked.put(
               id,
-              brokers.ask(node, broker -> TransactionReader.inReplicas(broker, held, deadline)));
+              brokers.ask(
+                  node,
+                  broker -> ProducerStates.read(broker, held, ProducerStates.OPEN, deadline)));
         });
     boolean commitsVisible = commitsVisible(new Leaders(brokers, health), deadline);
     ConsumerGroups groups = repairs.groups(health, timeLimit);
@@ -78,12 +79,12 @@ final class DependentsReader {
                     .allMatch(state -> nodes.keySet().containsAll(state.brokers(Replica::online))));
     Map<TopicPartition, Map<Integer, Integer>> open = new HashMap<>();
     for (var one : asked.entrySet()) {
-      Optional<OpenTransactions> answer = BrokerClient.await(one.getValue(), deadline).asOptional();
+      Optional<ProducerStates> answer = BrokerClient.await(one.getValue(), deadline).asOptional();
       complete &= answer.filter(found -> found.unread().isEmpty()).isPresent();
       answer.ifPresent(
           found ->
               found
-                  .open()
+                  .found()
                   .forEach(
                       transaction ->
                           open.computeIfAbsent(transaction.id(), any -> new TreeMap<>())

@@ -16,15 +16,19 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -62,7 +66,7 @@ record GroupReader(Leaders leaders, AdminCalls calls, Duration timeLimit) {
     List<GroupListing> readable = new ArrayList<>();
     for (GroupListing group : listed.asOptional().orElse(List.of())) {
       GroupType type = group.type().orElse(GroupType.CLASSIC);
-      if (type == GroupType.SHARE || type == GroupType.UNKNOWN) {
+      if (type == GroupType.UNKNOWN) {
         found.unchecked().put(group.groupId(), type.toString().toLowerCase(Locale.ROOT));
       } else if (!found
           .unavailable()
@@ -73,8 +77,18 @@ record GroupReader(Leaders leaders, AdminCalls calls, Duration timeLimit) {
       }
     }
     readable.sort(Comparator.comparing(GroupListing::groupId));
-    for (List<GroupListing> chunk : Chunks.of(readable, GROUPS_PER_CALL)) {
+    Map<Boolean, List<GroupListing>> byShare =
+        readable.stream()
+            .collect(
+                Collectors.partitioningBy(
+                    group -> group.type().equals(Optional.of(GroupType.SHARE))));
+    for (List<GroupListing> chunk :
+        Chunks.of(byShare.getOrDefault(false, List.of()), GROUPS_PER_CALL)) {
       readCommits(chunk, found);
+    }
+    for (List<GroupListing> chunk :
+        Chunks.of(byShare.getOrDefault(true, List.of()), GROUPS_PER_CALL)) {
+      readStartOffsets(chunk, found);
     }
     return found;
   }
@@ -121,13 +135,56 @@ record GroupReader(Leaders leaders, AdminCalls calls, Duration timeLimit) {
                                 commit.metadata()));
                       }
                     });
-                boolean active =
-                    group
-                        .groupState()
-                        .filter(state -> state == GroupState.EMPTY || state == GroupState.DEAD)
-                        .isEmpty();
-                found.groups().add(new ConsumerGroups.Group(group.groupId(), active, commits));
+                found
+                    .groups()
+                    .add(
+                        new ConsumerGroups.Group(
+                            group.groupId(), active(group), /* share= */ false, commits));
               });
+    }
+  }
+
+  private static boolean active(GroupListing group) {
+    return group
+        .groupState()
+        .filter(state -> state == GroupState.EMPTY || state == GroupState.DEAD)
+        .isEmpty();
+  }
+
+  /** A share group's leader epoch is that of its state, not of a record, so it is left out. */
+  private void readStartOffsets(List<GroupListing> groups, ConsumerGroups found)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    var result =
+        calls
+            .admin()
+            .listShareGroupOffsets(
+                groups.stream()
+                    .collect(
+                        Collectors.toMap(
+                            GroupListing::groupId, any -> new ListShareGroupOffsetsSpec())),
+                new ListShareGroupOffsetsOptions().timeoutMs(AdminCalls.millis(deadline)));
+    for (GroupListing group : groups) {
+      AdminCalls.await(result.partitionsToOffsetInfo(group.groupId()), deadline)
+          .asOptional()
+          .ifPresentOrElse(
+              all -> {
+                Map<TopicPartition, GroupCommit> starts = new TreeMap<>();
+                all.forEach(
+                    (id, info) -> {
+                      if (info != null && info.startOffset() >= 0) {
+                        starts.put(
+                            new TopicPartition(id.topic(), id.partition()),
+                            new GroupCommit(info.startOffset(), OptionalInt.empty(), ""));
+                      }
+                    });
+                found
+                    .groups()
+                    .add(
+                        new ConsumerGroups.Group(
+                            group.groupId(), active(group), /* share= */ true, starts));
+              },
+              () -> found.unchecked().put(group.groupId(), "share"));
     }
   }
 

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -11,10 +12,12 @@ import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.time.Deadline;
@@ -26,23 +29,14 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Function;
+import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.AlterConsumerGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.AlterShareGroupOffsetsOptions;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.Node;
-import org.apache.kafka.common.message.FindCoordinatorRequestData;
-import org.apache.kafka.common.message.InitProducerIdRequestData;
-import org.apache.kafka.common.message.WriteTxnMarkersRequestData;
-import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarker;
-import org.apache.kafka.common.message.WriteTxnMarkersRequestData.WritableTxnMarkerTopic;
-import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.FindCoordinatorRequest;
-import org.apache.kafka.common.requests.FindCoordinatorResponse;
-import org.apache.kafka.common.requests.InitProducerIdRequest;
-import org.apache.kafka.common.requests.InitProducerIdResponse;
-import org.apache.kafka.common.requests.WriteTxnMarkersRequest;
-import org.apache.kafka.common.requests.WriteTxnMarkersResponse;
+import org.apache.kafka.common.requests.ListOffsetsRequest;
 
 /**
  * The repairs of a real cluster. It has its own connections, so that it never delays an election.
@@ -144,30 +138,85 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
       one.replicas()
           .forEach(id -> held.computeIfAbsent(id, any -> new ArrayList<>()).add(one.id()));
     }
+    return usage(
+        health,
+        id ->
+            broker -> BrokerStorage.readByName(broker, held.getOrDefault(id, List.of()), deadline),
+        deadline);
+  }
+
+  @Override
+  public Map<Integer, DiskUsage> disks(ClusterHealth health, Duration timeLimit)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    return usage(health, id -> broker -> BrokerStorage.readAll(broker, deadline), deadline);
+  }
+
+  private Map<Integer, DiskUsage> usage(
+      ClusterHealth health,
+      IntFunction<BrokerClient.Conversation<BrokerStorage>> question,
+      Deadline deadline)
+      throws InterruptedException {
     Map<Integer, DiskUsage> disks = new TreeMap<>();
     brokers
-        .askAll(
-            new Leaders(brokers, health).nodes(),
-            id ->
-                broker ->
-                    BrokerStorage.readByName(broker, held.getOrDefault(id, List.of()), deadline),
-            deadline)
+        .askAll(new Leaders(brokers, health).nodes(), question, deadline)
         .forEach(
             (id, answer) ->
-                answer
-                    .asOptional()
-                    .ifPresent(
-                        storage ->
-                            disks.put(
-                                id,
-                                new DiskUsage(
-                                    storage.directories(),
-                                    storage.replicas().entrySet().stream()
-                                        .collect(
-                                            Collectors.toMap(
-                                                Map.Entry::getKey,
-                                                one -> one.getValue().sizeBytes()))))));
+                answer.asOptional().ifPresent(storage -> disks.put(id, storage.usage())));
     return disks;
+  }
+
+  @Override
+  public Map<Integer, Map<TopicPartition, Observed<Long>>> logEnds(
+      ClusterHealth health, Map<Integer, List<TopicPartition>> replicas, Duration timeLimit)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    Map<Integer, Node> nodes = new Leaders(brokers, health).nodes();
+    nodes.keySet().retainAll(replicas.keySet());
+    Map<Integer, Map<TopicPartition, Observed<Long>>> ends = new HashMap<>();
+    brokers
+        .askAll(
+            nodes,
+            id ->
+                broker ->
+                    new ReplicaLogReader(broker, deadline)
+                        .offsets(
+                            replicas.getOrDefault(id, List.of()),
+                            Requests.DEBUGGING_REPLICA,
+                            ListOffsetsRequest.LATEST_TIMESTAMP),
+            deadline)
+        .forEach((id, answer) -> answer.asOptional().ifPresent(found -> ends.put(id, found)));
+    return ends;
+  }
+
+  @Override
+  public List<BatchCheck> batches(
+      ClusterHealth health, int replica, Map<TopicPartition, Set<Long>> offsets, Duration timeLimit)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    Leaders leaders = new Leaders(brokers, health);
+    Leaders.Question<List<BatchCheck>> question =
+        (broker, ids) -> new BatchReader(broker, health, deadline).check(ids, offsets);
+    if (replica < 0) {
+      return leaders.ask(offsets.keySet(), question, deadline).stream()
+          .flatMap(reply -> reply.value().asOptional().orElse(List.of()).stream())
+          .toList();
+    }
+    Node node = leaders.nodes().get(replica);
+    return node == null
+        ? List.of()
+        : BrokerClient.await(
+                brokers.ask(node, broker -> question.ask(broker, List.copyOf(offsets.keySet()))),
+                deadline)
+            .asOptional()
+            .orElse(List.of());
+  }
+
+  @Override
+  public Observed<List<MissingTopic>> uncreatable(
+      ClusterHealth health, Set<String> topics, Duration timeLimit) throws InterruptedException {
+    return new InternalTopics(new Leaders(brokers, health), calls, Deadline.after(timeLimit))
+        .uncreatable(topics);
   }
 
   @Override
@@ -183,9 +232,26 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
   }
 
   @Override
-  public Answer commit(String group, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit)
+  public Answer commit(
+      String group, boolean share, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
+    if (share) {
+      return AdminCalls.answer(
+          calls
+              .admin()
+              .alterShareGroupOffsets(
+                  group,
+                  offsets.entrySet().stream()
+                      .collect(
+                          Collectors.toMap(
+                              one -> AdminCalls.toKafka(one.getKey()),
+                              one -> one.getValue().offset())),
+                  new AlterShareGroupOffsetsOptions().timeoutMs(AdminCalls.millis(deadline)))
+              .all(),
+          "READ permission on the group or its topics",
+          deadline);
+    }
     var wanted =
         offsets.entrySet().stream()
             .collect(
@@ -208,94 +274,18 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
   @Override
   public Answer abort(ClusterHealth health, OpenTransaction transaction, Duration timeLimit)
       throws InterruptedException {
-    TopicPartition id = transaction.id();
-    Node leader =
-        new Leaders(brokers, health)
-            .nodes()
-            .get(health.partition(id).map(PartitionHealth::leader).orElse(-1));
-    if (leader == null) {
-      return new Answer(
-          Answer.Status.NOT_TAKEN, Errors.LEADER_NOT_AVAILABLE.name(), "no leader responds");
-    }
-    // The coordinator epoch is -1 until a producer's first marker.
-    var marker =
-        new WritableTxnMarker()
-            .setProducerId(transaction.producerId())
-            .setProducerEpoch((short) transaction.producerEpoch())
-            .setCoordinatorEpoch(Math.max(0, transaction.coordinatorEpoch()))
-            .setTransactionResult(false)
-            .setTopics(
-                List.of(
-                    new WritableTxnMarkerTopic()
-                        .setName(id.topic())
-                        .setPartitionIndexes(List.of(id.partition()))));
-    var request =
-        new WriteTxnMarkersRequest.Builder(
-            new WriteTxnMarkersRequestData().setMarkers(List.of(marker)));
-    Deadline deadline = Deadline.after(timeLimit);
-    return sendOnce(
-        leader,
-        broker ->
-            broker
-                .send(request, WriteTxnMarkersResponse.class, deadline)
-                .errorCounts()
-                .keySet()
-                .iterator()
-                .next(),
-        error ->
-            error == Errors.CLUSTER_AUTHORIZATION_FAILED
-                ? "missing ALTER permission on the cluster (CLUSTER_ACTION before Kafka 3.8)"
-                : "",
-        deadline);
+    return new TransactionRequests(known, brokers, timeLimit).abort(health, transaction);
   }
 
-  /** Not by the admin client: its second request would fence a producer that has just restarted. */
   @Override
   public Answer fence(String transactionalId, Duration timeLimit) throws InterruptedException {
-    Deadline deadline = Deadline.after(timeLimit);
-    var find =
-        new FindCoordinatorRequest.Builder(
-            new FindCoordinatorRequestData()
-                .setKeyType(FindCoordinatorRequest.CoordinatorType.TRANSACTION.id())
-                .setKey(transactionalId));
-    var found =
-        known.askAny(
-            broker ->
-                broker.send(find, FindCoordinatorResponse.class, deadline).coordinators().get(0),
-            deadline);
-    Errors lookup = Errors.forCode(found.errorCode());
-    if (lookup != Errors.NONE) {
-      return new Answer(Answer.Status.NOT_TAKEN, lookup.name(), fenceHint(lookup));
-    }
-    var request =
-        new InitProducerIdRequest.Builder(
-            new InitProducerIdRequestData()
-                .setTransactionalId(transactionalId)
-                .setTransactionTimeoutMs((int) timeLimit.toMillis()));
-    return sendOnce(
-        new Node(found.nodeId(), found.host(), found.port()),
-        broker -> broker.send(request, InitProducerIdResponse.class, deadline).error(),
-        KafkaRepairs::fenceHint,
-        deadline);
+    return new TransactionRequests(known, brokers, timeLimit).fence(transactionalId);
   }
 
-  private static String fenceHint(Errors error) {
-    return error == Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED
-        ? "missing WRITE permission on the transactional ID"
-        : "";
-  }
-
-  private Answer sendOnce(
-      Node node,
-      BrokerClient.Conversation<Errors> request,
-      Function<Errors, String> hint,
-      Deadline deadline)
+  @Override
+  public Answer raiseEpoch(ProducerEpochs producer, BooleanSupplier stop, Duration timeLimit)
       throws InterruptedException {
-    Observed<Errors> answer = BrokerClient.await(brokers.ask(node, request), deadline);
-    return answer
-        .asOptional()
-        .map(error -> ErrorCodes.ofBroker(error, hint.apply(error)))
-        .orElseGet(() -> Answer.lost(answer.why().orElseThrow().detail()));
+    return new TransactionRequests(known, brokers, timeLimit).raiseEpoch(producer, stop);
   }
 
   @Override

@@ -46,6 +46,8 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
+import org.apache.kafka.common.requests.ApiVersionsRequest;
+import org.apache.kafka.common.requests.ApiVersionsResponse;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 import org.apache.kafka.common.requests.DescribeProducersRequest;
@@ -102,6 +104,11 @@ final class KafkaTopicClient implements TopicClient {
   public Map<String, TopicInfo> describe(Set<String> topics) throws InterruptedException {
     Map<String, TopicInfo> found = new HashMap<>();
     Map<String, Map<String, String>> configs = configs(topics);
+    boolean capped =
+        askAny(new ApiVersionsRequest.Builder(), ApiVersionsResponse.class)
+                .apiVersion(ApiKeys.FETCH.id)
+                .maxVersion()
+            >= LeaderReader.CAPPING_FETCH;
     for (var topic : metadata(topics).data().topics()) {
       Errors error = Errors.forCode(topic.errorCode());
       if (error == Errors.UNKNOWN_TOPIC_OR_PARTITION
@@ -137,7 +144,8 @@ final class KafkaTopicClient implements TopicClient {
                               one.isrNodes().size()))
                   .toList(),
               configs.getOrDefault(topic.name(), Map.of()),
-              denied));
+              denied,
+              capped));
     }
     return found;
   }

@@ -46,7 +46,7 @@ final class LeaderReader {
   private static final int PER_REQUEST = 5_000;
 
   /** The Fetch version of Kafka 3.7, which began to cap the minimum ISR at the replica count. */
-  private static final int CAPPING_FETCH = 16;
+  static final int CAPPING_FETCH = 16;
 
   /** The pauses add up to 1.5 s. After an error, a follower backs off for 1 s by default. */
   private static final long LONGEST_PAUSE_MS = 800;
@@ -90,7 +90,10 @@ final class LeaderReader {
         PartitionHealth answered =
             one.answered(
                 minimum == null ? OptionalInt.empty() : OptionalInt.of(minimum), capped, service);
-        described.add(answered);
+        described.add(
+            service == Service.UNKNOWN
+                ? answered.refusing(refusal(stable.get(one.id())))
+                : answered);
         if (service == Service.STALLED && mayWaitForFollower(answered)) {
           trailing.put(one.id(), watermark == null ? -1 : watermark.offset());
         }
@@ -100,6 +103,15 @@ final class LeaderReader {
     described.replaceAll(
         one -> one.answered(one.minIsr(), capped, watched.getOrDefault(one.id(), one.service())));
     return described;
+  }
+
+  /** Empty for an error that concerns only this user. */
+  private static String refusal(@Nullable ListOffsetsPartitionResponse answer) {
+    Errors error = answer == null ? Errors.NONE : Errors.forCode(answer.errorCode());
+    return Set.of(Errors.NONE, Errors.OFFSET_NOT_AVAILABLE, Errors.TOPIC_AUTHORIZATION_FAILED)
+            .contains(error)
+        ? ""
+        : error.name();
   }
 
   /** For a partition whose last stable offset is before its log end. */

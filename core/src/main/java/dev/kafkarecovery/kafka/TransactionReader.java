@@ -7,8 +7,8 @@ import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
 import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.execute.Chunks;
 import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -18,21 +18,16 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.apache.kafka.common.message.DescribeProducersRequestData;
-import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequest;
-import org.apache.kafka.common.message.DescribeProducersRequestData.TopicRequestCollection;
+import java.util.stream.Stream;
 import org.apache.kafka.common.message.DescribeTransactionsRequestData;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.ListTransactionsRequestData;
 import org.apache.kafka.common.protocol.Errors;
-import org.apache.kafka.common.requests.DescribeProducersRequest;
-import org.apache.kafka.common.requests.DescribeProducersResponse;
 import org.apache.kafka.common.requests.DescribeTransactionsRequest;
 import org.apache.kafka.common.requests.DescribeTransactionsResponse;
 import org.apache.kafka.common.requests.ListTransactionsRequest;
@@ -44,7 +39,11 @@ import org.jspecify.annotations.Nullable;
  * because "no coordinator knows it" must not rest on one that is loading or that hides IDs.
  */
 record TransactionReader(Leaders leaders, Duration timeLimit) {
-  private static final int PARTITIONS_PER_REQUEST = 1_000;
+  /** With more producers than this, all transactional IDs are listed instead. */
+  private static final int MOST_FILTERS = 1_000;
+
+  /** A coordinator needs far less to write its markers. */
+  private static final Duration LASTING = Duration.ofMillis(1_500);
 
   /** A transaction that began since then is not from before an outage. */
   private static final Duration RECENT = Duration.ofSeconds(5);
@@ -56,9 +55,12 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
       boolean restricted) {}
 
   OpenTransactions read(Set<TopicPartition> partitions) throws InterruptedException {
-    Map<TopicPartition, String> unread = new TreeMap<>();
-    List<OpenTransaction> before = open(partitions, unread);
-    List<Long> producers = before.stream().map(OpenTransaction::producerId).distinct().toList();
+    // Before the coordinators: their epochs only rise, so a live producer never looks set back.
+    ProducerStates first =
+        ProducerStates.read(leaders, partitions, ProducerStates.OPEN, Deadline.after(timeLimit));
+    List<OpenTransaction> before = first.found();
+    Set<Long> producers = new HashSet<>(first.newest().keySet());
+    before.forEach(one -> producers.add(one.producerId()));
     List<TopicPartition> states =
         leaders.health().topic(ClusterHealth.TRANSACTIONS).stream()
             .map(PartitionHealth::id)
@@ -93,13 +95,16 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
       otherwise =
           Observed.unknown(Reason.NOT_RESPONDING, "a transaction coordinator is unavailable");
     }
-    Set<String> stuck = markStuck(known, states);
+    Set<String> stuck = markStuck(known, states, first.newest());
     // A transaction that ended meanwhile would look as if its coordinator had forgotten it.
     Set<OpenTransaction.Key> keys =
         before.stream().map(OpenTransaction::key).collect(Collectors.toSet());
     List<OpenTransaction> still = new ArrayList<>();
-    for (OpenTransaction one :
-        open(before.stream().map(OpenTransaction::id).collect(Collectors.toSet()), unread)) {
+    ProducerStates second =
+        ProducerStates.read(
+            leaders, first.lastWriteMs().keySet(), ProducerStates.OPEN, Deadline.after(timeLimit));
+    first.unread().putAll(second.unread());
+    for (OpenTransaction one : second.found()) {
       Coordinated found = known.get(one.producerId());
       if (keys.contains(one.key())) {
         still.add(one.with(found == null ? otherwise : Observed.known(Optional.of(found))));
@@ -107,11 +112,28 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
     }
     still.sort(
         Comparator.comparing(OpenTransaction::id).thenComparingLong(OpenTransaction::startOffset));
-    return new OpenTransactions(still, unavailable, unread, stuck);
+    return new OpenTransactions(
+        still,
+        unavailable,
+        first.unread(),
+        stuck,
+        known.entrySet().stream()
+            .map(
+                one ->
+                    new ProducerEpochs(
+                        one.getKey(), one.getValue(), first.newest().getOrDefault(one.getKey(), 0)))
+            .filter(one -> one.setBack() || stuck.contains(one.name()))
+            .sorted(Comparator.comparing(ProducerEpochs::name))
+            .toList(),
+        second.lastWriteMs());
   }
 
-  /** Finds the coordinators' states that were set back to before a partition's producer epoch. */
-  private Set<String> markStuck(Map<Long, Coordinated> known, List<TopicPartition> states)
+  /**
+   * Finds the unfinished transactions whose markers a partition refuses, and adds those partitions'
+   * epochs.
+   */
+  private Set<String> markStuck(
+      Map<Long, Coordinated> known, List<TopicPartition> states, Map<Long, Integer> newest)
       throws InterruptedException {
     long since = leaders.health().cluster().takenAt().minus(RECENT).toEpochMilli();
     Set<TopicPartition> written =
@@ -119,26 +141,28 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
             .filter(one -> !one.finished() && one.startedMs() < since)
             .flatMap(one -> one.partitions().stream())
             .collect(Collectors.toSet());
-    Deadline deadline = Deadline.after(timeLimit);
-    Set<Long> suspects = new HashSet<>();
-    for (var reply :
-        leaders.ask(
+    Map<Long, Integer> suspects = new HashMap<>();
+    ProducerStates.read(
+            leaders,
             written,
-            (broker, led) ->
-                producers(
-                    broker, led, one -> refusesMarker(one, known.get(one.producerId())), deadline),
-            deadline)) {
-      reply
-          .value()
-          .asOptional()
-          .ifPresent(found -> found.open().forEach(one -> suspects.add(one.producerId())));
+            one -> mayRefuseMarker(one, known.get(one.producerId()), since),
+            Deadline.after(timeLimit))
+        .found()
+        .forEach(one -> suspects.merge(one.producerId(), one.producerEpoch(), Math::max));
+    if (suspects.entrySet().stream()
+        .anyMatch(
+            one ->
+                Objects.requireNonNull(known.get(one.getKey())).producerEpoch()
+                    == one.getValue())) {
+      Thread.sleep(LASTING.toMillis());
     }
     Set<String> stuck = new TreeSet<>();
+    Deadline deadline = Deadline.after(timeLimit);
     // A live producer's epoch may have risen since its coordinator was asked.
     for (var reply :
         leaders.ask(
             suspects.isEmpty() ? List.of() : states,
-            (broker, led) -> coordinators(broker, led, List.of(), deadline),
+            (broker, led) -> coordinators(broker, led, Set.of(), deadline),
             deadline)) {
       reply
           .value()
@@ -149,106 +173,53 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
                       .byProducer()
                       .forEach(
                           (producer, state) -> {
-                            if (suspects.contains(producer)
-                                && known.replace(producer, state, state.asStuck())) {
+                            Integer epoch = suspects.get(producer);
+                            if (epoch != null && state.equals(known.get(producer))) {
                               stuck.add(state.transactionalId());
+                              newest.merge(producer, epoch, Math::max);
+                              // A commit marker with the partition's own epoch may only be late,
+                              // and must not be overtaken.
+                              if (epoch > state.producerEpoch()
+                                  || state.state().equals("PrepareAbort")) {
+                                known.put(producer, state.asStuck());
+                              }
                             }
                           }));
     }
     return stuck;
   }
 
-  /** The coordinator raises the epoch by one when it aborts an Ongoing transaction. */
-  private static boolean refusesMarker(OpenTransaction producer, @Nullable Coordinated state) {
-    return state != null
-        && state.partitions().contains(producer.id())
-        && producer.producerEpoch() > state.producerEpoch() + (state.ongoing() ? 1 : 0);
-  }
-
-  private List<OpenTransaction> open(
-      Set<TopicPartition> partitions, Map<TopicPartition, String> unread)
-      throws InterruptedException {
-    Deadline deadline = Deadline.after(timeLimit);
-    List<OpenTransaction> open = new ArrayList<>();
-    for (var reply :
-        leaders.ask(partitions, (broker, led) -> inReplicas(broker, led, deadline), deadline)) {
-      reply.value().why().ifPresent(why -> reply.led().forEach(id -> unread.put(id, why.detail())));
-      reply
-          .value()
-          .asOptional()
-          .ifPresent(
-              found -> {
-                open.addAll(found.open());
-                unread.putAll(found.unread());
-              });
+  /**
+   * The coordinator raises the epoch by one when it aborts an Ongoing transaction. From Kafka 4.2,
+   * a partition with an open transaction refuses a marker of the same epoch too, and the
+   * coordinator does not try again until it is loaded anew.
+   */
+  private boolean mayRefuseMarker(
+      OpenTransaction producer, @Nullable Coordinated state, long since) {
+    if (state == null
+        || state.finished()
+        || state.startedMs() >= since
+        || !state.partitions().contains(producer.id())) {
+      return false;
     }
-    return open;
-  }
-
-  /** The open transactions in a broker's replicas, whether it leads them or not. */
-  static OpenTransactions inReplicas(
-      BrokerConnection broker, List<TopicPartition> partitions, Deadline deadline)
-      throws BrokerException, InterruptedException {
-    return producers(broker, partitions, one -> one.startOffset() >= 0, deadline);
-  }
-
-  /** The start offset is negative for a producer without an open transaction. */
-  private static OpenTransactions producers(
-      BrokerConnection broker,
-      List<TopicPartition> partitions,
-      Predicate<OpenTransaction> wanted,
-      Deadline deadline)
-      throws BrokerException, InterruptedException {
-    OpenTransactions found =
-        new OpenTransactions(new ArrayList<>(), Set.of(), new HashMap<>(), Set.of());
-    for (List<TopicPartition> chunk : Chunks.of(partitions, PARTITIONS_PER_REQUEST)) {
-      Map<String, TopicRequest> topics = new HashMap<>();
-      chunk.forEach(
-          id ->
-              topics
-                  .computeIfAbsent(id.topic(), name -> new TopicRequest().setName(name))
-                  .partitionIndexes()
-                  .add(id.partition()));
-      var request =
-          new DescribeProducersRequest.Builder(
-              new DescribeProducersRequestData()
-                  .setTopics(new TopicRequestCollection(topics.values().iterator())));
-      for (var topic :
-          broker.send(request, DescribeProducersResponse.class, deadline).data().topics()) {
-        for (var one : topic.partitions()) {
-          TopicPartition id = new TopicPartition(topic.name(), one.partitionIndex());
-          Errors error = Errors.forCode(one.errorCode());
-          if (error != Errors.NONE) {
-            found
-                .unread()
-                .put(
-                    id,
-                    error == Errors.TOPIC_AUTHORIZATION_FAILED
-                        ? "missing READ permission on the topic"
-                        : error.name());
-          }
-          for (var producer : one.activeProducers()) {
-            OpenTransaction state =
-                new OpenTransaction(
-                    id,
-                    producer.producerId(),
-                    producer.producerEpoch(),
-                    producer.coordinatorEpoch(),
-                    producer.currentTxnStartOffset(),
-                    producer.lastTimestamp(),
-                    Observed.unknown(Reason.NOT_REQUESTED, ""));
-            if (wanted.test(state)) {
-              found.open().add(state);
-            }
-          }
-        }
-      }
+    if (state.ongoing() || producer.producerEpoch() != state.producerEpoch()) {
+      return producer.producerEpoch() > state.producerEpoch() + (state.ongoing() ? 1 : 0);
     }
-    return found;
+    return leaders.health().silent().isEmpty()
+        && Stream.concat(
+                state.partitions().stream().map(leaders.health()::partition),
+                Stream.of(
+                    leaders
+                        .health()
+                        .coordinator(ClusterHealth.TRANSACTIONS, state.transactionalId())))
+            .allMatch(
+                one ->
+                    one.filter(partition -> !partition.mayHideRecords() && !partition.belowMinIsr())
+                        .isPresent());
   }
 
   private Coordinators coordinators(
-      BrokerConnection broker, List<TopicPartition> led, List<Long> producers, Deadline deadline)
+      BrokerConnection broker, List<TopicPartition> led, Set<Long> producers, Deadline deadline)
       throws BrokerException, InterruptedException {
     Map<String, TopicPartition> probes = leaders.probes(led);
     boolean restricted = false;
@@ -265,7 +236,10 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
                 new ListTransactionsRequestData()
                     .setStateFilters(List.of("Ongoing", "PrepareCommit", "PrepareAbort"))));
     if (!producers.isEmpty()) {
-      requests.add(new ListTransactionsRequestData().setProducerIdFilters(producers));
+      requests.add(
+          new ListTransactionsRequestData()
+              .setProducerIdFilters(
+                  producers.size() > MOST_FILTERS ? List.of() : List.copyOf(producers)));
     }
     boolean complete = true;
     Set<String> ids = new HashSet<>();
@@ -278,12 +252,16 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
                   deadline)
               .data();
       complete &= listed.errorCode() == Errors.NONE.code();
-      listed.transactionStates().forEach(state -> ids.add(state.transactionalId()));
+      listed.transactionStates().stream()
+          .filter(
+              state -> !request.stateFilters().isEmpty() || producers.contains(state.producerId()))
+          .forEach(state -> ids.add(state.transactionalId()));
     }
     Map<Long, Coordinated> byProducer = new HashMap<>();
     for (var one : describe(broker, List.copyOf(ids), deadline)) {
       if (one.errorCode() != Errors.NONE.code()) {
-        complete = false;
+        // It may have expired since it was listed.
+        complete &= one.errorCode() == Errors.TRANSACTIONAL_ID_NOT_FOUND.code();
         continue;
       }
       Set<TopicPartition> partitions = new HashSet<>();

@@ -162,7 +162,14 @@ public record RecoveryPlanner(
         loss,
         awaited,
         loss.none() ? List.of() : partly(partition, loss),
-        best.isEmpty() || loss.none() ? List.of() : better(partition, best.get(), awaited),
+        kind == Kind.NO_REPLICA
+            ? partition.brokers(
+                one ->
+                    comingBack(one.broker())
+                        && !awaited.contains(one.broker())
+                        && !declaredLost.contains(one.broker())
+                        && !keepDown.contains(one.broker()))
+            : best.isEmpty() || loss.none() ? List.of() : better(partition, best.get(), awaited),
         timeLeft(kind, awaited),
         keepDown.isEmpty()
             ? List.of()

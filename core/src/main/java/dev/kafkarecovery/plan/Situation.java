@@ -78,6 +78,7 @@ public record Situation(
     WAIT,
     WAIT_FOR_MORE,
     START,
+    START_OR_WAIT,
     REPAIR,
     KEEP_DOWN_AND_ELECT,
     KEEP_DOWN,
@@ -192,6 +193,11 @@ public record Situation(
     }
     boolean diskOffline =
         awaited.stream().anyMatch(replica -> replica.state() == Replica.State.LOG_DIR_OFFLINE);
+    if (!diskOffline
+        && decision.kind() == Decision.Kind.NO_REPLICA
+        && !decision.better().isEmpty()) {
+      return next.apply(Step.START_OR_WAIT, decision.better());
+    }
     return next.apply(diskOffline ? Step.REPAIR : Step.START, decision.brokers());
   }
 

@@ -7,26 +7,36 @@ import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * An open transaction at which {@code read_committed} consumers stop.
+ * An open transaction, at which {@code read_committed} consumers stop until it ends.
  *
  * @param marker how it ended in the salvaged history
  */
 public record BlockingTransaction(
-    OpenTransaction open, Verdict verdict, Optional<SalvagedEvidence.Marker> marker) {
+    OpenTransaction open, Verdict verdict, Age age, Optional<SalvagedEvidence.Marker> marker) {
   /** When a transaction began. */
   public enum Age {
-    /** Under the present leader, and after the last journalled election. */
+    /** Within {@link #LONG}, and after the last journalled election. */
     NEW,
-    /** Under an earlier leader, or before an election of another partition. */
+    /** Longer ago than that. */
+    OLD,
+    /** The same under an earlier leader, and its producer has written nothing for as long. */
+    EARLIER_LEADER,
+    /** Its producer has written nothing for so long, and later records wait behind it. */
+    IDLE,
+    /** Before a journalled election of another partition. */
     EARLIER,
     /** Before a journalled election of its partition. */
     BEFORE_ELECTION
   }
+
+  /** The default {@code transaction.timeout.ms}. */
+  public static final Duration LONG = Duration.ofMinutes(1);
 
   /** Whether anything will end it. */
   public enum Verdict {
@@ -45,21 +55,24 @@ public record BlockingTransaction(
     UNKNOWN
   }
 
-  /** Empty for a transaction that has nothing to do with the incident. */
-  public static Optional<BlockingTransaction> of(
+  public static BlockingTransaction of(
       OpenTransaction open, Age age, Optional<SalvagedEvidence.Marker> marker) {
     Verdict verdict = verdict(open, marker);
-    boolean blocks =
-        age != Age.NEW
-            || !Set.of(Verdict.ONGOING, Verdict.ENDING, Verdict.UNKNOWN).contains(verdict);
     boolean unlisted =
         open.coordinator().isUnknown(Observed.Reason.UNSUPPORTED)
             || (verdict == Verdict.HANGING
                 && open.coordinated().isEmpty()
                 && age != Age.BEFORE_ELECTION);
-    return blocks
-        ? Optional.of(new BlockingTransaction(open, unlisted ? Verdict.UNLISTED : verdict, marker))
-        : Optional.empty();
+    return new BlockingTransaction(open, unlisted ? Verdict.UNLISTED : verdict, age, marker);
+  }
+
+  /** Whether consumers are shown to be stuck at it. Otherwise it may just be running. */
+  public boolean blocks() {
+    return switch (verdict(open, marker)) {
+      case ONGOING -> age.compareTo(Age.IDLE) >= 0;
+      case ENDING, UNKNOWN -> age.compareTo(Age.EARLIER_LEADER) >= 0;
+      default -> true;
+    };
   }
 
   private static Verdict verdict(OpenTransaction open, Optional<SalvagedEvidence.Marker> marker) {

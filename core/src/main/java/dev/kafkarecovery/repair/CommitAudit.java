@@ -34,6 +34,7 @@ public final class CommitAudit {
   private final ClusterHealth health;
   private final RepairHistory history;
   private final List<Rewind> rewinds = new ArrayList<>();
+  private final List<Rewind> oldEpochs = new ArrayList<>();
   private final List<RepairEvent> evidence = new ArrayList<>();
   private final Set<TopicPartition> unread = new TreeSet<>();
 
@@ -121,7 +122,8 @@ public final class CommitAudit {
           health,
           (partition, commit) -> {
             Set<Integer> wanted = epochs.computeIfAbsent(partition.id(), any -> new TreeSet<>());
-            wanted.add(commit.epoch().orElse(partition.leaderEpoch() - 1));
+            wanted.add(partition.leaderEpoch() - 1);
+            commit.epoch().ifPresent(wanted::add);
             history
                 .elections(partition)
                 .forEach(election -> wanted.add(election.divergence().epoch()));
@@ -150,6 +152,11 @@ public final class CommitAudit {
                                 /* predates= */ true,
                                 /* epochless= */ false))));
     return events;
+  }
+
+  /** Commits of stopped groups that only their leader epoch speaks against. */
+  public List<Rewind> oldEpochs() {
+    return oldEpochs;
   }
 
   public List<Rewind> rewinds() {
@@ -205,10 +212,12 @@ public final class CommitAudit {
                     one.certain() || !history.kept(group.name(), partition.id(), commit.offset()));
     if (rewind.isPresent()) {
       rewinds.add(rewind.get());
-      boolean predates = judged.predates || rewind.get().certain();
+      boolean predates =
+          (judged.predates && !judged.divergences.isEmpty()) || rewind.get().certain();
+      boolean epochless = commit.epoch().isEmpty() || rewind.get().staleEpoch();
       if (same.isEmpty()
           || (predates && !same.get().predates())
-          || commit.epoch().isEmpty() != same.get().epochless()) {
+          || epochless != same.get().epochless()) {
         evidence.add(
             new CommitSeen(
                 group.name(),
@@ -217,7 +226,7 @@ public final class CommitAudit {
                 rewind.get().to(),
                 judged.firstEpoch(),
                 predates,
-                commit.epoch().isEmpty()));
+                epochless));
       }
     } else if (earlier.isPresent() && current) {
       CommitSeen seen = earlier.get();
@@ -256,6 +265,7 @@ public final class CommitAudit {
 
     private final boolean predates;
     private final List<Divergence> divergences;
+    private boolean staleEpoch;
 
     Case(
         Group group,
@@ -322,20 +332,68 @@ public final class CommitAudit {
           end.epoch() == epoch
               ? end.endOffset()
               : Math.min(end.endOffset(), target(later).orElse(Long.MAX_VALUE));
-      boolean explained =
-          later.stream()
-              .anyMatch(
-                  one ->
-                      divergences.contains(one) && !one.branches().isEmpty() && one.lowest() <= to);
-      if (beyondEnd || explained || (divergences.isEmpty() && predates)) {
-        return rewind(
-            to, /* certain= */ true, /* estimated= */ later.isEmpty() && end.epoch() != epoch);
+      if (to >= commit.offset()) {
+        return Optional.empty();
       }
-      // Some clients keep committing an old epoch with valid offsets. One that tracks epochs goes
-      // back by itself while it runs.
+      List<Divergence> fitting =
+          later.stream().filter(one -> !one.branches().isEmpty() && one.lowest() <= to).toList();
+      if (later.isEmpty()) {
+        return unexplained(to, /* lacksEpoch= */ end.epoch() != epoch);
+      }
+      if (fitting.isEmpty() && end.epoch() == epoch) {
+        // The epoch ended before any history diverged. Some clients keep committing an old one.
+        staleEpoch = true;
+        return byOffset();
+      }
+      if (beyondEnd
+          || fitting.stream().anyMatch(divergences::contains)
+          || (divergences.isEmpty() && predates)) {
+        return rewind(to, /* certain= */ true, /* estimated= */ false);
+      }
+      // A client that tracks epochs goes back by itself while it runs.
       return group.active()
           ? Optional.empty()
           : rewind(to, /* certain= */ false, /* estimated= */ false);
+    }
+
+    /**
+     * For a commit whose epoch ends at this offset, and that no journalled election is later than.
+     */
+    private Optional<Rewind> unexplained(long epochEnd, boolean lacksEpoch) {
+      if (seen.isPresent() || beyondEnd) {
+        return estimate(OptionalLong.of(epochEnd), lacksEpoch);
+      }
+      if (!group.active() && Math.max(epochEnd, log.startOffset()) < commit.offset()) {
+        oldEpochs.add(
+            Rewind.of(
+                Rewind.Cause.OLD_EPOCH,
+                group,
+                partition.id(),
+                Math.max(epochEnd, log.startOffset()),
+                log));
+      }
+      return Optional.empty();
+    }
+
+    /**
+     * For a commit that is or was beyond the log end without a known divergence. Only the leader's
+     * epochs can show a truncation then.
+     */
+    private Optional<Rewind> estimate(OptionalLong epochEnd, boolean lacksEpoch) {
+      if (seen.isPresent()) {
+        return rewind(seen.get().rewindTo(), seen.get().predates(), /* estimated= */ true);
+      }
+      Optional<Long> leaderStart = log.endOf(partition.leaderEpoch() - 1).map(EpochEnd::endOffset);
+      // Clients that add 1 to their position twice commit one past the end.
+      if (leaderStart.isEmpty() || commit.offset() == log.endOffset() + 1) {
+        return rewind(log.endOffset(), /* certain= */ false, /* estimated= */ true);
+      }
+      long to = epochEnd.orElse(leaderStart.get());
+      return rewind(
+          to,
+          lacksEpoch
+              || (to == leaderStart.get() && (epochEnd.isPresent() || to == log.endOffset())),
+          /* estimated= */ true);
     }
 
     private Optional<Rewind> byOffset() {
@@ -348,16 +406,8 @@ public final class CommitAudit {
                     && divergences.stream().anyMatch(one -> one.invalidates(commit.offset()))),
             /* estimated= */ false);
       }
-      if (seen.isPresent() && (beyondEnd || divergences.isEmpty())) {
-        return rewind(seen.get().rewindTo(), predates, /* estimated= */ true);
-      }
-      return beyondEnd
-          ? rewind(
-              log.endOf(partition.leaderEpoch() - 1)
-                  .map(EpochEnd::endOffset)
-                  .orElse(log.startOffset()),
-              /* certain= */ true,
-              /* estimated= */ true)
+      return beyondEnd || (seen.isPresent() && divergences.isEmpty())
+          ? estimate(OptionalLong.empty(), /* lacksEpoch= */ false)
           : Optional.empty();
     }
 
@@ -370,11 +420,15 @@ public final class CommitAudit {
           new Rewind(
               group.name(),
               group.active(),
+              group.share(),
               partition.id(),
               commit,
               Math.max(log.startOffset(), Math.min(to, log.endOffset())),
+              log.endOffset(),
+              Rewind.Cause.DIVERGED,
               certain,
-              estimated));
+              estimated,
+              staleEpoch));
     }
   }
 }

@@ -2,7 +2,9 @@ package dev.kafkarecovery.repair;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.Finding.Kind;
 import dev.kafkarecovery.repair.Finding.Severity;
@@ -45,7 +47,8 @@ public record Findings(
     Map<String, String> setBack,
     List<RepairResult> movedOn,
     List<String> unknown,
-    List<String> unreadJournals) {
+    List<String> unreadJournals,
+    Symptoms symptoms) {
   /** In the order in which the repairs are safe. */
   public List<Finding> rows() {
     List<Finding> rows = new ArrayList<>();
@@ -67,6 +70,7 @@ public record Findings(
   private Stream<?> subjects(Kind kind) {
     return switch (kind) {
       case OFFLINE,
+          LEADERS_NOT_SERVING,
           INTERNAL_BELOW_MIN_ISR,
           BELOW_MIN_ISR,
           HIGH_WATERMARK_BEHIND,
@@ -90,6 +94,14 @@ public record Findings(
                   .filter(any -> !noController())
                   .map(gap -> (gap.kind() + " " + gap.subject()).strip()),
               Stream.concat(unknown.stream(), unreadJournals.stream()));
+      case INTERNAL_TOPIC_MISSING, TRANSACTIONS_CANNOT_START ->
+          symptoms.missing(kind == Kind.INTERNAL_TOPIC_MISSING).stream().map(MissingTopic::name);
+      case PRODUCER_EPOCHS_SET_BACK -> symptoms.setBack().stream().map(ProducerEpochs::name);
+      case GROUPS_AT_CORRUPT_BATCH, GROUPS_BEFORE_LOG_START, GROUPS_OLD_EPOCH ->
+          symptoms.resets(kind.resetCause().orElseThrow()).stream().map(Rewind::group);
+      case LONG_TRANSACTIONS -> symptoms.longRunning().stream().map(BlockingTransaction::name);
+      case REASSIGNMENTS_STALLED ->
+          symptoms.still(/* adding= */ true).stream().map(StillReplica::id);
       case GROUPS_SET_BACK -> setBack.keySet().stream();
       case GROUPS_MOVED_ON -> movedOn.stream().map(RepairResult::subject);
     };
@@ -101,13 +113,15 @@ public record Findings(
         one ->
             switch (kind) {
               case OFFLINE -> one.offline();
+              case LEADERS_NOT_SERVING -> !one.error().isEmpty();
               case INTERNAL_BELOW_MIN_ISR -> one.belowMinIsr() && one.id().internal();
               case BELOW_MIN_ISR -> one.belowMinIsr() && !one.id().internal();
               case HIGH_WATERMARK_BEHIND ->
                   one.service() == PartitionHealth.Service.STALLED && !one.belowMinIsr();
               case REPLICAS_OFFLINE -> !one.offline() && !one.down().isEmpty();
               case REPLICAS_OUT_OF_SYNC ->
-                  health.reassignmentsKnown() && !one.belowMinIsr() && !one.outOfSync().isEmpty();
+                  (health.reassignmentsKnown() && !one.belowMinIsr() && !one.outOfSync().isEmpty())
+                      || history.recreating(one).isPresent();
               case REPLICAS_SWAPPED ->
                   history
                       .swap(one)
@@ -120,7 +134,10 @@ public record Findings(
   /** The same with only the commits or transactions of one finding whose group or ID is wanted. */
   public Findings only(Kind kind, Predicate<String> wanted) {
     boolean commits = kind == Kind.GROUPS_WILL_SKIP || kind == Kind.GROUPS_UNCERTAIN;
-    boolean open = kind == Kind.HANGING_TRANSACTIONS || kind == Kind.OPEN_TRANSACTIONS;
+    boolean open =
+        kind == Kind.HANGING_TRANSACTIONS
+            || kind == Kind.OPEN_TRANSACTIONS
+            || kind == Kind.LONG_TRANSACTIONS;
     if (!commits && !open && kind != Kind.GROUPS_UNCHECKED) {
       return this;
     }
@@ -133,7 +150,7 @@ public record Findings(
             .toList(),
         kind == Kind.GROUPS_UNCHECKED ? unchecked : Map.of(),
         transactions(kind == Kind.HANGING_TRANSACTIONS).stream()
-            .filter(one -> open && wanted.test(one.name()))
+            .filter(one -> open && kind != Kind.LONG_TRANSACTIONS && wanted.test(one.name()))
             .toList(),
         stuck,
         settings,
@@ -142,7 +159,8 @@ public record Findings(
         setBack,
         movedOn,
         unknown,
-        unreadJournals);
+        unreadJournals,
+        symptoms);
   }
 
   /** Whether something that this repair is about could not be read, so that it may not be done. */
@@ -208,6 +226,46 @@ public record Findings(
     Set<Integer> down = new TreeSet<>();
     partitions(Kind.REPLICAS_OFFLINE).forEach(one -> down.addAll(one.down()));
     return down;
+  }
+
+  /** The followers of a finding's partitions that stand still. */
+  public List<StillReplica> still(Kind kind) {
+    Set<TopicPartition> ids =
+        symptoms.still().isEmpty()
+            ? Set.of()
+            : partitions(kind).stream().map(PartitionHealth::id).collect(Collectors.toSet());
+    return symptoms.still().stream().filter(one -> ids.contains(one.id())).toList();
+  }
+
+  /** Why fencing this ID has to wait: it would fail, or leave the ID stuck. */
+  public Optional<String> obstacle(ProducerEpochs producer) {
+    if (producer.coordinator().ongoing()
+        && transactions.stream()
+            .anyMatch(one -> one.hanging() && one.open().producerId() == producer.producerId())) {
+      return Optional.of("abort its hanging transaction first");
+    }
+    return Stream.concat(
+            health.coordinator(ClusterHealth.TRANSACTIONS, producer.name()).stream(),
+            producer.coordinator().partitions().stream()
+                .flatMap(id -> health.partition(id).stream()))
+        .filter(one -> !one.served() || one.belowMinIsr())
+        .findFirst()
+        .map(one -> one.id() + " takes no writes: repair that first");
+  }
+
+  /** Whether it has findings that a change of leadership causes for a moment. */
+  public boolean mayPass() {
+    return !coordinators.isEmpty()
+        || transactions.stream()
+            .anyMatch(one -> one.age().compareTo(BlockingTransaction.Age.EARLIER) < 0)
+        || !health
+            .where(
+                one ->
+                    one.service() == PartitionHealth.Service.UNKNOWN
+                        || (one.service() == PartitionHealth.Service.STALLED
+                            && !one.belowMinIsr()
+                            && one.isr().size() > 1))
+            .isEmpty();
   }
 
   /** Whether nothing blocks applications and nothing is unknown. */

@@ -17,7 +17,6 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 
 /** Replaces the replicas on lost brokers, and no others. */
 public final class MovePlanner {
@@ -42,8 +41,7 @@ public final class MovePlanner {
   private final List<Integer> targets = new ArrayList<>();
   private final Map<Integer, String> racks = new HashMap<>();
   private final Map<Integer, Integer> load = new HashMap<>();
-  private final Map<Integer, Long> room = new HashMap<>();
-  private final Map<Integer, Long> largestLog = new HashMap<>();
+  private final Map<Integer, DiskRoom> room = new HashMap<>();
   private final List<ReplicaMove> moves = new ArrayList<>();
   private final List<RepairResult> skipped = new ArrayList<>();
 
@@ -56,7 +54,12 @@ public final class MovePlanner {
     this.request = request;
     for (Broker broker : health.cluster().brokers()) {
       racks.put(broker.id(), broker.rack());
-      if (broker.live() && !request.lost().contains(broker.id())) {
+      // Of a broker with a failed log directory, only that directory is lost.
+      if (broker.live()
+          && (!request.lost().contains(broker.id())
+              || Optional.ofNullable(disks.get(broker.id())).stream()
+                  .flatMap(usage -> usage.directories().stream())
+                  .anyMatch(LogDirectory::offline))) {
         targets.add(broker.id());
       }
     }
@@ -64,12 +67,11 @@ public final class MovePlanner {
     for (PartitionHealth partition : health.partitions().values()) {
       partition.replicas().forEach(broker -> load.merge(broker, 1, Integer::sum));
       for (int broker : partition.reassignment().adding()) {
-        reserve(
-            broker,
-            Math.max(
-                0,
-                size(partition.id(), partition.leader()).orElse(0)
-                    - size(partition.id(), broker).orElse(0)));
+        Optional.ofNullable(room.get(broker))
+            .ifPresent(
+                disk ->
+                    disk.copying(
+                        partition.id(), size(partition.id(), partition.leader()).orElse(0)));
       }
     }
   }
@@ -100,29 +102,13 @@ public final class MovePlanner {
         && move.to().stream().map(this::rack).distinct().count() == 1;
   }
 
-  /** Kafka picks a log directory without regard to its space, so the fullest one counts. */
   private void measure(int broker, DiskUsage usage) {
-    List<LogDirectory> usable =
-        usage.directories().stream().filter(dir -> !dir.offline() && !dir.cordoned()).toList();
-    if (usable.isEmpty()) {
+    if (usage.open().isEmpty()) {
       targets.remove(Integer.valueOf(broker));
-    } else if (usable.stream().allMatch(dir -> dir.usableBytes().isPresent())) {
-      long free =
-          usable.stream()
-              .mapToLong(dir -> dir.usableBytes().orElseThrow() - dir.totalBytes().orElse(0) / 20)
-              .min()
-              .orElseThrow();
-      // Directories on one volume report about the same free space.
-      long[] sorted =
-          usable.stream().mapToLong(dir -> dir.usableBytes().orElseThrow()).sorted().toArray();
-      long volumes =
-          1
-              + IntStream.range(1, sorted.length)
-                  .filter(i -> sorted[i] - sorted[i - 1] > 64L << 20)
-                  .count();
-      largestLog.put(broker, free);
-      room.put(broker, free * volumes);
     }
+    Optional.of(new DiskRoom(usage))
+        .filter(DiskRoom::known)
+        .ifPresent(known -> room.put(broker, known));
   }
 
   private void take(PartitionHealth partition, RepairHistory history) {
@@ -147,6 +133,17 @@ public final class MovePlanner {
     if (own.isPresent() && own.get().to().stream().noneMatch(lost)) {
       moves.add(
           new ReplicaMove(partition, own.get().from(), own.get().to(), size, /* resumed= */ true));
+      return;
+    }
+    if (journalled
+            .filter(move -> ReplicaMove.partlySent(partition, move.from(), move.to()))
+            .isPresent()
+        && history.partlySent(partition).isEmpty()
+        && partition.reassignment().inFlight()
+        && Collections.disjoint(from, partition.down())) {
+      // The broker that held a place has returned, so the first step is all that is needed.
+      moves.add(
+          new ReplicaMove(partition, journalled.get().from(), from, size, /* resumed= */ true));
       return;
     }
     Optional<RepairEvent.Moving> begun =
@@ -190,21 +187,20 @@ public final class MovePlanner {
   }
 
   private boolean fits(int broker, OptionalLong size) {
-    return size.orElse(0)
-        <= Math.min(
-            room.getOrDefault(broker, Long.MAX_VALUE),
-            largestLog.getOrDefault(broker, Long.MAX_VALUE));
+    DiskRoom disk = room.get(broker);
+    return disk == null || disk.fits(size.orElse(0));
   }
 
   private void occupy(int broker, OptionalLong size) {
     load.merge(broker, 1, Integer::sum);
-    reserve(broker, size.orElse(0));
+    Optional.ofNullable(room.get(broker)).ifPresent(disk -> disk.take(size.orElse(0)));
   }
 
   private void place(
       PartitionHealth partition, List<Integer> from, List<Integer> to, OptionalLong size) {
     List<Integer> free = new ArrayList<>(targets);
     free.removeAll(to);
+    free.removeAll(partition.down());
     int factor = Math.min(from.size(), to.size() + free.size());
     if (factor == 0 || (factor < from.size() && !request.lowerReplicationFactor())) {
       tooFewBrokers = true;
@@ -221,7 +217,7 @@ public final class MovePlanner {
           partition,
           silent
               ? "a broker that it needs is not responding: try again when it does"
-              : "no live broker has enough free space (5 % is kept free): free some, or add a broker");
+              : "it may not fit into the log directory that Kafka picks (5 % is kept free): free some space, add a broker, or run this again after the other moves");
       return;
     }
     while (to.size() < factor) {
@@ -248,10 +244,6 @@ public final class MovePlanner {
 
   private void skip(PartitionHealth partition, String why) {
     skipped.add(ReplicaMove.planned(partition.id(), List.of(), List.of()).skipped(why));
-  }
-
-  private void reserve(int broker, long bytes) {
-    room.computeIfPresent(broker, (same, left) -> left - bytes);
   }
 
   private String rack(int broker) {

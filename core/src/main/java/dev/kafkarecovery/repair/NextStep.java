@@ -37,6 +37,19 @@ public record NextStep(
     ABANDON,
     RESTORE_RECORDS,
     RESTORE_SETTINGS,
+    RAISE_EPOCHS,
+    /** By a change of leadership, after which they send their markers again. */
+    RELOAD_COORDINATORS,
+    /** Where the lowered minimum ISR is the only one that can be met. */
+    KEEP_SETTINGS,
+    /** Changes the commits of a finding on request. */
+    RESET,
+    RECREATE,
+    /** What keeps followers from copying has to be removed by hand. */
+    FIX_FOLLOWERS,
+    /** Leaders that refuse clients have to be repaired or stopped. */
+    FIX_LEADERS,
+    ADD_BROKERS,
     AWAIT_FOLLOWERS,
     AWAIT_REASSIGNMENT,
     AWAIT_COORDINATORS,
@@ -50,6 +63,11 @@ public record NextStep(
   /** A step for each finding, in the order in which the repairs are safe. */
   public static List<NextStep> of(Findings found) {
     return found.rows().stream().map(row -> new StepChoice(found, row).step()).toList();
+  }
+
+  /** Whether the recovery is finished without it. */
+  public boolean optional() {
+    return finding.kind().severity() == Finding.Severity.NOTICE;
   }
 
   /** Whether nothing can be done about it before an earlier step, or before time has passed. */
@@ -67,28 +85,39 @@ public record NextStep(
         };
   }
 
-  /** The repair without declaring any producer gone. */
+  /** The repair without declaring any producer gone, or any record unwanted. */
   public Optional<RepairRequest> unattended() {
-    return repair.map(
-        request ->
-            request instanceof RepairRequest.Transactions
-                ? new RepairRequest.Transactions(Set.of())
-                : request);
+    return repair
+        .map(
+            request ->
+                request instanceof RepairRequest.Transactions
+                    ? new RepairRequest.Transactions(Set.of())
+                    : request)
+        .filter(request -> !(request instanceof RepairRequest.Reset));
   }
 
   /**
    * The step to take now, after those that must not hide it: the operator may be unable to elect,
-   * to fence or to abandon.
+   * or to do what takes a decision or work by hand.
    */
   public static List<NextStep> first(List<NextStep> steps) {
     List<NextStep> first = new ArrayList<>();
     for (NextStep step :
         steps.stream()
-            .filter(one -> one.action != Action.TELL_OWNERS)
+            .filter(one -> !one.optional())
             .sorted(Comparator.comparing(NextStep::waits))
             .toList()) {
       first.add(step);
-      if (!Set.of(Action.ELECT, Action.FENCE, Action.ABANDON).contains(step.action)) {
+      if (!Set.of(
+              Action.ELECT,
+              Action.FENCE,
+              Action.ABANDON,
+              Action.RELOAD_COORDINATORS,
+              Action.RESET,
+              Action.FIX_FOLLOWERS,
+              Action.FIX_LEADERS,
+              Action.ADD_BROKERS)
+          .contains(step.action)) {
         break;
       }
     }

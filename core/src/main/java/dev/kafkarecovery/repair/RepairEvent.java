@@ -27,6 +27,7 @@ import java.util.Set;
   @JsonSubTypes.Type(name = "moving", value = RepairEvent.Moving.class),
   @JsonSubTypes.Type(name = "move-closed", value = RepairEvent.MoveClosed.class),
   @JsonSubTypes.Type(name = "swapping", value = RepairEvent.Swapping.class),
+  @JsonSubTypes.Type(name = "recreating", value = RepairEvent.Recreating.class),
   @JsonSubTypes.Type(name = "result", value = RepairEvent.Reported.class),
   @JsonSubTypes.Type(name = "checked", value = RepairEvent.Checked.class)
 })
@@ -90,7 +91,14 @@ public sealed interface RepairEvent {
   /** A reassignment of this tool, written before it is sent. */
   record Moving(TopicPartition id, List<Integer> from, List<Integer> to) implements RepairEvent {}
 
-  /** That reassignment will not be completed. */
+  /** This broker is about to be removed from an assignment, and added again. */
+  record Recreating(TopicPartition id, int broker, List<Integer> before) implements RepairEvent {
+    public List<Integer> without() {
+      return before.stream().filter(other -> other != broker).toList();
+    }
+  }
+
+  /** Nothing more will be sent for that reassignment, or that recreation. */
   record MoveClosed(TopicPartition id) implements RepairEvent {}
 
   /** The last two replicas of this assignment are about to be swapped for a moment. */

@@ -59,6 +59,7 @@ public final class RepairHistory {
   private final Map<RepairChange, Entry> results = new LinkedHashMap<>();
   private final Map<TopicPartition, RepairEvent.Swapping> swaps = new HashMap<>();
   private final Map<TopicPartition, Set<String>> storedGroups = new HashMap<>();
+  private final Map<TopicPartition, RepairEvent.Recreating> recreations = new HashMap<>();
   private Optional<LastCheck> lastCheck = Optional.empty();
 
   public void take(RepairEvent event, Instant at, String by) {
@@ -111,6 +112,9 @@ public final class RepairHistory {
           by);
     } else if (event instanceof RepairEvent.MoveClosed one) {
       moves.remove(one.id());
+      recreations.remove(one.id());
+    } else if (event instanceof RepairEvent.Recreating one) {
+      recreations.put(one.id(), one);
     } else if (event instanceof RepairEvent.Swapping one) {
       swaps.put(one.id(), one);
     } else if (event instanceof RepairEvent.Reported one) {
@@ -182,6 +186,7 @@ public final class RepairHistory {
     events.addAll(settings.values());
     events.addAll(moves.values());
     events.addAll(swaps.values());
+    events.addAll(recreations.values());
     return events;
   }
 
@@ -299,6 +304,14 @@ public final class RepairHistory {
         ? Optional.empty()
         : Optional.ofNullable(swaps.get(partition.id()))
             .filter(one -> List.of(one.before(), one.swapped()).contains(partition.replicas()));
+  }
+
+  /** The replica that was removed from this partition and not added again. */
+  public Optional<RepairEvent.Recreating> recreating(PartitionHealth partition) {
+    return recreations.isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(recreations.get(partition.id()))
+            .filter(one -> one.without().equals(partition.replicas()));
   }
 
   /** Whether the last attempt at this change failed. */

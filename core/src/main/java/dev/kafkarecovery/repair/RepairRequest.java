@@ -63,6 +63,15 @@ public sealed interface RepairRequest {
    */
   record Transactions(Set<String> fence) implements RepairRequest {}
 
+  /** Moves commits that only this cause speaks against. */
+  record Reset(Rewind.Cause cause, Set<String> groups) implements RepairRequest {}
+
+  /** Raises the producer epochs of the transactional IDs that were set back. */
+  record RaiseEpochs() implements RepairRequest {}
+
+  /** Has these brokers copy their followers that stand still anew. */
+  record Recreate(Set<Integer> brokers) implements RepairRequest {}
+
   /** Records that exactly these stuck transactional IDs are no longer used. */
   record Abandon(Set<String> ids) implements RepairRequest {}
 

@@ -42,9 +42,31 @@ final class StepChoice {
       case GROUPS_UNCHECKED ->
           repair(Action.ACCEPT_GROUPS, new RepairRequest.Offsets(subjects(), Uncertain.KEEP));
       case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS -> transactions();
-      case STUCK_TRANSACTIONAL_IDS -> repair(Action.ABANDON, new RepairRequest.Abandon(subjects()));
+      case STUCK_TRANSACTIONAL_IDS ->
+          all.stuck().stream().allMatch(all.symptoms()::retryFrees)
+              ? manual(Action.RELOAD_COORDINATORS)
+              : repair(
+                  Action.ABANDON,
+                  new RepairRequest.Abandon(
+                      all.stuck().stream()
+                          .filter(id -> !all.symptoms().retryFrees(id))
+                          .collect(Collectors.toCollection(TreeSet::new))));
       case REPLICAS_SWAPPED -> repair(Action.SWAP_BACK, new RepairRequest.Advance(Set.of()));
-      case REPLICAS_OUT_OF_SYNC -> manual(Action.AWAIT_FOLLOWERS);
+      case REPLICAS_OUT_OF_SYNC -> followers();
+      case LEADERS_NOT_SERVING -> manual(Action.FIX_LEADERS);
+      case INTERNAL_TOPIC_MISSING, TRANSACTIONS_CANNOT_START -> manual(Action.ADD_BROKERS);
+      case REASSIGNMENTS_STALLED -> manual(Action.FIX_FOLLOWERS);
+      case PRODUCER_EPOCHS_SET_BACK ->
+          repair(
+              Action.RAISE_EPOCHS,
+              new RepairRequest.RaiseEpochs(),
+              all.symptoms().setBack().stream().allMatch(one -> all.obstacle(one).isPresent()),
+              all.transactions(true).isEmpty() ? Kind.BELOW_MIN_ISR : Kind.HANGING_TRANSACTIONS);
+      case GROUPS_AT_CORRUPT_BATCH, GROUPS_BEFORE_LOG_START, GROUPS_OLD_EPOCH ->
+          repair(
+              Action.RESET,
+              new RepairRequest.Reset(finding.kind().resetCause().orElseThrow(), subjects()));
+      case LONG_TRANSACTIONS -> repair(Action.FENCE, new RepairRequest.Transactions(subjects()));
       case NOT_RESTORED -> restoreRecords();
       case TEMPORARY_SETTINGS -> restoreSettings();
       case UNKNOWN -> manual(Action.AWAIT_ANSWERS);
@@ -61,10 +83,36 @@ final class StepChoice {
             one ->
                 (one.capped() && one.down().isEmpty())
                     || one.replicas().size() - one.down().size() >= one.minIsr().orElse(1))) {
-      return manual(Action.AWAIT_FOLLOWERS);
+      return followers();
     }
     // With every replica live, the minimum is above the replica count.
     return allLive() ? repair(Action.LOWER_MIN_ISR, all.lowerMinIsr(finding.kind())) : move();
+  }
+
+  private NextStep followers() {
+    List<StillReplica> still = all.still(finding.kind());
+    Set<Integer> failed =
+        still.stream()
+            .filter(
+                one ->
+                    one.recreatable()
+                        && (one.cause() == StillReplica.Cause.FAILED
+                            || one.cause() == StillReplica.Cause.REMOVED))
+            .map(StillReplica::broker)
+            .collect(Collectors.toCollection(TreeSet::new));
+    return !failed.isEmpty()
+        ? repair(
+            Action.RECREATE,
+            new RepairRequest.Recreate(failed),
+            still.stream()
+                .noneMatch(one -> all.health().partition(one.id()).orElseThrow().down().isEmpty()),
+            Kind.REPLICAS_OFFLINE)
+        : manual(
+            !still.isEmpty()
+                ? Action.FIX_FOLLOWERS
+                : partitions.stream().anyMatch(PartitionHealth::served)
+                    ? Action.AWAIT_FOLLOWERS
+                    : Action.AWAIT_ANSWERS);
   }
 
   private NextStep highWatermarks() {
@@ -115,7 +163,11 @@ final class StepChoice {
         new RepairRequest.Move(
             all.downBrokers(),
             finding.kind() == Kind.INTERNAL_BELOW_MIN_ISR,
-            partitions.stream().anyMatch(one -> one.target().size() > live.size()),
+            partitions.stream()
+                .anyMatch(
+                    one ->
+                        one.target().size()
+                            > live.stream().filter(id -> !one.down().contains(id)).count()),
             OptionalLong.empty()));
   }
 
@@ -156,6 +208,20 @@ final class StepChoice {
     if (lowered.isEmpty() || (!offline && lowered.size() < all.settings().size())) {
       return repair(
           Action.RESTORE_SETTINGS, RepairRequest.Move.CONTINUE, offline, Kind.REPLICAS_OFFLINE);
+    }
+    if (!offline
+        && lowered.stream()
+            .allMatch(
+                setting ->
+                    all.health().topic(setting.key().name()).stream()
+                        .anyMatch(one -> one.neverSatisfies(setting.minIsr().orElse(1))))) {
+      return repair(
+          Action.KEEP_SETTINGS,
+          new RepairRequest.Dismiss(
+              Unfinished.SETTINGS,
+              lowered.stream()
+                  .map(one -> one.key().name())
+                  .collect(Collectors.toCollection(TreeSet::new))));
     }
     List<PartitionHealth> lagging = all.partitions(Kind.REPLICAS_OUT_OF_SYNC);
     boolean early =

@@ -1,12 +1,15 @@
 package dev.kafkarecovery.repair;
 
 import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -71,6 +74,43 @@ public final class Throttle {
     return left.removeAll(own)
         ? Optional.of(String.join(",", left)).filter(list -> !list.isEmpty())
         : present;
+  }
+
+  /** The list and the rate that can limit a leader, then those of its follower. */
+  public static List<SettingKey> keys(TopicPartition id, int leader, int follower) {
+    return Stream.of("leader", "follower")
+        .flatMap(
+            side ->
+                Stream.of(
+                    new SettingKey(
+                        SettingKey.Scope.TOPIC,
+                        id.topic(),
+                        side + ".replication.throttled.replicas"),
+                    new SettingKey(
+                        SettingKey.Scope.BROKER,
+                        "" + (side.equals("leader") ? leader : follower),
+                        side + ".replication.throttled.rate")))
+        .toList();
+  }
+
+  /** The rates in bytes per second that limit this follower. */
+  public static Map<SettingKey, Long> limiting(
+      TopicPartition id, int leader, int follower, Function<SettingKey, Optional<String>> values) {
+    List<SettingKey> keys = keys(id, leader, follower);
+    Map<SettingKey, Long> rates = new LinkedHashMap<>();
+    for (int side = 0; side < keys.size(); side += 2) {
+      SettingKey rate = keys.get(side + 1);
+      if (!Collections.disjoint(
+          entries(values.apply(keys.get(side)).orElse("")),
+          Set.of("*", id.partition() + ":" + rate.name()))) {
+        values
+            .apply(rate)
+            .map(String::strip)
+            .filter(value -> value.matches("\\d{1,18}"))
+            .ifPresent(value -> rates.put(rate, Long.valueOf(value)));
+      }
+    }
+    return rates;
   }
 
   public static boolean isList(SettingKey key) {

@@ -91,13 +91,34 @@ public final class SalvagedEvidence {
         any -> {
           Map<String, Map<TopicPartition, Long>> found = new TreeMap<>();
           for (Source source : sources.getOrDefault(id, List.of())) {
+            // A transactional commit counts once its marker says so.
+            Map<Long, Map<String, Map<TopicPartition, Long>>> pending = new HashMap<>();
             scan(
                 source,
                 batch -> {
-                  // A transactional commit may have been aborted.
-                  if (!batch.isTransactional()) {
-                    batch.ensureValid();
-                    batch.forEach(record -> takeCommit(record, found));
+                  batch.ensureValid();
+                  for (Record record : batch) {
+                    if (!batch.isControlBatch()) {
+                      takeCommit(
+                          record,
+                          batch.isTransactional()
+                              ? pending.computeIfAbsent(
+                                  batch.producerId(), producer -> new HashMap<>())
+                              : found);
+                      continue;
+                    }
+                    Map<String, Map<TopicPartition, Long>> ended =
+                        pending.remove(batch.producerId());
+                    if (ended != null
+                        && ControlRecordType.parse(record.key()) == ControlRecordType.COMMIT) {
+                      ended.forEach(
+                          (group, offsets) ->
+                              offsets.forEach(
+                                  (partition, offset) ->
+                                      found
+                                          .computeIfAbsent(group, name -> new TreeMap<>())
+                                          .merge(partition, offset, Math::max)));
+                    }
                   }
                   return true;
                 });

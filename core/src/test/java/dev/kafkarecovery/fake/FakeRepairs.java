@@ -1,6 +1,7 @@
 package dev.kafkarecovery.fake;
 
 import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterRepairs;
@@ -12,6 +13,7 @@ import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.LogDirectory;
+import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
@@ -19,6 +21,7 @@ import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -35,7 +38,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /** The groups, transactions and settings of a {@link FakeCluster}. */
@@ -59,6 +64,25 @@ public final class FakeRepairs implements ClusterRepairs {
 
   /** Brokers that the metadata lists as live, and that do not answer. */
   public final Set<Integer> silent = new TreeSet<>();
+
+  public final Set<String> shares = new TreeSet<>();
+  public final List<ProducerEpochs> epochs = new ArrayList<>();
+  public final List<MissingTopic> missing = new ArrayList<>();
+
+  /** Other producers' last timestamps. */
+  public final Map<TopicPartition, Long> lastWriteMs = new HashMap<>();
+
+  /** The batches of each broker that are corrupt. */
+  public final Map<Integer, BatchCheck> corrupt = new HashMap<>();
+
+  /** Log directories instead of the single one, each with its number of other logs. */
+  public final Map<Integer, Map<LogDirectory, Integer>> directories = new HashMap<>();
+
+  /** The errors of leaders that refuse clients. */
+  public final Map<TopicPartition, String> errors = new HashMap<>();
+
+  /** Whether the minimum ISR is capped at the replica count. */
+  public boolean capped = true;
 
   /** Every request that would change the cluster. */
   public final List<String> sent = new ArrayList<>();
@@ -159,8 +183,11 @@ public final class FakeRepairs implements ClusterRepairs {
               state.brokers(one -> !one.online()),
               inFlight(state),
               minimum(state.id().topic()),
-              /* capped= */ true,
-              stalled.contains(state.id()) ? Service.STALLED : service));
+              capped,
+              errors.containsKey(state.id())
+                  ? Service.UNKNOWN
+                  : stalled.contains(state.id()) ? Service.STALLED : service,
+              errors.getOrDefault(state.id(), "")));
     }
     List<Broker> brokers =
         all.brokers().stream()
@@ -235,7 +262,10 @@ public final class FakeRepairs implements ClusterRepairs {
             .map(
                 one ->
                     new ConsumerGroups.Group(
-                        one.getKey(), active.contains(one.getKey()), new TreeMap<>(one.getValue())))
+                        one.getKey(),
+                        active.contains(one.getKey()),
+                        shares.contains(one.getKey()),
+                        new TreeMap<>(one.getValue())))
             .toList(),
         unchecked,
         health.topic(ClusterHealth.OFFSETS).stream()
@@ -312,7 +342,9 @@ public final class FakeRepairs implements ClusterRepairs {
             .flatMap(one -> one.coordinated().stream())
             .filter(Coordinated::stuck)
             .map(Coordinated::transactionalId)
-            .collect(Collectors.toSet()));
+            .collect(Collectors.toSet()),
+        List.copyOf(epochs),
+        lastWriteMs);
   }
 
   /** A record takes one KiB. */
@@ -331,19 +363,94 @@ public final class FakeRepairs implements ClusterRepairs {
                           .state(id)
                           .log(broker.id())
                           .ifPresent(log -> sizes.put(id, log.endOffset() * 1024)));
-              disks.put(
-                  broker.id(),
-                  new DiskUsage(
-                      List.of(
+              Map<LogDirectory, Integer> dirs =
+                  directories.getOrDefault(
+                      broker.id(),
+                      Map.of(
                           new LogDirectory(
                               "/logs",
                               /* offline= */ false,
                               /* cordoned= */ false,
                               OptionalLong.empty(),
-                              OptionalLong.of(freeBytes.getOrDefault(broker.id(), 1L << 40)))),
-                      sizes));
+                              OptionalLong.of(freeBytes.getOrDefault(broker.id(), 1L << 40))),
+                          0));
+              Map<TopicPartition, String> places = new HashMap<>();
+              dirs.forEach(
+                  (dir, logs) ->
+                      IntStream.range(0, logs)
+                          .forEach(n -> places.put(new TopicPartition(dir.path(), n), dir.path())));
+              partitions.stream()
+                  .filter(
+                      id -> dirs.size() == 1 && cluster.state(id).replica(broker.id()).isPresent())
+                  .forEach(id -> places.put(id, "/logs"));
+              disks.put(broker.id(), new DiskUsage(List.copyOf(dirs.keySet()), sizes, places));
             });
     return disks;
+  }
+
+  @Override
+  public Map<Integer, DiskUsage> disks(ClusterHealth health, Duration timeLimit) {
+    return disks(health, health.partitions().keySet(), timeLimit);
+  }
+
+  @Override
+  public Map<Integer, Map<TopicPartition, Observed<Long>>> logEnds(
+      ClusterHealth health, Map<Integer, List<TopicPartition>> replicas, Duration timeLimit) {
+    Map<Integer, Map<TopicPartition, Observed<Long>>> ends = new HashMap<>();
+    replicas.forEach(
+        (broker, ids) ->
+            ends.put(
+                broker,
+                ids.stream()
+                    .collect(
+                        Collectors.toMap(
+                            id -> id,
+                            id ->
+                                cluster
+                                    .state(id)
+                                    .replica(broker)
+                                    .map(one -> one.log().map(ReplicaLog::endOffset))
+                                    .orElse(Observed.unknown(Observed.Reason.RECOVERING, ""))))));
+    return ends;
+  }
+
+  @Override
+  public List<BatchCheck> batches(
+      ClusterHealth health,
+      int replica,
+      Map<TopicPartition, Set<Long>> offsets,
+      Duration timeLimit) {
+    return offsets.entrySet().stream()
+        .flatMap(
+            one ->
+                one.getValue().stream()
+                    .map(
+                        offset ->
+                            Optional.ofNullable(
+                                    corrupt.get(
+                                        replica < 0
+                                            ? health.partition(one.getKey()).orElseThrow().leader()
+                                            : replica))
+                                .filter(
+                                    bad -> bad.id().equals(one.getKey()) && bad.offset() == offset)
+                                .orElse(
+                                    new BatchCheck(
+                                        one.getKey(),
+                                        offset,
+                                        /* corrupt= */ false,
+                                        OptionalLong.empty()))))
+        .toList();
+  }
+
+  @Override
+  public Observed<List<MissingTopic>> uncreatable(
+      ClusterHealth health, Set<String> topics, Duration timeLimit) {
+    return Observed.known(List.copyOf(missing));
+  }
+
+  @Override
+  public Answer raiseEpoch(ProducerEpochs producer, BooleanSupplier stop, Duration timeLimit) {
+    return change("raise " + producer.name(), () -> epochs.remove(producer));
   }
 
   @Override
@@ -372,8 +479,9 @@ public final class FakeRepairs implements ClusterRepairs {
   }
 
   @Override
-  public Answer commit(String group, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit) {
-    return change("commit " + group, () -> commits.get(group).putAll(offsets));
+  public Answer commit(
+      String group, boolean share, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit) {
+    return change((share ? "start " : "commit ") + group, () -> commits.get(group).putAll(offsets));
   }
 
   @Override

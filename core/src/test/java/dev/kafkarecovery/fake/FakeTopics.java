@@ -76,6 +76,8 @@ public final class FakeTopics implements TopicClient {
     return Optional.ofNullable(properties.get(name));
   }
 
+  public boolean capsMinIsr = true;
+
   @Override
   public synchronized Map<String, TopicInfo> describe(Set<String> topics) {
     Map<String, TopicInfo> found = new HashMap<>();
@@ -90,7 +92,8 @@ public final class FakeTopics implements TopicClient {
                         .map(one -> new PartitionInfo(OptionalInt.of(1), replicas, inSync))
                         .toList(),
                     Map.copyOf(config),
-                    denied)));
+                    denied,
+                    capsMinIsr)));
     return found;
   }
 

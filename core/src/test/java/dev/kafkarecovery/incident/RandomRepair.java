@@ -213,7 +213,7 @@ final class RandomRepair {
   }
 
   private Findings check() throws Exception {
-    Findings found = new RepairCheck(context(cluster)).afterChange();
+    Findings found = new RepairCheck(context(cluster)).confirmed();
     history.say("", "check: " + found.rows());
     found.rows().forEach(row -> seen.add(row.kind()));
     if (found.applicationsWork()) {

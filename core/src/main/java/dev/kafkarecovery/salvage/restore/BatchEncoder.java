@@ -17,7 +17,7 @@ final class BatchEncoder {
   private static final int BATCH_BYTES = 1024 * 1024;
 
   /** More than a record's framing and origin headers take, apart from the topic's name. */
-  private static final int OVERHEAD_BYTES = 320;
+  private static final int OVERHEAD_BYTES = 360;
 
   private static final int STRONG_ZSTD = 19;
   private static final int STRONG_GZIP = 9;
@@ -146,7 +146,7 @@ final class BatchEncoder {
         origin.add(record, described, headers);
       }
       boolean renewed = renews(record, nowMs);
-      if (renewed) {
+      if (renewed || (rules.stampsRecords() && record.timestampMs() >= 0 && !options.plain())) {
         headers.add(OriginHeaders.of(OriginHeaders.TIMESTAMP, record.timestampMs()));
       }
       batch.append(

@@ -66,6 +66,11 @@ final class TopicRules {
     return hasPolicy(TopicConfig.CLEANUP_POLICY_DELETE) ? limit(name) : Long.MAX_VALUE;
   }
 
+  /** Whether the broker replaces every timestamp. */
+  boolean stampsRecords() {
+    return !createTime;
+  }
+
   boolean compacted() {
     return compacted;
   }
@@ -118,7 +123,7 @@ final class TopicRules {
     }
     int needed =
         Math.min(
-            partition.replicas(),
+            topic.capsMinIsr() ? partition.replicas() : Integer.MAX_VALUE,
             Integer.parseInt(
                 topic.config().getOrDefault(TopicConfig.MIN_IN_SYNC_REPLICAS_CONFIG, "1")));
     return partition.inSync() < needed

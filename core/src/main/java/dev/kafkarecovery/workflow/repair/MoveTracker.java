@@ -53,6 +53,7 @@ final class MoveTracker {
   private final Map<TopicPartition, ReplicaMove> open = new LinkedHashMap<>();
   private final Map<TopicPartition, Deadline> diverged = new HashMap<>();
   private final MoveGauge gauge;
+  private final SpaceWatch space;
   private Optional<ClusterHealth> last = Optional.empty();
   private Deadline sizesDue;
 
@@ -78,12 +79,18 @@ final class MoveTracker {
     patience = run.context().settings().verifyTimeout();
     moves.forEach(move -> unsent.put(move.id(), move));
     gauge = new MoveGauge(moves);
+    space = new SpaceWatch(run);
   }
 
   /** Follows those moves of a wave that are in flight, and gives up the others. */
   void follow(List<ReplicaMove> wave, List<ReplicaMove> inFlight) {
     wave.forEach(move -> unsent.remove(move.id()));
     inFlight.forEach(move -> open.put(move.id(), move));
+  }
+
+  /** See {@link SpaceWatch#ranShort}. */
+  boolean ranShort() {
+    return space.ranShort();
   }
 
   boolean follows(ReplicaMove move) {
@@ -169,8 +176,9 @@ final class MoveTracker {
     run.report(ended, List.of());
     if (!open.isEmpty() && sizesDue.passed()) {
       Map<Integer, DiskUsage> disks = run.cluster().disks(now, open.keySet(), run.limit());
-      sizesDue = ticker.after(SIZES_EVERY);
       gauge.sizes(disks, ticker.nanoTime());
+      space.relieve(now, open.values(), disks).forEach(open::remove);
+      sizesDue = ticker.after(space.tight() ? Duration.ZERO : SIZES_EVERY);
     }
     last = Optional.of(now);
     watchBlocked(now);

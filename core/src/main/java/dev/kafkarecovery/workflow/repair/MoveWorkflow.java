@@ -1,7 +1,6 @@
 package dev.kafkarecovery.workflow.repair;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.files.TextFile;
@@ -68,20 +67,11 @@ public final class MoveWorkflow implements Repair {
       Set<TopicPartition> onDisks)
       throws InterruptedException {
     ClusterHealth health = findings.health();
-    Set<TopicPartition> sized =
-        health
-            .where(
-                one ->
-                    !one.down().isEmpty()
-                        || one.reassignment().inFlight()
-                        || findings.history().move(one.id()).isPresent())
-            .stream()
-            .map(PartitionHealth::id)
-            .collect(Collectors.toSet());
+
     MovePlanner.Plan plan =
         MovePlanner.plan(
             health,
-            context.cluster().repairs().disks(health, sized, RepairCheck.limit(context)),
+            context.cluster().repairs().disks(health, RepairCheck.limit(context)),
             findings.history(),
             request);
     if (plan.moves().stream().anyMatch(move -> !move.resumed())
@@ -110,6 +100,13 @@ public final class MoveWorkflow implements Repair {
 
   public RepairRequest.Move request() {
     return request;
+  }
+
+  /** Those of the request, without the live ones of which only a log directory is lost. */
+  public Set<Integer> lostBrokers() {
+    return request.lost().stream()
+        .filter(id -> !findings.symptoms().failedDirs().containsKey(id))
+        .collect(Collectors.toSet());
   }
 
   public Findings findings() {
@@ -168,7 +165,7 @@ public final class MoveWorkflow implements Repair {
         context,
         this,
         run -> {
-          run.record(IncidentEvent.Declared.lost(request.lost()));
+          run.record(IncidentEvent.Declared.lost(lostBrokers()));
           if (request.throttle().isEmpty()
               || TemporarySettings.set(
                   run, Throttle.settings(plan.moves(), request.throttle().getAsLong()), Map.of())) {
@@ -198,7 +195,8 @@ public final class MoveWorkflow implements Repair {
     for (Urgency urgency : Urgency.values()) {
       if (urgency == Urgency.OTHER) {
         synchronized (context.assignmentLock()) {
-          moves.lastStepSent(sender.complete(moves::follows, stop));
+          moves.lastStepSent(
+              sender.complete(moves::follows, () -> stop.getAsBoolean() || moves.ranShort()));
         }
       }
 
@@ -206,6 +204,16 @@ public final class MoveWorkflow implements Repair {
           plan.moves().stream()
               .filter(move -> ReplicaMove.urgency(move.partition()) == urgency)
               .toList();
+      if (moves.ranShort()) {
+        wave.stream()
+            .filter(move -> !move.resumed())
+            .forEach(
+                move ->
+                    run.remember(
+                        move.planned()
+                            .skipped("a volume ran short of space: run it again for a new plan")));
+        continue;
+      }
       if (wave.isEmpty() || stop.getAsBoolean()) {
         continue;
       }
@@ -227,7 +235,7 @@ public final class MoveWorkflow implements Repair {
           && wave.size() < plan.moves().size()
           && wave.stream().anyMatch(move -> move.partition().belowMinIsr())) {
         // All commits can be read now, and the blocked logs have not grown past them yet.
-        new RepairCheck(context).afterChange();
+        new RepairCheck(context).confirmed();
       }
     }
     moves.awaitAll();

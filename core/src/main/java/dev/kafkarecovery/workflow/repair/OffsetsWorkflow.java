@@ -24,6 +24,7 @@ import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Rewinds consumer groups to the offset where the histories diverge. */
@@ -87,6 +88,10 @@ public final class OffsetsWorkflow implements Repair {
 
   /** Why the coordinator would refuse this rewind. */
   private static Optional<String> obstacle(Rewind rewind, ClusterHealth health) {
+    if (rewind.distance() == 0) {
+      return Optional.of(
+          "the damage hides where the batch ends: choose an offset with kafka-consumer-groups.sh --reset-offsets");
+    }
     if (rewind.active()) {
       return Optional.of("the group is active: stop all its consumers first");
     }
@@ -107,7 +112,9 @@ public final class OffsetsWorkflow implements Repair {
   @Override
   public Consent consent() {
     if (!rewinds.stream().allMatch(Rewind::certain)) {
-      return Consent.typed("rewind " + rewinds.stream().map(Rewind::group).distinct().count());
+      return Consent.typed(
+          (rewinds.get(0).distance() < 0 ? "skip " : "rewind ")
+              + rewinds.stream().map(Rewind::group).distinct().count());
     }
     return kept.isEmpty() ? Consent.YES : Consent.typed("keep " + kept.size());
   }
@@ -137,7 +144,8 @@ public final class OffsetsWorkflow implements Repair {
   private void rewind(RepairRun run, BooleanSupplier stop) throws InterruptedException {
     Findings now = new RepairCheck(context).run();
     Map<RepairResult, Rewind> current = new HashMap<>();
-    now.rewinds().forEach(one -> current.put(one.planned(), one));
+    Stream.concat(now.rewinds().stream(), now.symptoms().resets().stream())
+        .forEach(one -> current.put(one.planned(), one));
     Map<String, List<Rewind>> byGroup = new TreeMap<>();
     for (Rewind reviewed : rewinds) {
       Rewind same = current.get(reviewed.planned());
@@ -163,6 +171,7 @@ public final class OffsetsWorkflow implements Repair {
           run.cluster()
               .commit(
                   group.getKey(),
+                  group.getValue().get(0).share(),
                   group.getValue().stream()
                       .collect(
                           Collectors.toMap(

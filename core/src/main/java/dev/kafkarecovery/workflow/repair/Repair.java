@@ -11,14 +11,17 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** A proposed repair. Only a move tells its progress. */
 public sealed interface Repair extends Operation<MoveProgress, Repaired>
     permits AbandonWorkflow,
         DismissWorkflow,
+        EpochWorkflow,
         MinIsrWorkflow,
         MoveWorkflow,
         OffsetsWorkflow,
+        RecreateWorkflow,
         SettingsWorkflow,
         TransactionsWorkflow {
   /**
@@ -54,7 +57,31 @@ public sealed interface Repair extends Operation<MoveProgress, Repaired>
           offsets.uncertain());
     }
     if (request instanceof RepairRequest.Transactions transactions) {
-      return new TransactionsWorkflow(context, found, found.transactions(), transactions.fence());
+      return new TransactionsWorkflow(
+          context,
+          found,
+          Stream.concat(
+                  found.transactions().stream(),
+                  found.symptoms().running().stream()
+                      .filter(one -> transactions.fence().contains(one.name())))
+              .toList(),
+          transactions.fence());
+    }
+    if (request instanceof RepairRequest.Reset reset) {
+      return new OffsetsWorkflow(
+          context,
+          found,
+          found.symptoms().resets(reset.cause()).stream()
+              .filter(one -> among(reset.groups()).test(one.group()))
+              .toList(),
+          Set.of(),
+          RepairRequest.Uncertain.REWIND);
+    }
+    if (request instanceof RepairRequest.RaiseEpochs) {
+      return new EpochWorkflow(context, found);
+    }
+    if (request instanceof RepairRequest.Recreate recreate) {
+      return RecreateWorkflow.propose(context, found, recreate.brokers());
     }
     if (request instanceof RepairRequest.Dismiss dismiss) {
       return new DismissWorkflow(context, found, dismiss);

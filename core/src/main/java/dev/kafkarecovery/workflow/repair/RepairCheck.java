@@ -1,11 +1,15 @@
 package dev.kafkarecovery.workflow.repair;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LeaderLog;
-import dev.kafkarecovery.cluster.OpenTransaction;
+import dev.kafkarecovery.cluster.LogDirectory;
+import dev.kafkarecovery.cluster.MissingTopic;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
@@ -19,22 +23,23 @@ import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.repair.RepairRequest;
 import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.repair.Symptoms;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
 import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.time.Backoff;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -49,14 +54,18 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RepairCheck {
   private static final int NAMES_IN_JOURNAL = 100;
-  private static final Backoff COORDINATORS = Backoff.every(250);
+  private static final Backoff AGAIN = new Backoff(250, 1_000);
 
   private final RecoveryContext context;
+  private final Laggards laggards;
+  private final CommitPositions positions;
   private int saves;
   private @Nullable SalvagedEvidence salvaged;
 
   public RepairCheck(RecoveryContext context) {
     this.context = context;
+    laggards = new Laggards(context);
+    positions = new CommitPositions(context);
   }
 
   /** For one question about all partitions or groups. */
@@ -64,20 +73,38 @@ public final class RepairCheck {
     return context.settings().readTimeout().multipliedBy(2);
   }
 
-  /** Checks right after a change, giving new coordinators a moment to load their state. */
-  public Findings afterChange() throws InterruptedException {
+  /**
+   * Checks, and again for a moment while the findings may only come from a change of leadership.
+   */
+  public Findings confirmed() throws InterruptedException {
     AtomicReference<Findings> found = new AtomicReference<>();
     context
         .ticker()
         .after(context.settings().readTimeout())
         .poll(
-            COORDINATORS,
+            AGAIN,
             () -> {
               Findings now = run();
               found.set(now);
-              return now.coordinators().isEmpty();
+              return !now.mayPass();
             });
     return Objects.requireNonNull(found.get());
+  }
+
+  /** The same, and it takes the time to see whether replicas outside the ISR advance. */
+  public Findings watched() throws InterruptedException {
+    Findings found = confirmed();
+    Duration wait = laggards.undecided();
+    if (wait.isZero()) {
+      return found;
+    }
+    context.ticker().sleep(wait.plusMillis(1));
+    return confirmed();
+  }
+
+  /** The check that a review of this repair rests on. */
+  public Findings before(RepairRequest request) throws InterruptedException {
+    return request instanceof RepairRequest.Recreate ? watched() : confirmed();
   }
 
   /**
@@ -102,7 +129,7 @@ public final class RepairCheck {
     unknown(
         unknown,
         "Leaders did not answer for",
-        health.where(one -> one.service() == Service.UNKNOWN).stream()
+        health.where(one -> one.service() == Service.UNKNOWN && one.error().isEmpty()).stream()
             .map(PartitionHealth::id)
             .toList());
     unknown(
@@ -116,35 +143,21 @@ public final class RepairCheck {
             .toList());
 
     ConsumerGroups groups = cluster.groups(health, limit);
-    CommitAudit commits =
-        new CommitAudit(
-            health,
-            groups,
-            cluster.logs(health, CommitAudit.lookups(health, groups, past), limit),
-            past);
+    Map<TopicPartition, LeaderLog> logs =
+        cluster.logs(health, CommitAudit.lookups(health, groups, past), limit);
+    CommitAudit commits = new CommitAudit(health, groups, logs, past);
     unknown.addAll(groups.unknown());
     unknown(unknown, "Committed offsets could not be compared with the logs of", commits.unread());
 
     record(commits.evidence(), unknown);
     record(past.overtakenMoves(health), unknown);
 
-    OpenTransactions open =
-        cluster.transactions(
-            health,
-            health
-                .where(one -> one.service() == Service.UNSTABLE || one.service() == Service.STALLED)
-                .stream()
-                .map(PartitionHealth::id)
-                .collect(Collectors.toSet()),
-            limit);
-    open.unread().values().stream()
-        .findFirst()
-        .ifPresent(
-            why ->
-                unknown(
-                    unknown,
-                    "Transactions could not be read (%s) in".formatted(why),
-                    open.unread().keySet()));
+    List<String> limits = new ArrayList<>();
+    TransactionCheck transactions = new TransactionCheck(context, health, past, salvaged(incident));
+    OpenTransactions open = transactions.read(unknown, limits);
+    Map<Boolean, List<BlockingTransaction>> blocking =
+        transactions.judge(open).stream()
+            .collect(Collectors.partitioningBy(BlockingTransaction::blocks));
     Set<TopicPartition> coordinators = new TreeSet<>(groups.unavailable());
     coordinators.addAll(open.unavailable());
     coordinators.removeIf(
@@ -152,6 +165,24 @@ public final class RepairCheck {
 
     Map<String, String> unchecked = new TreeMap<>(groups.unchecked());
     unchecked.keySet().removeIf(past::accepted);
+    if (!past.anyElection() && !unchecked.isEmpty()) {
+      limits.add(
+          "Not checked: the positions of %d groups whose type or offsets cannot be read."
+              .formatted(unchecked.size()));
+      unchecked.clear();
+    }
+    CommitPositions.Found unreadable = positions.check(health, groups, logs);
+    unreadable.limit().ifPresent(limits::add);
+    Symptoms symptoms =
+        new Symptoms(
+            Stream.concat(unreadable.resets().stream(), commits.oldEpochs().stream()).toList(),
+            unreadable.soundCopies(),
+            blocking.getOrDefault(false, List.of()),
+            open.epochs().stream().filter(one -> !past.abandoned(one.name())).toList(),
+            missingTopics(health, groups, limits),
+            laggards.look(health, past),
+            failedDirs(health),
+            limits);
 
     List<RepairResult> movedOn =
         Stream.concat(
@@ -176,7 +207,7 @@ public final class RepairCheck {
             coordinators,
             commits.rewinds(),
             unchecked,
-            blocking(health, open, incident),
+            blocking.getOrDefault(true, List.of()),
             open.stuck().stream().filter(id -> !past.abandoned(id)).toList(),
             TemporarySettings.inForce(context, health, past),
             incident.unrestored().stream()
@@ -189,7 +220,8 @@ public final class RepairCheck {
             setBack(health, groups, incident),
             movedOn,
             unknown,
-            incident.unreadable());
+            incident.unreadable(),
+            symptoms);
     List<Finding> rows =
         found.rows().stream()
             .map(
@@ -224,7 +256,7 @@ public final class RepairCheck {
     }
   }
 
-  private static void unknown(List<String> unknown, String what, Collection<TopicPartition> ids) {
+  static void unknown(List<String> unknown, String what, Collection<TopicPartition> ids) {
     if (!ids.isEmpty()) {
       unknown.add(
           "%s %s%s."
@@ -235,50 +267,57 @@ public final class RepairCheck {
     }
   }
 
-  private List<BlockingTransaction> blocking(
-      ClusterHealth health, OpenTransactions open, IncidentHistory incident)
+  private List<MissingTopic> missingTopics(
+      ClusterHealth health, ConsumerGroups groups, List<String> limits)
       throws InterruptedException {
-    Map<TopicPartition, Set<Integer>> epochs = new HashMap<>();
-    open.open()
-        .forEach(
-            one ->
-                epochs.put(
-                    one.id(),
-                    Set.of(
-                        Math.max(0, health.partition(one.id()).orElseThrow().leaderEpoch() - 1))));
-    Map<TopicPartition, LeaderLog> logs =
-        context.cluster().repairs().logs(health, epochs, limit(context));
-    RepairHistory past = incident.repairs();
-    Optional<Instant> elected = past.lastElection();
-    List<BlockingTransaction> blocking = new ArrayList<>();
-    for (OpenTransaction one : open.open()) {
-      PartitionHealth partition = health.partition(one.id()).orElseThrow();
-      List<RepairHistory.Election> elections = past.elections(partition);
-      LeaderLog log = logs.get(one.id());
-      // Moving replicas begins a leader epoch too, so a journalled election tells more.
-      boolean spans =
-          elections.isEmpty()
-              ? log == null
-                  || log.endOf(partition.leaderEpoch() - 1)
-                      .filter(end -> one.startOffset() < end.endOffset())
-                      .isPresent()
-              : elections.stream()
-                  .anyMatch(election -> one.startOffset() < election.divergence().leaderEnd());
-      long begun =
-          one.coordinated()
-              .map(OpenTransaction.Coordinated::startedMs)
-              .filter(ms -> ms > 0)
-              .orElse(one.lastWriteMs());
-      BlockingTransaction.Age age =
-          spans && !elections.isEmpty()
-              ? BlockingTransaction.Age.BEFORE_ELECTION
-              : spans || elected.filter(at -> begun < at.toEpochMilli()).isPresent()
-                  ? BlockingTransaction.Age.EARLIER
-                  : BlockingTransaction.Age.NEW;
-      BlockingTransaction.of(one, age, salvaged(incident).marker(one, partition.topicId()))
-          .ifPresent(blocking::add);
+    boolean shares =
+        groups.groups().stream().anyMatch(ConsumerGroups.Group::share)
+            || !groups.unchecked().isEmpty();
+    Set<String> absent =
+        Stream.of(ClusterHealth.OFFSETS, ClusterHealth.TRANSACTIONS, ClusterHealth.SHARE_STATE)
+            .filter(
+                topic ->
+                    health.topic(topic).isEmpty()
+                        && (shares || !topic.equals(ClusterHealth.SHARE_STATE)))
+            .collect(Collectors.toSet());
+    if (absent.isEmpty() || health.cluster().has(Gap.Kind.CONTROLLER)) {
+      return List.of();
     }
-    return blocking;
+    Observed<List<MissingTopic>> missing =
+        context.cluster().repairs().uncreatable(health, absent, context.settings().readTimeout());
+    missing
+        .why()
+        .ifPresent(
+            why ->
+                limits.add(
+                    "Not checked: whether missing internal topics can be created (%s)."
+                        .formatted(why.detail())));
+    return missing.asOptional().orElse(List.of());
+  }
+
+  private Map<Integer, List<String>> failedDirs(ClusterHealth health) throws InterruptedException {
+    Set<Integer> live =
+        health.cluster().brokers().stream()
+            .filter(Broker::live)
+            .map(Broker::id)
+            .collect(Collectors.toSet());
+    Map<Integer, List<String>> failed = new TreeMap<>();
+    if (!health.where(one -> !Collections.disjoint(one.down(), live)).isEmpty()) {
+      context
+          .cluster()
+          .repairs()
+          .disks(health, Set.of(), limit(context))
+          .forEach(
+              (broker, usage) ->
+                  failed.put(
+                      broker,
+                      usage.directories().stream()
+                          .filter(LogDirectory::offline)
+                          .map(LogDirectory::path)
+                          .toList()));
+      failed.values().removeIf(List::isEmpty);
+    }
+    return failed;
   }
 
   /** Only the first complete listing after an election tells which groups are older than it. */

@@ -20,6 +20,7 @@ public final class SettingsWorkflow implements Repair {
   private final RecoveryContext context;
   private final Set<SettingKey> restorable = new HashSet<>();
   private final List<RepairResult> changes = new ArrayList<>();
+  private boolean blocksAgain;
 
   public SettingsWorkflow(
       RecoveryContext context, Findings findings, Predicate<SettingKey> chosen) {
@@ -36,11 +37,20 @@ public final class SettingsWorkflow implements Repair {
       RepairResult change = TemporarySettings.restoring(setting);
       if (obstacle == null) {
         restorable.add(setting.key());
+        blocksAgain |=
+            setting.key().isMinIsr()
+                && findings.health().topic(setting.key().name()).stream()
+                    .anyMatch(one -> one.neverSatisfies(setting.minIsr().orElse(1)));
         changes.add(change);
       } else if (findings.settings().contains(setting)) {
         changes.add(change.skipped(obstacle));
       }
     }
+  }
+
+  /** Whether a minimum ISR returns that its topic can never meet. */
+  public boolean blocksAgain() {
+    return blocksAgain;
   }
 
   @Override

@@ -108,7 +108,11 @@ final class TemporarySettings {
             .or(
                 () ->
                     health.topic(key.name()).stream()
-                        .filter(one -> !one.satisfies(setting.minIsr().orElse(1)))
+                        .filter(
+                            one ->
+                                !one.satisfies(setting.minIsr().orElse(1))
+                                    && (one.underReplicated()
+                                        || !one.neverSatisfies(setting.minIsr().orElse(1))))
                         .findFirst()
                         .map(
                             one ->

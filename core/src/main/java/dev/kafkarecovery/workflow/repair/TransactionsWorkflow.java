@@ -22,6 +22,7 @@ import java.util.stream.Collectors;
 public final class TransactionsWorkflow implements Repair {
   private final RecoveryContext context;
   private final Set<String> fence;
+  private final List<String> stuck;
   private final List<BlockingTransaction> aborts = new ArrayList<>();
   private final List<RepairResult> changes = new ArrayList<>();
 
@@ -35,6 +36,7 @@ public final class TransactionsWorkflow implements Repair {
       Set<String> fence) {
     this.context = context;
     this.fence = fence;
+    stuck = findings.stuck();
     for (BlockingTransaction one : chosen) {
       Optional<String> obstacle = obstacle(one, findings.health());
       changes.add(obstacle.map(one.planned()::skipped).orElse(one.planned()));
@@ -47,7 +49,13 @@ public final class TransactionsWorkflow implements Repair {
   private Optional<String> obstacle(BlockingTransaction one, ClusterHealth health) {
     return switch (one.verdict()) {
       case UNKNOWN -> Optional.of("it is unknown whether it is live, so it is not aborted");
-      case ENDING -> Optional.of("its coordinator is ending it: make all its partitions writable");
+      case ENDING ->
+          !stuck.contains(one.name())
+              ? Optional.of("its coordinator is ending it: make all its partitions writable")
+              : fence.contains(one.name())
+                  ? unwritable(one, health)
+                  : Optional.of(
+                      "its coordinator's commit marker does not arrive: if its log says \"permanently failed\", name the ID in --fence");
       case PRODUCER_ACTIVE ->
           Optional.of("its producer is in another transaction: stop the producer first");
       case HANGING, REOPENED -> unwritable(one, health);
@@ -76,7 +84,7 @@ public final class TransactionsWorkflow implements Repair {
   }
 
   public boolean mayBeLive() {
-    return aborts.stream().anyMatch(BlockingTransaction::mayBeLive);
+    return aborts.stream().anyMatch(one -> !one.hanging());
   }
 
   @Override
@@ -167,8 +175,8 @@ public final class TransactionsWorkflow implements Repair {
                 .filter(known -> known.producerEpoch() > fresh.producerEpoch())
                 .isPresent()
             && BlockingTransaction.of(fresh, BlockingTransaction.Age.EARLIER, reviewed.marker())
-                .filter(one -> one.verdict() == reviewed.verdict())
-                .isPresent();
+                    .verdict()
+                == reviewed.verdict();
     return reviewed.open().equals(newerEpoch ? fresh.with(reviewed.open().coordinator()) : fresh);
   }
 

@@ -8,10 +8,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.DiskUsage;
+import dev.kafkarecovery.cluster.LogDirectory;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Reassignment;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairRequest;
 import dev.kafkarecovery.repair.ReplicaMove;
 import java.nio.file.Path;
@@ -23,6 +28,8 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -65,9 +72,7 @@ final class MoveWorkflowTest {
     rig.cluster.put(partition("orders", 1).dead(3).dead(4).alive(1, "0:100").isr(1).leader(1));
     rig.kafka.freeBytes.putAll(Map.of(2, 1_000L, 5, 150_000L));
     assertThat(plan(true).toString())
-        .contains(
-            "PLANNED orders-0 3,4,1 -> 1,5,6",
-            "SKIPPED orders-1  no live broker has enough free space");
+        .contains("PLANNED orders-0 3,4,1 -> 1,5,6", "SKIPPED orders-1  it may not fit");
   }
 
   @Test
@@ -443,7 +448,7 @@ final class MoveWorkflowTest {
     assertThat(gauge.measure(health, moves, 0).timeBlocked()).isEmpty();
     // 20 of the first replica's 100 KiB in 20 s.
     gauge.sizes(
-        Map.of(5, new DiskUsage(List.of(), Map.of(ORDERS, 20 * 1024L))),
+        Map.of(5, new DiskUsage(List.of(), Map.of(ORDERS, 20 * 1024L), Map.of())),
         Duration.ofSeconds(20).toNanos());
     MoveProgress progress = gauge.measure(health, moves, 0);
     assertThat(progress.timeBlocked()).contains(Duration.ofSeconds(80));
@@ -495,5 +500,101 @@ final class MoveWorkflowTest {
     assertThat(apply(move)).singleElement().asString().startsWith("UNVERIFIED");
     assertThat(rig.kafka.sent).containsExactly("cancel orders-0");
     assertThat(sent()).isEmpty();
+  }
+
+  private static LogDirectory dir(String path, long total, long usable) {
+    return new LogDirectory(
+        path,
+        /* offline= */ false,
+        /* cordoned= */ false,
+        OptionalLong.of(total),
+        OptionalLong.of(usable));
+  }
+
+  /** Each of eight logs needs 110 KiB with its growth, and each volume has room for three. */
+  @ParameterizedTest
+  @CsvSource({"1, 3", "12, 8"})
+  void replicas_are_counted_in_the_directory_with_the_fewest_logs(int logsOnFirst, long planned)
+      throws InterruptedException {
+    Stream.of(5, 6).forEach(rig.cluster::fence);
+    rig.cluster.remove(ORDERS);
+    IntStream.range(0, 8)
+        .forEach(
+            n -> rig.cluster.put(partition("big", n).dead(3).alive(1, "0:100").isr(1).leader(1)));
+    rig.kafka.directories.put(
+        2,
+        Map.of(
+            dir("/a", 400_000, 380_000),
+            logsOnFirst,
+            dir("/b", 500_000, 390_000),
+            12,
+            dir("/c", 600_000, 400_000),
+            12));
+    assertThat(rig.move(false, UNTHROTTLED).plan().moves()).hasSize((int) planned);
+  }
+
+  @Test
+  void a_copy_that_would_fill_its_volume_is_cancelled() throws InterruptedException {
+    rig.patience = Duration.ofSeconds(5);
+    MoveWorkflow move = rig.move(false, UNTHROTTLED);
+    Stream.of(2, 5, 6).forEach(broker -> rig.kafka.freeBytes.put(broker, 1_000L));
+    assertThat(apply(move)).singleElement().asString().startsWith("FAILED");
+    assertThat(rig.kafka.sent).containsExactly("cancel orders-0");
+    assertThat(rig.cluster.state(ORDERS).assignment()).isSubsetOf(1, 3, 4);
+  }
+
+  @Test
+  void a_broker_with_a_failed_directory_still_takes_replicas() throws InterruptedException {
+    Stream.of(5, 6).forEach(rig.cluster::fence);
+    rig.cluster.put(
+        partition("orders", 0)
+            .replica(
+                7,
+                Replica.State.LOG_DIR_OFFLINE,
+                Observed.unknown(Observed.Reason.LOG_DIR_OFFLINE, ""))
+            .alive(1, "0:100")
+            .isr(1)
+            .leader(1),
+        partition("healthy", 0).dead(4).alive(1, "0:1").alive(2, "0:1").isr(1, 2).leader(1),
+        partition("other", 0).alive(7, "0:1").isr(7).leader(7));
+    rig.kafka.directories.put(
+        7,
+        Map.of(
+            dir("/good", 1 << 30, 1 << 29),
+            0,
+            new LogDirectory(
+                "/bad",
+                /* offline= */ true,
+                /* cordoned= */ false,
+                OptionalLong.empty(),
+                OptionalLong.empty()),
+            0));
+    assertThat(rig.check().symptoms().failedDirs()).isEqualTo(Map.of(7, List.of("/bad")));
+    assertThat(RepairRig.lines(rig.step(Finding.Kind.REPLICAS_OFFLINE).changes()))
+        .containsExactlyInAnyOrder(
+            "PLANNED orders-0 7,1 -> 1,2", "PLANNED healthy-0 4,1,2 -> 1,2,7");
+  }
+
+  @Test
+  void a_first_step_is_followed_to_its_end_when_the_broker_that_held_a_place_returns()
+      throws InterruptedException {
+    rig.context()
+        .log()
+        .record(
+            IncidentEvent.Repairs.of(
+                List.of(new RepairEvent.Moving(ORDERS, List.of(3, 4, 1), List.of(1, 2, 5)))));
+    rig.cluster.put(
+        partition("orders", 0)
+            .alive(1, "0:100")
+            .alive(2, "0:5")
+            .alive(3, "0:100")
+            .dead(4)
+            .isr(1, 3)
+            .leader(1)
+            .reassigning(List.of(2), List.of(4)));
+    Repair next = rig.step(Finding.Kind.REPLICAS_OFFLINE);
+    rig.kafka.copies = true;
+    assertThat(apply(next)).containsExactly("DONE orders-0 3,4,1 -> 1,2,3");
+    assertThat(rig.check().finished()).isTrue();
   }
 }

@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The histories part at 100. The truncated one ends at 150, and the new leader's at 120. */
 final class OffsetsWorkflowTest {
@@ -199,5 +200,44 @@ final class OffsetsWorkflowTest {
     assertThat(rig.check().rewinds())
         .extracting(Rewind::to, Rewind::estimated)
         .containsExactly(tuple(200L, true));
+  }
+
+  @Test
+  void a_commit_one_past_an_untruncated_log_is_uncertain_and_goes_to_the_end()
+      throws InterruptedException {
+    rig.cluster.put(partition("orders", 0).alive(1, "0:50000").isr(1).leader(1));
+    rig.kafka.committed("g", ORDERS, 50_001);
+    apply(rig.offsets(Uncertain.SKIP));
+    assertThat(committed()).isEqualTo(50_001);
+    assertThat(rig.check().rewinds())
+        .extracting(Rewind::to, Rewind::certain, Rewind::again)
+        .containsExactly(tuple(50_000L, false, 0L));
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_stale_epoch_neither_moves_the_divergence_nor_hides_it(boolean active)
+      throws InterruptedException {
+    rig.cluster.put(partition("orders", 0).alive(1, "0:10 1:120").dead(3).isr(3));
+    committedBefore(150, OptionalInt.of(0));
+    if (active) {
+      rig.kafka.active.add("g");
+    }
+    rig.elect();
+    rig.check();
+    timePasses();
+    assertThat(rig.check().rewinds())
+        .extracting(Rewind::to, Rewind::certain, Rewind::again)
+        .containsExactly(tuple(120L, true, 30L));
+  }
+
+  @Test
+  void a_share_group_is_rewound_like_any_other() throws InterruptedException {
+    committedBefore(150, OptionalInt.empty());
+    rig.kafka.shares.add("g");
+    rig.elect();
+    apply(rig.offsets(Uncertain.SKIP));
+    assertThat(rig.kafka.sent).containsExactly("start g");
+    assertThat(committed()).isEqualTo(100);
   }
 }

@@ -11,6 +11,7 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.NextStep;
 import dev.kafkarecovery.repair.RepairRequest;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.workflow.IncidentLog;
@@ -59,6 +60,23 @@ final class RepairRig {
 
   Findings check() throws InterruptedException {
     return new RepairCheck(context()).run();
+  }
+
+  Findings watched() throws InterruptedException {
+    return new RepairCheck(context()).watched();
+  }
+
+  /** The repair that the next step of this finding names. */
+  Repair step(Finding.Kind kind) throws InterruptedException {
+    Findings found = watched();
+    return Repair.propose(context(), found, step(found, kind).repair().orElseThrow(), Set.of());
+  }
+
+  static NextStep step(Findings found, Finding.Kind kind) {
+    return NextStep.of(found).stream()
+        .filter(one -> one.finding().kind() == kind)
+        .findFirst()
+        .orElseThrow();
   }
 
   List<Finding.Kind> kinds() throws InterruptedException {

@@ -27,6 +27,8 @@ final class TransactionsWorkflowTest {
   void lead(@TempDir Path folder) {
     rig = new RepairRig(folder);
     rig.cluster.put(partition("orders", 0).alive(1, "0:100").isr(1).leader(1));
+    // Later records wait behind every transaction.
+    rig.kafka.lastWriteMs.put(ORDERS, 2L);
   }
 
   /** The partition has producer epoch 3. */

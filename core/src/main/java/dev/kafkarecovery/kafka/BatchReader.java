@@ -1,0 +1,137 @@
+package dev.kafkarecovery.kafka;
+
+import dev.kafkarecovery.cluster.BatchCheck;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.time.Deadline;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
+import java.util.HashMap;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.message.FetchRequestData;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.requests.FetchResponse;
+
+/** Fetches the batches at some offsets from one broker, and verifies their checksums. */
+record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadline) {
+  /**
+   * A batch that does not fit is asked for again with the next size. The first one always comes.
+   */
+  private static final List<Integer> PARTITION_BYTES = List.of(32 * 1024, 1024 * 1024 + 4096);
+
+  private static final int RESPONSE_BYTES = 16 * 1024 * 1024;
+
+  /** The time that is left for handing over what was read. */
+  private static final long LAST_REQUEST_MS = 500;
+
+  /** Gives what could be read in time. */
+  List<BatchCheck> check(List<TopicPartition> ids, Map<TopicPartition, Set<Long>> offsets)
+      throws BrokerException, InterruptedException {
+    List<BatchCheck> checked = new ArrayList<>();
+    Map<TopicPartition, Deque<Long>> open = new LinkedHashMap<>();
+    ids.forEach(id -> open.put(id, new ArrayDeque<>(offsets.getOrDefault(id, Set.of()))));
+    open.values().removeIf(Deque::isEmpty);
+    while (!open.isEmpty()) {
+      // A request takes one offset for each partition.
+      Map<TopicPartition, Long> round = new LinkedHashMap<>();
+      open.forEach((id, left) -> round.put(id, left.remove()));
+      open.values().removeIf(Deque::isEmpty);
+      for (int attempt = 0, before = -1;
+          !round.isEmpty() && (attempt <= 1 || round.size() < before);
+          attempt++) {
+        if (deadline.remainingMs() < LAST_REQUEST_MS) {
+          return checked;
+        }
+        before = round.size();
+        fetch(round, PARTITION_BYTES.get(Math.min(attempt, 1)), checked);
+      }
+    }
+    return checked;
+  }
+
+  /** Removes from the round what is answered for. */
+  private void fetch(Map<TopicPartition, Long> round, int bytes, List<BatchCheck> checked)
+      throws BrokerException, InterruptedException {
+    Map<String, FetchTopic> topics = new LinkedHashMap<>();
+    round.forEach(
+        (id, offset) ->
+            topics
+                .computeIfAbsent(
+                    id.topic(),
+                    name ->
+                        new FetchTopic()
+                            .setTopic(name)
+                            .setTopicId(
+                                Uuid.fromString(health.partition(id).orElseThrow().topicId())))
+                .partitions()
+                .add(
+                    new FetchPartition()
+                        .setPartition(id.partition())
+                        .setFetchOffset(offset)
+                        .setPartitionMaxBytes(bytes)));
+    Map<Uuid, String> names = new HashMap<>();
+    topics.values().forEach(topic -> names.put(topic.topicId(), topic.topic()));
+    var request =
+        new FetchRequestData()
+            .setMaxBytes(RESPONSE_BYTES)
+            .setSessionEpoch(-1)
+            .setTopics(List.copyOf(topics.values()));
+    for (var topic :
+        broker.send(Requests.of(request), FetchResponse.class, deadline).data().responses()) {
+      for (var data : topic.partitions()) {
+        TopicPartition id =
+            new TopicPartition(
+                topic.topic().isEmpty() ? names.getOrDefault(topic.topicId(), "") : topic.topic(),
+                data.partitionIndex());
+        Long offset = round.get(id);
+        Errors error = Errors.forCode(data.errorCode());
+        if (offset == null) {
+          continue;
+        }
+        Optional<BatchCheck> result =
+            error == Errors.CORRUPT_MESSAGE
+                ? Optional.of(new BatchCheck(id, offset, /* corrupt= */ true, OptionalLong.empty()))
+                : error == Errors.NONE
+                    ? verify(id, offset, FetchResponse.recordsOrFail(data).batches().iterator())
+                    : Optional.empty();
+        result.ifPresent(checked::add);
+        if (result.isPresent() || error != Errors.NONE) {
+          round.remove(id);
+        }
+      }
+    }
+  }
+
+  /** Empty if no whole batch came. */
+  private static Optional<BatchCheck> verify(
+      TopicPartition id, long offset, Iterator<? extends RecordBatch> batches) {
+    OptionalLong next = OptionalLong.empty();
+    try {
+      if (!batches.hasNext()) {
+        return Optional.empty();
+      }
+      RecordBatch first = batches.next();
+      if (first.isValid()) {
+        return Optional.of(new BatchCheck(id, offset, /* corrupt= */ false, next));
+      }
+      next = OptionalLong.of(first.nextOffset());
+      // The corrupt batch's own length in offsets may be wrong.
+      next = batches.hasNext() ? OptionalLong.of(batches.next().baseOffset()) : next;
+    } catch (KafkaException | IllegalArgumentException damaged) {
+      // What was found out so far holds.
+    }
+    return Optional.of(new BatchCheck(id, offset, /* corrupt= */ true, next));
+  }
+}
