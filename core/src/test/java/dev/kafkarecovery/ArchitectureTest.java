@@ -36,9 +36,11 @@ final class ArchitectureTest {
     "repair, cluster plan salvage",
     "history, cluster plan execute files salvage repair",
     "workflow, cluster plan execute files salvage repair history",
-    "progress, cluster",
-    "disk, cluster",
-    "kafka, cluster plan execute progress disk"
+    "host, ''",
+    "progress, cluster host",
+    "disk, cluster host",
+    "startup, cluster host disk progress",
+    "kafka, cluster plan execute progress disk host"
   })
   void packages_know_only_those_below_them(String name, String below) {
     String[] known =

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
@@ -14,6 +15,9 @@ import dev.kafkarecovery.workflow.salvage.CollectProposal;
 import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
 import dev.kafkarecovery.workflow.salvage.DiskComparison;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -39,12 +43,18 @@ final class CollectRun {
     Output output = new Output(environment, Output.Format.table);
     connection.properties();
     BrokerDisks disks = connection.disks();
-    Set<Integer> brokers = disks.brokers();
-    if (brokers.isEmpty()) {
+    if (disks.brokers().isEmpty() && !connection.hosts().any()) {
       throw new UsageException(
-          "--log-dirs is required: the log directories of a stopped broker, mounted here");
+          "--log-dirs is required: the log directories of a stopped broker, mounted here. Or add --broker-shell");
     }
     try (Cluster cluster = connection.open(environment, disks)) {
+      if (connection.hosts().any()) {
+        unreached(cluster, disks).forEach(output::error);
+      }
+      Set<Integer> brokers = disks.brokers();
+      if (brokers.isEmpty()) {
+        throw new UsageException("no disk of a stopped broker was found behind --broker-shell");
+      }
       ClusterSnapshot snapshot =
           cluster.snapshot(Targets.of(disks.partitions()), DiskComparison.LOOK);
       RecoveryContext context =
@@ -52,7 +62,8 @@ final class CollectRun {
               .neverReadOnly()
               .open(cluster, snapshot.clusterId());
       Journals.notices(context.log()).forEach(output::error);
-      CollectProposal proposal = new DiskComparison(context).compare(snapshot, brokers);
+      DiskComparison comparison = new DiskComparison(context);
+      CollectProposal proposal = comparison.withDamagedLogs(comparison.compare(snapshot, brokers));
       if (!proposal.running().isEmpty()) {
         throw new UsageException(CollectText.live(proposal));
       }
@@ -120,5 +131,30 @@ final class CollectRun {
         output.error(CollectText.incomplete(proposal.brokers()));
       }
     }
+  }
+
+  /** Finds the disks behind shells; gives why some could not be opened. */
+  private static List<String> unreached(Cluster cluster, BrokerDisks disks)
+      throws InterruptedException {
+    List<String> problems = new ArrayList<>();
+    for (Broker broker : cluster.snapshot(Targets.of(Set.of()), DiskComparison.LOOK).brokers()) {
+      String problem =
+          broker.live()
+              ? ""
+              : disks
+                  .site(broker)
+                  .handle(
+                      (site, failure) ->
+                          failure == null
+                              ? site.problem()
+                              : String.valueOf(
+                                  Objects.requireNonNullElse(failure.getCause(), failure)
+                                      .getMessage()))
+                  .getNow("its host has not answered");
+      if (!problem.isEmpty()) {
+        problems.add("The disk of broker %d is not collected: %s.".formatted(broker.id(), problem));
+      }
+    }
+    return problems;
   }
 }

@@ -7,9 +7,11 @@ import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.MemoryEvent;
+import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.progress.InvalidOptionException;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.text.Sanitizer;
@@ -204,6 +206,7 @@ public final class Commands {
     }
     Throwable cause = failure instanceof NotStartedException ? failure.getCause() : failure;
     if (cause instanceof UsageException
+        || cause instanceof InvalidOptionException
         || cause instanceof FileException
         || cause instanceof SalvageException
         || (cause instanceof ClusterException cluster
@@ -215,7 +218,9 @@ public final class Commands {
       say(environment, explained(failure, config));
       return ExitStatus.USAGE;
     }
-    if (cause instanceof ClusterException || cause instanceof UncheckedIOException) {
+    if (cause instanceof ClusterException
+        || cause instanceof HostException
+        || cause instanceof UncheckedIOException) {
       return failed(oneLine(failure), environment);
     }
     String hint = verbose ? "" : "; --verbose shows the stack trace";

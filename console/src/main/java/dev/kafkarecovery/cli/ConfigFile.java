@@ -28,7 +28,7 @@ import picocli.CommandLine.Model.OptionSpec;
  * Values of options in {@code $XDG_CONFIG_HOME/kafka-recovery-console/config.properties}: {@code
  * theme=light} for all clusters, {@code cluster.prod-eu-1.bootstrap-server=b1:9092} for one that
  * {@code --cluster prod-eu-1} names. The command line goes before the file. Name, theme, read-only
- * and the JMX and exporter settings can also be set by cluster ID.
+ * and the sources of progress can also be set by cluster ID.
  */
 final class ConfigFile implements IDefaultValueProvider {
   private static final String CLUSTER = "--cluster";
@@ -48,6 +48,10 @@ final class ConfigFile implements IDefaultValueProvider {
           "addon",
           "addon-keys",
           "bootstrap-server",
+          "broker-log",
+          "broker-log-command",
+          "broker-shell",
+          "connect-via",
           "jmx",
           "json-version",
           "metrics-names",

@@ -1,12 +1,16 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.progress.InvalidOptionException;
 import dev.kafkarecovery.progress.RecoverySource;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.progress.SourceAddresses;
+import dev.kafkarecovery.progress.SourceTrial;
 import dev.kafkarecovery.screen.ProgressSources;
+import dev.kafkarecovery.startup.StoppedCluster;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,11 +20,22 @@ import java.util.function.Consumer;
 
 /** The console's sources of log recovery, backed by its options and the configuration file. */
 record ConfiguredSources(
-    ConnectionOptions connection, ConfigFile config, Map<String, String> variables)
+    ConnectionOptions connection, ConfigFile config, Environment environment, BrokerDisks disks)
     implements ProgressSources, ProgressSources.Editor {
   @Override
   public Optional<RecoveryWatch> apply(Consumer<Map<Integer, BrokerRecovery>> listener) {
-    return connection.recoveryWatch(variables, listener);
+    return Optional.of(connection.recoveryWatch(environment, disks, listener));
+  }
+
+  @Override
+  public StoppedCluster stopped() throws InterruptedException {
+    return connection.stopped(disks);
+  }
+
+  @Override
+  public SourceTrial tryOut(SourceAddresses source, List<Broker> brokers)
+      throws InterruptedException {
+    return connection.tryOut(source, brokers);
   }
 
   @Override
@@ -30,7 +45,7 @@ record ConfiguredSources(
 
   @Override
   public boolean select(String clusterId) {
-    if (!connection.progress().select(config, clusterId)) {
+    if (!connection.select(config, clusterId)) {
       return false;
     }
     Optional<InvalidOptionException> failure = Optional.empty();
@@ -65,7 +80,7 @@ record ConfiguredSources(
 
   private RecoverySource source(SourceAddresses addresses) {
     try {
-      return connection.progress().source(addresses, connection.properties(), variables);
+      return connection.source(addresses, environment.variables());
     } catch (UsageException | ClusterException e) {
       throw new InvalidOptionException(
           "--" + addresses.kind().setting(), String.valueOf(e.getMessage()));
@@ -74,7 +89,11 @@ record ConfiguredSources(
 
   @Override
   public void use(SourceAddresses addresses) {
-    connection.progress().use(addresses);
+    if (addresses.kind().gauges()) {
+      connection.progress().use(addresses);
+    } else {
+      connection.hosts().use(addresses);
+    }
   }
 
   @Override
@@ -85,5 +104,10 @@ record ConfiguredSources(
   @Override
   public Path file() {
     return config.file();
+  }
+
+  @Override
+  public boolean any() {
+    return connection.tellsOfRecovery();
   }
 }

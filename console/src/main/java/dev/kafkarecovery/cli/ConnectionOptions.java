@@ -1,14 +1,21 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.kafka.AddOnClient;
 import dev.kafkarecovery.kafka.AddOns;
 import dev.kafkarecovery.progress.BrokerAddresses;
+import dev.kafkarecovery.progress.Inspector;
 import dev.kafkarecovery.progress.InvalidOptionException;
 import dev.kafkarecovery.progress.RecoverySource;
 import dev.kafkarecovery.progress.RecoveryWatch;
+import dev.kafkarecovery.progress.SourceAddresses;
+import dev.kafkarecovery.progress.SourceTrial;
+import dev.kafkarecovery.startup.StartInspector;
+import dev.kafkarecovery.startup.StoppedCluster;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,9 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -58,7 +68,7 @@ final class ConnectionOptions {
       split = ",",
       hideParamSyntax = true,
       description =
-          "Log directories of stopped brokers, mounted here, or metadata log directories. Read-only.")
+          "Log directories of stopped brokers, here or behind --broker-shell, or metadata log directories. Read-only.")
   private List<String> logDirs = List.of();
 
   @Option(
@@ -74,6 +84,8 @@ final class ConnectionOptions {
       hidden = true,
       description = "Client properties for the add-on. Default: --command-config.")
   private @Nullable Path addOnConfig;
+
+  @Mixin private final HostOptions hosts = new HostOptions();
 
   @Mixin private final ProgressOptions progress = new ProgressOptions();
 
@@ -109,6 +121,7 @@ final class ConnectionOptions {
         + "--bootstrap-server "
         + (bootstrapServer == null ? "HOST:PORT" : Words.shell(bootstrapServer))
         + config
+        + hosts.asTyped()
         + disks;
   }
 
@@ -139,9 +152,19 @@ final class ConnectionOptions {
                 .formatted(address.strip()));
       }
     }
-    Properties properties = load(commandConfig, "--command-config");
+    Properties properties = client();
     properties.setProperty("bootstrap.servers", bootstrapServer);
     return properties;
+  }
+
+  /** The same without {@code bootstrap.servers}. */
+  Properties client() {
+    return load(commandConfig, "--command-config");
+  }
+
+  /** Whether there is no cluster to ask, but disks, logs or ports of single brokers. */
+  boolean withoutCluster() {
+    return bootstrapServer == null && (!logDirs.isEmpty() || tellsOfRecovery());
   }
 
   /** A copy of what a file says; nothing for no file. */
@@ -150,6 +173,7 @@ final class ConnectionOptions {
     if (file != null) {
       copy.putAll(files.computeIfAbsent(file, unread -> ClientProperties.load(unread, option)));
     }
+    hosts.tunnel().ifPresent(tunnel -> tunnel.attachTo(copy));
     return copy;
   }
 
@@ -164,12 +188,64 @@ final class ConnectionOptions {
 
   /** The disks of stopped brokers. */
   BrokerDisks disks() {
-    return new BrokerDisks(logDirs);
+    return disks(BrokerDisks.Running.REFUSED, hosts);
   }
 
-  /** The same, and the metadata logs of running nodes. */
+  /** The same, and the metadata logs of running nodes, and the disks of those that are watched. */
   BrokerDisks disksIncludingRunning() {
-    return BrokerDisks.includingRunning(logDirs);
+    return disks(
+        tellsOfRecovery() ? BrokerDisks.Running.ACCEPTED : BrokerDisks.Running.FOR_METADATA, hosts);
+  }
+
+  private BrokerDisks disks(BrokerDisks.Running running, HostOptions through) {
+    List<String> names =
+        Stream.of(address().split(",", -1))
+            .map(one -> one.strip().replaceAll("^\\w+://|:\\d+$|[\\[\\]]", ""))
+            .filter(name -> !name.isEmpty())
+            .distinct()
+            .toList();
+    try {
+      var unused = through.logs();
+      return new BrokerDisks(logDirs, running, through.shells(), names);
+    } catch (InvalidOptionException e) {
+      throw new UsageException(String.valueOf(e.getMessage()), e);
+    }
+  }
+
+  HostOptions hosts() {
+    return hosts;
+  }
+
+  /** Takes the sources that were saved for this cluster ID; true if there are any. */
+  boolean select(ConfigFile config, String clusterId) {
+    boolean gauges = progress.select(config, clusterId);
+    return hosts.select(config, clusterId) || gauges;
+  }
+
+  /** Reads through a source that is not in use yet. */
+  SourceTrial tryOut(SourceAddresses source, List<Broker> brokers) throws InterruptedException {
+    HostOptions trial = hosts.copy();
+    trial.use(source);
+    try (BrokerShells shells = trial.shells()) {
+      BrokerDisks disks =
+          source.kind() == SourceAddresses.Kind.SHELL && !hosts.any()
+              ? new BrokerDisks(List.of(), BrokerDisks.Running.ACCEPTED, shells, List.of())
+              : disks(BrokerDisks.Running.ACCEPTED, trial);
+      return SourceTrial.inspect(
+          source, new StartInspector(trial.logs(), disks, Optional::empty), brokers);
+    }
+  }
+
+  /** The brokers that the options tell of. Blocks while it asks the bootstrap hosts. */
+  StoppedCluster stopped(BrokerDisks disks) throws InterruptedException {
+    Set<Integer> named = new TreeSet<>(hosts.logs().named());
+    progress.configured().forEach(one -> named.addAll(one.named()));
+    addOns().ifPresent(known -> named.addAll(known.addresses().named()));
+    return StoppedCluster.find(named, disks, Duration.ofSeconds(22));
+  }
+
+  RecoverySource source(SourceAddresses addresses, Map<String, String> variables) {
+    return progress.source(addresses, client(), variables, hosts::route);
   }
 
   ProgressOptions progress() {
@@ -188,8 +264,9 @@ final class ConnectionOptions {
       return Optional.empty();
     }
     try {
-      Properties client = addOnConfig == null ? properties() : load(addOnConfig, "--addon-config");
-      client.setProperty("bootstrap.servers", address());
+      Properties client = addOnConfig == null ? client() : load(addOnConfig, "--addon-config");
+      // Kafka's configuration wants one; add-ons are asked at their own addresses.
+      client.setProperty("bootstrap.servers", address().isEmpty() ? "none:1" : address());
       client.putAll(keys);
       return Optional.of(new AddOns(BrokerAddresses.hostPorts("--addon", addOn), client));
     } catch (InvalidOptionException e) {
@@ -198,26 +275,41 @@ final class ConnectionOptions {
   }
 
   /**
-   * Asks brokers about their log recovery; empty if nobody is named to ask.
+   * Asks brokers about their log recovery, reads their logs and checks their disks.
    *
    * @throws UsageException naming the option and what to write, without any secret
    */
-  Optional<RecoveryWatch> recoveryWatch(
-      Map<String, String> variables, Consumer<Map<Integer, BrokerRecovery>> listener) {
-
+  RecoveryWatch recoveryWatch(
+      Environment environment, BrokerDisks disks, Consumer<Map<Integer, BrokerRecovery>> listener) {
     List<RecoverySource> sources = new ArrayList<>();
     try {
       addOns().ifPresent(known -> sources.add(new AddOnClient(known)));
-      progress
-          .configured()
-          .forEach(one -> sources.add(progress.source(one, properties(), variables)));
+      progress.configured().forEach(one -> sources.add(source(one, environment.variables())));
+      Inspector inspector =
+          new StartInspector(
+              hosts.logs(),
+              disks,
+              () ->
+                  Optional.ofNullable(bootstrapServer)
+                      .map(
+                          any ->
+                              environment
+                                  .clusters()
+                                  .open(
+                                      properties(),
+                                      Optional.empty(),
+                                      new BrokerDisks(List.of()),
+                                      environment.clock())));
+      return new RecoveryWatch(
+          sources, inspector, progressInterval(), legacy.progressDeadline(), listener);
     } catch (InvalidOptionException e) {
       throw new UsageException(String.valueOf(e.getMessage()), e);
     }
-    return sources.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new RecoveryWatch(sources, progressInterval(), legacy.progressDeadline(), listener));
+  }
+
+  /** Whether anything is named that tells of brokers that do not serve. */
+  boolean tellsOfBrokers() {
+    return tellsOfRecovery() || !logDirs.isEmpty();
   }
 
   /** Refuses what would be left out with a saved snapshot. */
@@ -231,7 +323,9 @@ final class ConnectionOptions {
 
   /** Whether anybody is named who tells of the log recovery of starting brokers. */
   boolean tellsOfRecovery() {
-    return (addOn != null && !addOn.equals("none")) || !progress.configured().isEmpty();
+    return (addOn != null && !addOn.equals("none"))
+        || !progress.configured().isEmpty()
+        || hosts.any();
   }
 
   /** The time between two readings of log recovery. */

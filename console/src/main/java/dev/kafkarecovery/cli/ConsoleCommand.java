@@ -151,7 +151,9 @@ public final class ConsoleCommand implements Callable<Integer> {
                                 new SalvageTarget(
                                     directory, /* folderPerRun= */ true, election.withoutSalvage)));
     Optional<Cluster> cluster =
-        saved.isPresent() ? Optional.empty() : Optional.of(connection.open(environment, disks));
+        saved.isPresent() || connection.withoutCluster()
+            ? Optional.empty()
+            : Optional.of(connection.open(environment, disks));
     try {
       return program.run(
           new ConsoleProgram.Setup(
@@ -166,8 +168,7 @@ public final class ConsoleCommand implements Callable<Integer> {
               contexts::open,
               saved.isPresent()
                   ? listener -> Optional.empty()
-                  : new ConfiguredSources(
-                      connection, ConfigFile.of(command), environment.variables()),
+                  : new ConfiguredSources(connection, ConfigFile.of(command), environment, disks),
               Traits.detect(environment.variables(), ascii),
               colours,
               settings,
@@ -232,10 +233,10 @@ public final class ConsoleCommand implements Callable<Integer> {
             why -> {
               throw new UsageException(why);
             });
-    if (snapshotFile == null) {
-      connection.properties();
-    } else {
+    if (snapshotFile != null) {
       connection.checkForSnapshot();
+    } else if (!connection.withoutCluster()) {
+      connection.properties();
     }
   }
 }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -21,9 +22,9 @@ import dev.kafkarecovery.text.ReplicaText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.workflow.election.Proposal;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -46,7 +47,7 @@ final class JsonReport {
       Optional<Instant> takenAt,
       Optional<Integer> totalPartitions,
       List<String> warnings,
-      Collection<BrokerRecovery> recovery,
+      List<Recovery> recovery,
       List<Partition> partitions,
       List<Result> results,
       List<OrderResult> orders,
@@ -82,6 +83,30 @@ final class JsonReport {
           log.map(ReplicaLog::endOffset),
           log.map(ReplicaLog::lastEpoch),
           ReplicaText.unknown(replica));
+    }
+  }
+
+  /**
+   * A broker that does not serve. Why it does not start is in the detail, and the remedy in the
+   * warnings.
+   */
+  record Recovery(
+      int broker,
+      BrokerRecovery.State state,
+      OptionalInt logsLeft,
+      OptionalInt logsTotal,
+      Observed<Duration> timeLeft,
+      int restarts,
+      String detail) {
+    static Recovery of(BrokerRecovery one) {
+      return new Recovery(
+          one.broker(),
+          one.state(),
+          one.logsLeft(),
+          one.logsTotal(),
+          one.timeLeft(),
+          one.restarts(),
+          one.detail());
     }
   }
 
@@ -259,12 +284,18 @@ final class JsonReport {
         snapshot.map(ClusterSnapshot::takenAt),
         snapshot.map(ClusterSnapshot::totalPartitions),
         List.copyOf(warnings),
-        recovery.values(),
+        recovery.values().stream().map(Recovery::of).toList(),
         ComputedList.of(decisions, this::partition),
         results.values().stream().map(Supplier::get).toList(),
         List.copyOf(orders),
         planFile,
         journal,
         exitStatus);
+  }
+
+  /** What is known of brokers without a cluster. */
+  synchronized void told(DownBrokers.Told told) {
+    recovery = told.recovery();
+    warnings.addAll(told.sentences());
   }
 }

@@ -11,6 +11,7 @@ import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LogRecoveryTable;
+import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Words;
 import java.time.Duration;
 import java.util.List;
@@ -24,10 +25,15 @@ import org.jspecify.annotations.Nullable;
 /**
  * Reads the log recovery of brokers that do not serve, and prints it for --show-log-recovery.
  *
- * @param watch null if no source of progress is configured
+ * @param watch null if neither a source of progress nor a disk is given
+ * @param sourced a source of progress is given
  */
 record LogRecoveryRun(
-    Environment environment, RunOptions options, Output output, @Nullable RecoveryWatch watch) {
+    Environment environment,
+    RunOptions options,
+    Output output,
+    @Nullable RecoveryWatch watch,
+    boolean sourced) {
   /** How long to wait for the first estimate of starting brokers. */
   private static final Duration ESTIMATE = Duration.ofSeconds(12);
 
@@ -53,7 +59,12 @@ record LogRecoveryRun(
       return Map.of();
     }
     watch.watch(snapshot.brokers().stream().filter(broker -> !broker.live()).toList());
-    return watch.awaitAll(enough, ESTIMATE);
+    var unused =
+        watch.await(one -> options.yes() || !one.start().pending(), DownBrokers.FIRST_READING);
+    Map<Integer, BrokerRecovery> known = watch.awaitAll(enough, ESTIMATE);
+    // A sound disk tells nothing about a broker's recovery.
+    known.values().removeIf(one -> !sourced && !one.willNotStart());
+    return known;
   }
 
   /** Prints one report; returns the exit status. */
@@ -103,6 +114,7 @@ record LogRecoveryRun(
                 Words.moment(snapshot.takenAt()),
                 Words.count(offline, "partition")));
     output.table(brokers.table());
+    output.verbatim(StartText.remedies(recovery, environment.clock().instant()));
     List<String> problems =
         Stream.concat(GapText.sentences(snapshot).stream(), failure.stream()).toList();
     problems.forEach(output::error);

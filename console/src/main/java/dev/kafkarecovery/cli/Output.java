@@ -9,6 +9,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /**
  * Where a command's words go: results to standard output, questions and failures to standard error.
@@ -142,5 +143,15 @@ final class Output {
 
   private String printable(String line) {
     return Sanitizer.printable(line, environment.ascii());
+  }
+
+  /** Lines with commands, which Markdown must leave as they are. */
+  void verbatim(List<String> lines) {
+    print(
+        format == Format.markdown && !lines.isEmpty()
+            ? Stream.of(Stream.of(""), lines.stream().map(line -> "    " + line), Stream.of(""))
+                .flatMap(part -> part)
+                .toList()
+            : lines);
   }
 }

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.host.Tunnel;
 import dev.kafkarecovery.progress.JmxSource;
 import dev.kafkarecovery.progress.PrometheusSource;
 import dev.kafkarecovery.progress.RecoverySource;
@@ -136,7 +138,16 @@ final class ProgressOptions {
 
   /** Prepares a source with the configured login, and the TLS stores of the client properties. */
   RecoverySource source(
-      SourceAddresses addresses, Properties client, Map<String, String> variables) {
+      SourceAddresses addresses,
+      Properties client,
+      Map<String, String> variables,
+      PrometheusSource.Routes routes) {
+    if (addresses.kind() == SourceAddresses.Kind.JMX && Tunnel.of(client).isPresent()) {
+      return (broker, timeLimit) ->
+          Observed.unknown(
+              Observed.Reason.UNSUPPORTED,
+              "JMX does not work through --connect-via; use --broker-shell, --broker-log-command or --metrics-url");
+    }
     if (jmxTls || addresses.text().contains("https:")) {
       TrustStore.hand(client);
     }
@@ -145,9 +156,8 @@ final class ProgressOptions {
             ? variables.getOrDefault(PASSWORD_VARIABLE, "")
             : passwords.computeIfAbsent(
                 passwordFile, file -> ClientProperties.firstLine(file, "--progress-password-file"));
-    return switch (addresses.kind()) {
-      case JMX -> new JmxSource(addresses.text(), user, password, jmxTls);
-      case EXPORTER -> new PrometheusSource(addresses.text(), metricsNames, user, password);
-    };
+    return addresses.kind() == SourceAddresses.Kind.JMX
+        ? new JmxSource(addresses.text(), user, password, jmxTls)
+        : new PrometheusSource(addresses.text(), metricsNames, user, password, routes);
   }
 }

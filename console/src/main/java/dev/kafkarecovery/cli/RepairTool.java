@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.FileException;
@@ -14,6 +15,7 @@ import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.ReportText;
+import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.SalvageTarget;
@@ -80,13 +82,29 @@ final class RepairTool {
 
   int check(Environment environment) throws InterruptedException {
     Output output = output(environment);
-    try (Cluster cluster = connection.open(environment)) {
-      RecoveryContext context = context(environment, cluster, Optional.empty(), output);
+    BrokerDisks disks =
+        connection.tellsOfRecovery() ? connection.disksIncludingRunning() : connection.disks();
+    DownBrokers down = new DownBrokers(environment, connection, disks, output);
+    if (connection.withoutCluster()) {
+      warnings.addAll(down.alone().sentences());
+      warnings.add(StartText.NO_CLUSTER);
+      output.error(StartText.NO_CLUSTER);
+      return finish(output, ExitStatus.FAILED);
+    }
+    try (Cluster cluster = connection.open(environment, disks)) {
+      RecoveryContext context;
+      try {
+        context = context(environment, cluster, Optional.empty(), output);
+      } catch (ClusterException e) {
+        warnings.addAll(down.alone().sentences());
+        throw e;
+      }
       Findings found = new RepairCheck(context).watched();
       recall(context, found, found.downBrokers(), output);
       output.title(
           "%s on %s"
               .formatted(Words.count(found.health().partitions().size(), "partition"), name()));
+      warnings.addAll(down.beside(found.health().cluster()).sentences());
       show(found, output, /* details= */ true);
       return finish(
           output,

@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -12,6 +13,7 @@ import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.progress.RecoveryWatch;
+import dev.kafkarecovery.progress.SourceAddresses;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LogRecoveryTable;
 import dev.kafkarecovery.text.LostBrokerText;
@@ -20,6 +22,7 @@ import dev.kafkarecovery.text.PartitionReport;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.RecoveryText;
 import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.WarningText;
 import dev.kafkarecovery.workflow.Ahead;
@@ -39,6 +42,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
@@ -200,14 +204,30 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
         automated || createEmpty || planFile != null
             ? connection.disks()
             : connection.disksIncludingRunning();
+    DownBrokers down = new DownBrokers(environment, connection, disks, output);
+    if (connection.withoutCluster()) {
+      report.told(down.alone());
+      output.error(StartText.NO_CLUSTER);
+      elections.failed();
+      return elections.finish();
+    }
     try (Cluster cluster = connection.open(environment, disks);
         WaitingNotice waiting = new WaitingNotice(cluster, environment)) {
       // Reports unusable options before anything is connected to.
-      connection
-          .recoveryWatch(environment.variables(), known -> {})
-          .ifPresent(RecoveryWatch::close);
-      ClusterSnapshot snapshot =
-          new MetadataLogsRun(disks, timeLimit, output, report).snapshotOrRank(cluster, targets);
+      if (connection.tellsOfRecovery()) {
+        connection.recoveryWatch(environment, disks, known -> {}).close();
+      }
+      ClusterSnapshot snapshot;
+      try {
+        snapshot =
+            new MetadataLogsRun(disks, timeLimit, output, report).snapshotOrRank(cluster, targets);
+      } catch (ClusterException e) {
+        report.told(down.alone());
+        throw e;
+      }
+      if (connection.hosts().select(ConfigFile.of(command), snapshot.clusterId())) {
+        snapshot = cluster.snapshot(targets, timeLimit);
+      }
       if (automated
           || createEmpty
           || planFile != null
@@ -216,12 +236,13 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       }
       connection.progress().select(ConfigFile.of(command), snapshot.clusterId());
       checkWaitHasSource();
-      return run(cluster, snapshot, targets, output, report, elections);
+      return run(cluster, disks, snapshot, targets, output, report, elections);
     }
   }
 
   private int run(
       Cluster cluster,
+      BrokerDisks disks,
       ClusterSnapshot seen,
       Targets targets,
       Output output,
@@ -231,8 +252,11 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     Duration timeLimit = Duration.ofMillis(durationMs);
     SourceWarnings warnings = new SourceWarnings(output);
     try (@Nullable RecoveryWatch watch =
-        connection.recoveryWatch(environment.variables(), warnings).orElse(null)) {
-      LogRecoveryRun logRecovery = new LogRecoveryRun(environment, options, output, watch);
+        connection.tellsOfBrokers()
+            ? connection.recoveryWatch(environment, disks, warnings)
+            : null) {
+      LogRecoveryRun logRecovery =
+          new LogRecoveryRun(environment, options, output, watch, connection.tellsOfRecovery());
       if (!looksAtPartitions()) {
         return legacy.watch
             ? logRecovery.repeat(
@@ -338,6 +362,9 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
         output.table(PartitionReport.reasons(decisions, recovery));
       }
     }
+    List<String> remedies = StartText.remedies(recovery, environment.clock().instant());
+    output.verbatim(remedies);
+    remedies.stream().filter(line -> !line.isEmpty()).forEach(report::warn);
     GapText.sentences(snapshot, details).forEach(output::error);
 
     if (snapshot.mayHidePartitions()) {
@@ -514,7 +541,12 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
         throw new UsageException("--snapshot is read-only: elections need a live cluster");
       }
       connection.checkForSnapshot();
-    } else {
+    } else if (!connection.withoutCluster()
+        || automated
+        || createEmpty
+        || planFile != null
+        || saveSnapshot != null
+        || restoreOrder != null) {
       connection.properties();
     }
     if (wait != null && !automated) {
@@ -522,7 +554,8 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     }
     // A source may be saved under the cluster's ID, which is not known yet.
     ConfigFile config = ConfigFile.of(command);
-    if (config.byCluster("jmx").isEmpty() && config.byCluster("metrics-url").isEmpty()) {
+    if (Stream.of(SourceAddresses.Kind.values())
+        .allMatch(kind -> config.byCluster(kind.setting()).isEmpty())) {
       checkWaitHasSource();
     }
     if (automated || createEmpty || restoreOrder != null) {
@@ -545,7 +578,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
   private void checkWaitHasSource() {
     if (wait != null && !connection.tellsOfRecovery()) {
       throw new UsageException(
-          "--wait needs --jmx, --metrics-url or --addon to detect that a broker is starting");
+          "--wait needs --jmx, --metrics-url or --addon, or --broker-log, to detect that a broker is starting");
     }
   }
 }

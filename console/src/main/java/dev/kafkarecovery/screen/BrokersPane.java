@@ -34,6 +34,7 @@ final class BrokersPane {
   private final Predicate<Broker> needsSource;
   private final IntFunction<Optional<String>> diskNote;
   private final ClusterSnapshot snapshot;
+  private boolean focused;
   private final List<Broker> absent = new ArrayList<>();
 
   BrokersPane(
@@ -78,10 +79,23 @@ final class BrokersPane {
     return absent.isEmpty() ? 0 : Math.min(most, absent.size()) + 2;
   }
 
-  void draw(Canvas canvas) {
+  private String hint() {
+    return focused ? "enter shows the fix" : "f shows the fix";
+  }
+
+  /**
+   * @param withCursor enter opens what is known about these brokers
+   */
+  void draw(Canvas canvas, boolean withCursor) {
+    focused = withCursor;
     int all = snapshot.brokers().size();
     String serving = "%d of %d serving".formatted(all - absent.size(), all);
-    Canvas inside = Frame.draw(canvas, Role.BORDER, "Brokers", serving);
+    Canvas inside =
+        Frame.draw(
+            canvas,
+            focused ? Role.BORDER_ACTIVE : Role.BORDER,
+            "Brokers",
+            snapshot.clusterId().isEmpty() ? "" : serving);
     for (int y = 0; y < inside.height(); y++) {
       boolean last = y == inside.height() - 1 && absent.size() > inside.height();
       if (last) {
@@ -99,6 +113,16 @@ final class BrokersPane {
     List<Broker> awaited =
         absent.stream().filter(one -> !incident.lostBrokers().contains(one.id())).toList();
     String more = " (d: details)";
+    Optional<Gap> automatic =
+        snapshot.gaps().stream().filter(gap -> gap.kind() == Gap.Kind.UNCLEAN_ELECTION).findFirst();
+    if (automatic.isPresent()) {
+      return Optional.of(
+          (automatic.get().subject().isEmpty()
+                  ? "Kafka will elect a stale replica by itself"
+                  : "Do not start %s first: Kafka would elect it"
+                      .formatted(automatic.get().subject()))
+              + more);
+    }
     return awaited.stream()
         .flatMap(one -> Stream.ofNullable(incident.recovery().get(one.id())))
         .filter(BrokerRecovery::sourceFailed)
@@ -123,7 +147,19 @@ final class BrokersPane {
                                 .formatted(
                                     awaited.stream().allMatch(needsSource)
                                         ? ""
-                                        : " of broker " + one.id())));
+                                        : " of broker " + one.id())))
+        .or(
+            () ->
+                awaited.stream()
+                    .flatMap(one -> Stream.ofNullable(incident.recovery().get(one.id())))
+                    .filter(one -> !one.start().notes().isEmpty())
+                    .findFirst()
+                    .map(
+                        one ->
+                            Text.cutWords(
+                                    one.broker() + ": " + one.start().notes().get(0),
+                                    width - 2 - more.length())
+                                + " (f: details)"));
   }
 
   private boolean hintFits(Broker broker, int width) {
@@ -152,6 +188,21 @@ final class BrokersPane {
         incident.outlook(broker.id()).map(one -> RecoveryText.outlook(one, coming)).orElse("");
     if (warns(broker)) {
       canvas.putRight(canvas.width(), y, outlook, Role.LOSS);
+      return;
+    }
+    if (recovery.filter(BrokerRecovery::willNotStart).isPresent() && !coming && !lost) {
+      String why = recovery.get().start().why();
+      String right =
+          Text.width(why) + Text.width(outlook) + hint().length() + 6 <= canvas.width() - x
+              ? outlook
+              : "";
+      int room = canvas.width() - x - Text.width(right) - hint().length() - 3;
+      canvas.put(
+          canvas.put(x, y, Text.cutMiddle(why, Math.max(1, room)), Role.LOSS) + 2,
+          y,
+          hint(),
+          Role.NOTICE);
+      canvas.putRight(canvas.width(), y, right, Role.TEXT);
       return;
     }
     Optional<String> disk = diskNote.apply(broker.id());

@@ -43,7 +43,7 @@ public final class ConsoleProgram {
   /**
    * What to show, and how.
    *
-   * @param cluster empty for a saved snapshot
+   * @param cluster empty for a saved snapshot, and if only single brokers are named
    * @param address what is connected to, or the snapshot's file, for people
    * @param options that reach the cluster from a command
    * @param name of the cluster as its people call it; empty for its id
@@ -169,6 +169,9 @@ public final class ConsoleProgram {
   }
 
   private void start(LanternaDisplay display) {
+    if (setup.snapshot().isEmpty() && setup.cluster().isEmpty()) {
+      session.progress().seeNoCluster();
+    }
     setup.snapshot().ifPresent(saved -> see(new Watcher.Look(saved, Map.of()), display));
     setup
         .cluster()

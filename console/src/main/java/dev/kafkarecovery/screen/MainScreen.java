@@ -1,5 +1,6 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
@@ -39,12 +40,15 @@ final class MainScreen extends Screen {
   private Optional<LineInput> filter = Optional.empty();
   private int changesDrawn;
   private final RecoveryTable whole;
+  private final DownBrokersPane down;
+  private boolean onBrokers;
 
   MainScreen(App app, Session session) {
     this.app = app;
     this.session = session;
     this.incident = session.incident();
     this.table = new PartitionTable(incident);
+    this.down = new DownBrokersPane(app, session);
     this.whole = new RecoveryTable(session, table, app.clock());
   }
 
@@ -144,6 +148,13 @@ final class MainScreen extends Screen {
       bindings.replaceAll(one -> app.disabled(one).isPresent() ? one.labelled("") : one);
     }
     whole.step().ifPresent(step -> whole.bindStep(app, step, bindings));
+    if (onBrokers || (incident.snapshot().isEmpty() && !incident.recovery().isEmpty())) {
+      bindings.removeIf(one -> one.keys().contains(Key.of(Key.Kind.ENTER)));
+      bindings.add(
+          0,
+          Binding.of(
+              Key.Kind.ENTER, "fix", "show why these brokers are down, and the fix", down::open));
+    }
     bindings.add(session.repairs().lowerMinIsr(whole.step()));
     bindings.add(session.repairs().dismiss(whole.step()));
     bindings.add(
@@ -163,13 +174,14 @@ final class MainScreen extends Screen {
             .unless(this::noSnapshot)
             .ifRoom());
     bindings.add(session.progress().binding());
+    bindings.add(down.binding());
     bindings.add(DiagnosisPane.binding(app, incident).unless(this::noSnapshot));
     bindings.add(Binding.of('?', "help", "this help", () -> app.open(HelpScreen.of(app, this))));
     bindings.add(Binding.of('q', "quit", "quit", session::quit));
     bindings.add(
         Binding.of(Key.Kind.ESCAPE, "", "clear the filter and the selection", this::clear));
-    bindings.add(Binding.move(Key.Kind.DOWN, () -> whole.move(1)).or(Key.of('j')));
-    bindings.add(Binding.move(Key.Kind.UP, () -> whole.move(-1)).or(Key.of('k')));
+    bindings.add(Binding.move(Key.Kind.DOWN, this::down).or(Key.of('j')));
+    bindings.add(Binding.move(Key.Kind.UP, this::up).or(Key.of('k')));
     bindings.add(Binding.move(Key.Kind.PAGE_DOWN, () -> whole.move(10)));
     bindings.add(Binding.move(Key.Kind.PAGE_UP, () -> whole.move(-10)));
     bindings.add(Binding.move(Key.Kind.HOME, whole::home).or(Key.of('g')));
@@ -359,10 +371,13 @@ final class MainScreen extends Screen {
     if (app.top() == this) {
       whole.update();
     }
+    onBrokers &=
+        whole.atTop()
+            && incident.recovery().values().stream().anyMatch(BrokerRecovery::willNotStart);
     drawTitle(canvas);
     Optional<ClusterSnapshot> snapshot = incident.snapshot();
     if (snapshot.isEmpty()) {
-      drawConnecting(canvas);
+      down.drawWithoutCluster(canvas);
       return;
     }
     BrokersPane brokers =
@@ -370,7 +385,7 @@ final class MainScreen extends Screen {
             incident, snapshot.get(), session.progress()::needsSource, session.collect()::note);
     int above = brokers.height(canvas.height() >= 27 ? 5 : 3);
     if (above > 0) {
-      brokers.draw(canvas.part(0, 1, canvas.width(), above));
+      brokers.draw(canvas.part(0, 1, canvas.width(), above), onBrokers);
     }
     int diagnosis =
         DiagnosisPane.draw(
@@ -447,15 +462,16 @@ final class MainScreen extends Screen {
         session.whole(app.clock().instant(), OLD) ? Role.DONE : Role.WAITING);
   }
 
-  private void drawConnecting(Canvas canvas) {
-    List<String> lines = new ArrayList<>();
-    lines.add("Connecting to %s ...".formatted(session.address()));
-    session.trouble().ifPresent(why -> lines.add(why + " Retrying ..."));
-    int y = 3;
-    for (String sentence : lines) {
-      for (String line : Text.wrap(sentence, canvas.width() - 4)) {
-        canvas.put(2, y++, line, y > 4 ? Role.WAITING : Role.TEXT);
-      }
-    }
+  /** Above the table's first row are the brokers. */
+  private void up() {
+    onBrokers =
+        whole.atTop()
+            && incident.recovery().values().stream().anyMatch(BrokerRecovery::willNotStart);
+    whole.move(-1);
+  }
+
+  private void down() {
+    whole.move(onBrokers ? 0 : 1);
+    onBrokers = false;
   }
 }

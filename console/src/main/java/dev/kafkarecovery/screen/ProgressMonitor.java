@@ -6,7 +6,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.progress.InvalidOptionException;
 import dev.kafkarecovery.progress.RecoveryWatch;
-import dev.kafkarecovery.text.StatusText;
+import dev.kafkarecovery.startup.StoppedCluster;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.Jobs;
@@ -22,6 +22,8 @@ final class ProgressMonitor {
   private volatile Optional<RecoveryWatch> watch = Optional.empty();
   private List<Broker> absent = List.of();
   private boolean selected;
+  private StoppedCluster stopped = StoppedCluster.NONE;
+  private boolean searching;
 
   ProgressMonitor(App app, Incident incident, ProgressSources sources, Jobs jobs) {
     this.app = app;
@@ -29,6 +31,47 @@ final class ProgressMonitor {
     this.sources = sources;
     this.jobs = jobs;
     restart();
+  }
+
+  /** Watches all brokers that are known, since none answers. */
+  void seeNoCluster() {
+    Optional<ClusterSnapshot> last = incident.snapshot();
+    if (last.isPresent()) {
+      absent =
+          last.get().brokers().stream()
+              .map(
+                  one ->
+                      new Broker(one.id(), one.host(), one.port(), one.rack(), Broker.State.FENCED))
+              .toList();
+      watch.ifPresent(current -> current.watch(absent));
+    } else if (!searching) {
+      searching = true;
+      jobs.start(
+          sources::stopped,
+          found -> {
+            searching = false;
+            if (incident.snapshot().isEmpty()) {
+              stopped = found;
+              absent = found.brokers();
+              watch.ifPresent(current -> current.watch(absent));
+            }
+          });
+    }
+  }
+
+  /** What is known before any broker has answered. */
+  StoppedCluster stopped() {
+    return stopped;
+  }
+
+  /** The last snapshot, or else one of the brokers that the sources tell of. */
+  ClusterSnapshot brokers() {
+    return incident
+        .snapshot()
+        .orElseGet(
+            () ->
+                new ClusterSnapshot(
+                    "", app.clock().instant(), stopped.brokers(), 0, List.of(), List.of()));
   }
 
   void see(ClusterSnapshot snapshot) {
@@ -67,7 +110,8 @@ final class ProgressMonitor {
   boolean needsSource(Broker broker) {
     Optional<BrokerRecovery> known = Optional.ofNullable(incident.recovery().get(broker.id()));
     return sources.editor().isPresent()
-        && (watch.isEmpty() || known.isPresent())
+        && (!sources.editor().get().any()
+            || known.filter(one -> !one.start().pending()).isPresent())
         && broker.needsProgressSource(known);
   }
 
@@ -75,22 +119,25 @@ final class ProgressMonitor {
     return Binding.of(
             'p',
             "",
-            "set the source of log recovery progress (JMX or exporter)",
+            "set a source: a shell, a broker's log, JMX or an exporter",
             () ->
                 app.open(
                     new ProgressSourceScreen(
                         app,
-                        incident.snapshot().orElseThrow(),
+                        brokers(),
                         sources.editor().orElseThrow(),
                         jobs,
-                        this::restart)))
+                        () -> {
+                          restart();
+                          if (incident.snapshot().isEmpty()) {
+                            seeNoCluster();
+                          }
+                        })))
         .unless(
             () ->
                 sources.editor().isEmpty()
                     ? Optional.of("A saved snapshot has no log recovery progress.")
-                    : incident.snapshot().isEmpty()
-                        ? Optional.of(StatusText.NO_METADATA)
-                        : Optional.empty());
+                    : Optional.empty());
   }
 
   void close() {

@@ -27,6 +27,8 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /** Asks for a source of log recovery progress, tests it, and offers to save it. */
 final class ProgressSourceScreen extends Screen {
@@ -65,7 +67,7 @@ final class ProgressSourceScreen extends Screen {
     boolean ownHosts =
         brokers.stream().map(Broker::host).filter(host -> !host.isEmpty()).distinct().count()
             == brokers.size();
-    prefix = ownHosts ? "" : brokers.get(0).id() + "=";
+    prefix = ownHosts || brokers.isEmpty() ? "" : brokers.get(0).id() + "=";
     // A URL's query may hold a token, which must not appear on the screen.
     input =
         new LineInput(
@@ -108,11 +110,13 @@ final class ProgressSourceScreen extends Screen {
     // Users type the broker's ID even where it is filled in.
     String typed = input.text().strip().replaceFirst("^\\d+=(?=\\d+=)", "");
     if (typed.isEmpty() || typed.equals(prefix)) {
-      fail("Type a port, or press ↓ for a usual one.");
+      fail("Type a command, a file or a port, or press ↓ for a usual port.");
       return;
     }
     try {
-      Map<SourceAddresses, RecoverySource> candidates = sources.candidates(typed);
+      SourceAddresses meant = SourceAddresses.meanings(typed).get(0);
+      Map<SourceAddresses, RecoverySource> candidates =
+          meant.kind().gauges() ? sources.candidates(typed) : Map.of();
       candidates.keySet().forEach(one -> one.checkDistinct(brokers));
       testing = true;
       results =
@@ -122,7 +126,15 @@ final class ProgressSourceScreen extends Screen {
                       .formatted(Words.duration(SourceTrial.LIMIT)),
                   Role.WAITING));
       jobs.start(
-          () -> SourceTrial.run(candidates, brokers),
+          () ->
+              meant.kind().gauges()
+                  ? SourceTrial.run(candidates, asked(typed))
+                  : List.of(
+                      sources.tryOut(
+                          meant,
+                          asked(typed).stream()
+                              .filter(one -> !one.live() || brokers.get(0).live())
+                              .toList())),
           this::tested,
           failure -> {
             testing = false;
@@ -150,6 +162,10 @@ final class ProgressSourceScreen extends Screen {
   }
 
   private void save() {
+    if (clusterId.isEmpty()) {
+      fail("Not saved: the cluster's ID is not known yet. It stays in use.");
+      return;
+    }
     try {
       sources.save(clusterId, working.orElseThrow());
       app.close(this);
@@ -186,6 +202,7 @@ final class ProgressSourceScreen extends Screen {
       text.add(new Line(SourceText.offerToSave(sources.file()), Role.STRONG));
     } else {
       text.add(Line.of(SourceText.QUESTION));
+      SourceText.EXAMPLES.forEach(one -> text.add(new Line(one, Role.DIM)));
       brokers.stream()
           .findFirst()
           .ifPresent(broker -> text.add(Line.of(SourceText.syntax(broker))));
@@ -214,5 +231,19 @@ final class ProgressSourceScreen extends Screen {
       boolean cut = y == inside.height() - 1 && y - top < lines.size() - 1;
       inside.put(0, y, cut ? "…" : lines.get(y - top).text(), lines.get(y - top).role());
     }
+  }
+
+  /** Without a cluster, only what is typed names brokers. */
+  private List<Broker> asked(String typed) {
+    Stream<Broker> named =
+        Pattern.compile("(?:^|[,;]\\s*)(\\d{1,9})=")
+            .matcher(typed)
+            .results()
+            .map(id -> new Broker(Integer.parseInt(id.group(1)), "", 0, "", Broker.State.FENCED))
+            .filter(
+                one ->
+                    clusterId.isEmpty()
+                        && brokers.stream().noneMatch(known -> known.id() == one.id()));
+    return Stream.concat(brokers.stream(), named).toList();
   }
 }

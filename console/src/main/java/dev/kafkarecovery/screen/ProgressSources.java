@@ -1,11 +1,14 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.progress.InvalidOptionException;
 import dev.kafkarecovery.progress.RecoverySource;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.progress.SourceAddresses;
+import dev.kafkarecovery.progress.SourceTrial;
+import dev.kafkarecovery.startup.StoppedCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +19,11 @@ import java.util.function.Consumer;
 public interface ProgressSources {
   /** Starts a watch over the current sources; empty if there are none. */
   Optional<RecoveryWatch> apply(Consumer<Map<Integer, BrokerRecovery>> listener);
+
+  /** The brokers that the sources tell of without a cluster. Blocks. */
+  default StoppedCluster stopped() throws InterruptedException {
+    return StoppedCluster.NONE;
+  }
 
   /** Empty if the sources cannot be changed, as for a saved snapshot. */
   default Optional<Editor> editor() {
@@ -29,8 +37,19 @@ public interface ProgressSources {
 
     List<SourceAddresses> configured();
 
+    /** Whether any source is set, of whatever kind. */
+    default boolean any() {
+      return !configured().isEmpty();
+    }
+
     /** Prepares a source for each meaning of what the user typed. */
     Map<SourceAddresses, RecoverySource> candidates(String typed);
+
+    /** Reads through a log or a shell that the user typed. Blocks. */
+    default SourceTrial tryOut(SourceAddresses source, List<Broker> brokers)
+        throws InterruptedException {
+      return new SourceTrial(source, List.of());
+    }
 
     /** Replaces the addresses of that kind for this session. */
     void use(SourceAddresses addresses);

@@ -152,4 +152,10 @@ final class RecoveryTable {
     }
     return y;
   }
+
+  boolean atTop() {
+    return step().isEmpty()
+        ? partitions.position() <= 0
+        : partitions.rows().isEmpty() && steps.position() == 0;
+  }
 }

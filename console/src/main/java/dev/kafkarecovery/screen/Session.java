@@ -204,6 +204,7 @@ final class Session {
       sentence.ifPresent(app::say);
     }
     trouble = sentence;
+    sentence.ifPresent(any -> progress.seeNoCluster());
   }
 
   /** Whether what is shown is true now. */
@@ -227,7 +228,7 @@ final class Session {
     boolean saved = setup.cluster().isEmpty();
     String mode = !saved && connection.readOnly().isPresent() ? "read-only  " : "";
     if (incident.snapshot().isEmpty()) {
-      return mode + "connecting";
+      return mode + (saved ? "no cluster" : "connecting");
     }
     ClusterSnapshot seen = incident.snapshot().get();
     String unseen = GapText.unseenPartitions(seen);

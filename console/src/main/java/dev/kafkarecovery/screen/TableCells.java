@@ -327,6 +327,21 @@ final class TableCells {
           ReplicaText.source(
               replica, Optional.ofNullable(incident.recovery().get(replica.broker())), now);
       Optional<ReplicaLog> log = replica.latestLog();
+      Optional<Long> provisional =
+          Optional.ofNullable(incident.recovery().get(replica.broker()))
+              .filter(any -> log.isEmpty())
+              .map(one -> one.start().loadedEnds().get(decision.id()));
+      if (provisional.isPresent()) {
+        cells.add(
+            new ReplicaCell(
+                replica.broker(),
+                false,
+                Words.number(provisional.get()),
+                "",
+                "provisional",
+                Role.WAITING));
+        continue;
+      }
       Role role =
           leads
               ? Role.STRONG

@@ -95,7 +95,7 @@ public final class GapText {
           "Broker %s did not report its log offsets%s.".formatted(gap.subject(), detail);
       case UNREACHABLE ->
           gap.subject().isEmpty()
-              ? "The bootstrap address answers, but no advertised broker address does%s. No replica log can be read. If this is a port-forward, run this tool where those addresses are reachable, or use another listener."
+              ? "The bootstrap address answers, but no advertised broker address does%s. No replica log can be read. If this is a port-forward, add --connect-via 'kubectl exec -i POD --' or --connect-via 'ssh HOST', or use another listener."
                   .formatted(detail)
               : "Broker %s is live in the metadata but does not answer from here%s."
                   .formatted(gap.subject(), detail);
@@ -120,6 +120,12 @@ public final class GapText {
       case KEEP_DOWN ->
           "Keep broker %s down: it lost records of offline partitions that are not listed here%s. Bring those online first."
               .formatted(gap.subject(), detail);
+      case UNCLEAN_ELECTION ->
+          gap.subject().isEmpty()
+              ? "Kafka will elect a stale replica by itself, within 5 minutes: unclean.leader.election.enable is true%s. Set it to false to decide yourself."
+                  .formatted(detail)
+              : "Do not start broker %s first: it is stale, and Kafka would elect it by itself, since unclean.leader.election.enable is true%s. Start the last in-sync broker first, or set that to false."
+                  .formatted(gap.subject(), detail);
       case PROGRESS -> "Log recovery of broker %s is unknown%s.".formatted(gap.subject(), detail);
     };
   }

@@ -68,7 +68,7 @@ public final class LogRecoveryTable {
               .or(() -> row.broker().unreachable().map(Broker.Unreachable::detail))
               .orElse(
                   row.broker().needsProgressSource(row.recovery())
-                      ? "progress needs --jmx, --metrics-url or --addon"
+                      ? "progress needs --broker-log, --jmx, --metrics-url or --addon"
                       : ""));
     }
     return table;

@@ -185,10 +185,21 @@ public final class PartitionReport {
                   known
                       .filter(BrokerRecovery::comingBack)
                       .map(one -> ", " + RecoveryText.timeLeft(one))
+                      .or(
+                          () ->
+                              known
+                                  .filter(BrokerRecovery::willNotStart)
+                                  .map(one -> ": " + one.start().why()))
                       .orElse(""),
                   outlook.isEmpty() ? "" : "; " + outlook));
       known
-          .filter(one -> one.timeLeft().isUnknown(Reason.UNREACHABLE) && !one.detail().isEmpty())
+          .filter(
+              one ->
+                  (one.timeLeft().isUnknown(Reason.UNREACHABLE)
+                          || (one.timeLeft().isUnknown(Reason.NOT_LIVE)
+                              && one.state() == BrokerRecovery.State.UNKNOWN
+                              && !one.willNotStart()))
+                      && !one.detail().isEmpty())
           .ifPresent(one -> lines.add("  " + one.detail()));
     }
     return lines;

@@ -9,7 +9,7 @@ import java.util.Optional;
 /** How far a broker is on its way back. */
 public final class RecoveryText {
   public static final String NEEDS_SOURCE =
-      "Log recovery progress needs a source: add --jmx 9999 or --metrics-url 'http://{host}:9404/metrics', with your brokers' port.";
+      "Log recovery progress needs a source: add --jmx 9999 or --metrics-url 'http://{host}:9404/metrics', with your brokers' port. Their logs need no port: --broker-shell 'ssh {host}' or --broker-log ID=FILE.";
 
   private RecoveryText() {}
 
@@ -33,6 +33,9 @@ public final class RecoveryText {
         recovery.filter(known -> known.state() == BrokerRecovery.State.SHUTTING_DOWN).isPresent();
     if (broker.live() && !shuttingDown) {
       return broker.serving() ? "serving" : "unreachable";
+    }
+    if (recovery.filter(known -> known.willNotStart() && !known.comingBack()).isPresent()) {
+      return "will not start";
     }
     if (recovery.filter(known -> known.sourceFailed() && !known.comingBack()).isPresent()) {
       return "state unknown";

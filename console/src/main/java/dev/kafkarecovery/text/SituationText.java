@@ -62,6 +62,15 @@ public final class SituationText {
   /** The next step of a partition or its group, with the estimate of any broker to wait for. */
   public static String nextStep(
       Situation situation, Decision example, Map<Integer, BrokerRecovery> recovery) {
+    if (situation.step() == Situation.Step.START
+        && situation.evidence() != Situation.Evidence.DAMAGED
+        && situation.actOn().stream()
+            .map(recovery::get)
+            .anyMatch(one -> one != null && one.willNotStart())) {
+      return "fix "
+          + Words.ids(situation.actOn())
+          + (situation.kind() == Decision.Kind.ELECT_NEWEST ? ", or elect" : "");
+    }
     Optional<Duration> left =
         situation.step() == Situation.Step.WAIT_FOR_MORE
                 || situation.kind() == Decision.Kind.NO_REPLICA

@@ -2,6 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.progress.SourceTrial;
 import java.nio.file.Path;
@@ -11,7 +12,10 @@ import java.util.List;
 /** The words of the dialog that sets up a source of log recovery progress. */
 public final class SourceText {
   public static final String QUESTION =
-      "Enter the brokers' JMX port, or the port or URL of their exporter.";
+      "Enter a shell, a log, the JMX port, or the port or URL of an exporter.";
+
+  public static final List<String> EXAMPLES =
+      List.of("ssh {host}   3=/var/log/kafka/server.log   kubectl logs -f kafka-{id}");
 
   /** A port that is often used, and what for. */
   public record Suggestion(String port, String use) {}
@@ -47,12 +51,14 @@ public final class SourceText {
                     .thenComparingInt(BrokerRecovery::broker))
             .map(
                 one ->
-                    "Broker %d: %s"
-                        .formatted(
-                            one.broker(),
-                            one.state() == BrokerRecovery.State.UNKNOWN || one.sourceFailed()
-                                ? one.detail()
-                                : RecoveryText.state(one)))
+                    !one.start().equals(BrokerStart.NONE) && !one.sourceFailed()
+                        ? DecisionText.capital(StartText.line(one))
+                        : "Broker %d: %s"
+                            .formatted(
+                                one.broker(),
+                                one.state() == BrokerRecovery.State.UNKNOWN || one.sourceFailed()
+                                    ? one.detail()
+                                    : RecoveryText.state(one)))
             .toList();
     return lines.isEmpty() ? List.of("These addresses match no broker of this cluster.") : lines;
   }

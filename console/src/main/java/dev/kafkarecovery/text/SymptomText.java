@@ -207,7 +207,7 @@ record SymptomText(Findings all) {
                         .filter(any -> all.symptoms().retryFrees(name))
                         .map(
                             state ->
-                                ": can be kept. Once its transaction is aborted, move the leadership of %s or restart broker %d, so that the coordinator tries again"
+                                ": can be kept. Check the inter-broker link of its coordinator. Then move the leadership of %s or restart broker %d, so that it sends its markers again"
                                     .formatted(state.id(), state.leader()))
                         .orElse(""))
         .toList();

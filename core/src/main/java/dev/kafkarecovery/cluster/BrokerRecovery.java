@@ -25,7 +25,29 @@ public record BrokerRecovery(
     OptionalInt logsTotal,
     Observed<Duration> timeLeft,
     int restarts,
-    String detail) {
+    String detail,
+    BrokerStart start) {
+  public BrokerRecovery(
+      int broker,
+      State state,
+      OptionalInt logsLeft,
+      OptionalInt logsTotal,
+      Observed<Duration> timeLeft,
+      int restarts,
+      String detail) {
+    this(broker, state, logsLeft, logsTotal, timeLeft, restarts, detail, BrokerStart.NONE);
+  }
+
+  public BrokerRecovery with(BrokerStart known) {
+    return new BrokerRecovery(
+        broker, state, logsLeft, logsTotal, timeLeft, restarts, detail, known);
+  }
+
+  /** True if something has to be repaired before it can start. */
+  public boolean willNotStart() {
+    return !start.faults().isEmpty();
+  }
+
   /** Where a broker is between its start and its service. */
   public enum State {
     /** Its process is up and has not begun to load logs, or does not say so. */

@@ -45,7 +45,12 @@ public record DiskUsage(
                           <= Math.min(SAME_FREE_BYTES, total / 20))
           .findFirst()
           .ifPresentOrElse(
-              same -> same.paths.add(dir.path()),
+              same -> {
+                same.paths.add(dir.path());
+                volumes.set(
+                    volumes.indexOf(same),
+                    new Volume(same.paths, Math.min(usable, same.usableBytes), total));
+              },
               () -> volumes.add(new Volume(new ArrayList<>(List.of(dir.path())), usable, total)));
     }
     return volumes;

@@ -2,16 +2,12 @@ package dev.kafkarecovery.disk;
 
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.host.HostException;
 import java.io.IOException;
-import java.io.InputStream;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
-import java.nio.channels.FileChannel;
-import java.nio.channels.FileLock;
-import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.AccessDeniedException;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -21,18 +17,18 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * A log directory of a stopped broker.
  *
+ * @param directory as it is now; the logs are read as they were when it was opened
  * @param clusterId empty if it is not recorded
  * @param logs of all partitions in it
  * @param ignored bad files of the directory itself
- * @param running a process on this machine holds its lock
+ * @param running a process on its host holds its lock
  */
 record BrokerDisk(
-    Path directory,
+    DiskFile directory,
     int broker,
     String clusterId,
     Map<TopicPartition, List<DiskLog>> logs,
@@ -47,10 +43,10 @@ record BrokerDisk(
     BOTH
   }
 
-  private static final String META = "meta.properties";
+  static final String META = "meta.properties";
 
   /** Folders that end in {@code -delete} are not read. */
-  private static final Pattern PARTITION =
+  static final Pattern PARTITION =
       Pattern.compile("([\\w.-]+)-(\\d{1,9})(?:\\.[0-9a-f]{32}-(stray|future))?");
 
   BrokerDisk {
@@ -63,18 +59,15 @@ record BrokerDisk(
    * @param named the broker that the user says it belongs to
    * @throws ClusterException if it is none or cannot be read
    */
-  static BrokerDisk open(Path directory, Optional<Integer> named) {
+  static BrokerDisk open(DiskFile directory, Optional<Integer> named) {
     try {
-      Properties meta = meta(directory);
-      // With ZooKeeper it is broker.id.
-      Optional<Integer> written =
-          Optional.ofNullable(meta.getProperty("node.id", meta.getProperty("broker.id")))
-              .map(String::strip)
-              .filter(id -> id.matches("\\d{1,9}"))
-              .map(Integer::valueOf);
-      DirectoryCheckpoints checkpoints = DirectoryCheckpoints.read(directory);
-      Map<TopicPartition, List<DiskLog>> logs = logs(directory, checkpoints);
-      Contents contents = contents(directory, !logs.isEmpty());
+      boolean running = locked(directory);
+      DiskFile listed = new DiskFile(directory.host().tree(directory.path()), directory.path());
+      Properties meta = meta(listed);
+      Optional<Integer> written = nodeId(meta);
+      DirectoryCheckpoints checkpoints = DirectoryCheckpoints.read(listed);
+      Map<TopicPartition, List<DiskLog>> logs = logs(listed, checkpoints);
+      Contents contents = contents(listed, !logs.isEmpty());
       if (written.isEmpty() && logs.isEmpty() && contents == Contents.PARTITIONS) {
         throw new NoSuchFileException(META);
       }
@@ -89,7 +82,10 @@ record BrokerDisk(
                               + " broker ID, as in 3="
                               + directory));
       if (named.orElse(broker) != broker) {
-        throw refused(directory, "it belongs to broker " + broker);
+        throw refused(
+            directory,
+            "it belongs to broker %d. Broker %d does not start on it: correct the option, or the mount. Do not edit or delete meta.properties"
+                .formatted(broker, named.orElse(broker)));
       }
 
       List<String> ignored = new ArrayList<>(checkpoints.faults().toList());
@@ -106,7 +102,7 @@ record BrokerDisk(
           checkpoints,
           ignored,
           contents,
-          locked(directory));
+          running);
     } catch (NoSuchFileException e) {
       throw refused(directory, "it has no meta.properties: specify one of the broker's log.dirs");
     } catch (IOException | UncheckedIOException e) {
@@ -123,72 +119,89 @@ record BrokerDisk(
     return this;
   }
 
-  private static Contents contents(Path directory, boolean hasLogs) {
-    if (!Files.isDirectory(directory.resolve(MetadataLogScan.FOLDER))) {
+  private static Contents contents(DiskFile directory, boolean hasLogs) {
+    if (!directory.resolve(MetadataLogScan.FOLDER).exists()) {
       return Contents.PARTITIONS;
     }
-    return hasLogs || Files.exists(directory.resolve("recovery-point-offset-checkpoint"))
+    return hasLogs || directory.resolve("recovery-point-offset-checkpoint").exists()
         ? Contents.BOTH
         : Contents.METADATA;
   }
 
-  private static Properties meta(Path directory) throws IOException {
+  /** Empty if the file is missing or corrupt. */
+  static Properties meta(DiskFile directory) throws IOException {
     Properties meta = new Properties();
-    try (InputStream in = Files.newInputStream(directory.resolve(META))) {
-      meta.load(in);
+    try {
+      meta.load(new StringReader(directory.resolve(META).text(64 * 1024)));
       return meta;
     } catch (NoSuchFileException | IllegalArgumentException e) {
       return new Properties();
     }
   }
 
+  /** With ZooKeeper it is broker.id. */
+  static Optional<Integer> nodeId(Properties meta) {
+    return Optional.ofNullable(meta.getProperty("node.id", meta.getProperty("broker.id")))
+        .map(String::strip)
+        .filter(id -> id.matches("\\d{1,9}"))
+        .map(Integer::valueOf);
+  }
+
   private static Map<TopicPartition, List<DiskLog>> logs(
-      Path directory, DirectoryCheckpoints checkpoints) throws IOException {
+      DiskFile directory, DirectoryCheckpoints checkpoints) throws IOException {
     Map<TopicPartition, List<DiskLog>> logs = new HashMap<>();
-    try (Stream<Path> folders = Files.list(directory)) {
-      for (Path folder : folders.toList()) {
-        Matcher name = PARTITION.matcher(String.valueOf(folder.getFileName()));
-        // The parent of log directories can hold names such as logs-1 too.
-        if (name.matches()
-            && !name.group(1).equals("__cluster_metadata")
-            && !Files.exists(folder.resolve(META))) {
-          TopicPartition id = new TopicPartition(name.group(1), Integer.parseInt(name.group(2)));
-          DiskLog.Role role =
-              name.group(3) == null
-                  ? DiskLog.Role.CURRENT
-                  : DiskLog.Role.valueOf(name.group(3).toUpperCase(Locale.ROOT));
-          logs.computeIfAbsent(id, any -> new ArrayList<>())
-              .add(new DiskLog(id, folder, role, checkpoints));
-        }
+    for (String entry : directory.names()) {
+      Matcher name = PARTITION.matcher(entry);
+      // The parent of log directories can hold names such as logs-1 too.
+      if (name.matches()
+          && !name.group(1).equals("__cluster_metadata")
+          && !directory.resolve(entry).resolve(META).exists()) {
+        TopicPartition id = new TopicPartition(name.group(1), Integer.parseInt(name.group(2)));
+        DiskLog.Role role =
+            name.group(3) == null
+                ? DiskLog.Role.CURRENT
+                : DiskLog.Role.valueOf(name.group(3).toUpperCase(Locale.ROOT));
+        logs.computeIfAbsent(id, any -> new ArrayList<>())
+            .add(new DiskLog(id, directory.resolve(entry), role, checkpoints));
       }
     }
     return logs;
   }
 
-  static ClusterException refused(Path directory, String why) {
+  static ClusterException refused(DiskFile directory, String why) {
     return new ClusterException(
         ClusterException.Kind.CONFIGURATION,
         "%s cannot be read as a stopped broker's log directory: %s".formatted(directory, why));
   }
 
-  /** Whether a broker on this machine holds Kafka's lock. Makes no file, and keeps no lock. */
-  private static boolean locked(Path directory) throws IOException {
-    try (FileChannel file = FileChannel.open(directory.resolve(".lock"))) {
-      try (FileLock lock = file.tryLock(0, Long.MAX_VALUE, /* shared= */ true)) {
-        return lock == null;
-      } catch (OverlappingFileLockException e) {
-        return true;
-      } catch (IOException e) {
-        // A file system without locks. Whether the broker is live is known to the cluster as well.
-        return false;
+  /** Whether a broker holds Kafka's lock. */
+  static boolean locked(DiskFile directory) throws IOException {
+    return directory.host().locked(directory.path().resolve(".lock"));
+  }
+
+  /** Tells directories apart, also on different hosts. */
+  String key() {
+    return (directory.host().remote() ? broker + "=" : "")
+        + directory.path().toAbsolutePath().normalize();
+  }
+
+  /** Opens it anew, unless its broker runs. */
+  BrokerDisk reopened() {
+    try {
+      if (locked(directory)) {
+        throw refused(directory, "broker %d is starting on it".formatted(broker));
       }
-    } catch (NoSuchFileException | AccessDeniedException e) {
-      return false;
+    } catch (IOException e) {
+      throw refused(directory, reason(e));
     }
+    return open(directory, Optional.of(broker)).requireStopped();
   }
 
   static String reason(Exception failure) {
     // The message of many of these is the path alone.
+    if (failure instanceof HostException) {
+      return String.valueOf(failure.getMessage());
+    }
     return failure instanceof AccessDeniedException denied
         ? "no permission to read %s".formatted(denied.getFile())
         : "%s (%s)".formatted(failure.getMessage(), failure.getClass().getSimpleName());

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.disk;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.Gap;
@@ -10,12 +11,16 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.host.BrokerShells;
+import dev.kafkarecovery.host.Host;
+import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -32,6 +37,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -50,7 +56,24 @@ public final class BrokerDisks {
 
   private static final Duration OPENING = Duration.ofSeconds(30);
 
-  private static final Pattern NAMED = Pattern.compile("(\\d{1,9})=(.*)");
+  /** What is done with a directory whose lock is held. */
+  public enum Running {
+    REFUSED,
+    FOR_METADATA,
+    /** Its broker may be starting. Its logs are read once it has stopped. */
+    ACCEPTED
+  }
+
+  private record Named(Optional<Integer> broker, String directory) {
+    private static final Pattern FORM = Pattern.compile("(\\d{1,9})=(.*)");
+
+    static Named of(String text) {
+      Matcher parts = FORM.matcher(text);
+      return parts.matches()
+          ? new Named(Optional.of(Integer.valueOf(parts.group(1))), parts.group(2))
+          : new Named(Optional.empty(), text);
+    }
+  }
 
   /** The log directories of one broker. One that hangs keeps their threads, and no others. */
   private static final class Disks {
@@ -76,15 +99,17 @@ public final class BrokerDisks {
                     all = all.reopened();
                     outdated = false;
                   }
-                  partitions.parallelStream()
-                      .forEach(one -> all.scan(one.id(), one.topicId(), hints));
+                  all.scan(partitions, hints);
                 });
       }
     }
   }
 
   private final Map<Integer, Disks> byBroker = new ConcurrentSkipListMap<>();
-  private final Map<Path, BrokerDisk> withMetadata = new ConcurrentSkipListMap<>();
+  private final Map<String, BrokerDisk> withMetadata = new ConcurrentSkipListMap<>();
+  private final Map<Integer, BrokerSite> localSites = new ConcurrentSkipListMap<>();
+  private final DiskFinder finder;
+  private volatile String clusterId = "";
   private final MetadataLogs metadataLogs = new MetadataLogs();
   private final AtomicInteger revision = new AtomicInteger();
 
@@ -95,28 +120,121 @@ public final class BrokerDisks {
    * @throws ClusterException if one is no log directory, cannot be read, or its broker runs
    */
   public BrokerDisks(List<String> directories) {
-    directories.forEach(named -> put(open(named).requireStopped()));
+    this(directories, Running.REFUSED, new BrokerShells(), List.of());
+  }
+
+  /**
+   * The same where brokers may have shells. Their directories are opened once they are seen to be
+   * down, and are searched for if none is named.
+   *
+   * @param bootstrapHosts where a broker whose host is not known may be
+   */
+  public BrokerDisks(
+      List<String> directories, Running running, BrokerShells shells, List<String> bootstrapHosts) {
+    finder = new DiskFinder(shells, bootstrapHosts, this::takeFound);
+    for (Named named : directories.stream().map(Named::of).toList()) {
+      if (!finder.claim(named.broker(), named.directory())) {
+        BrokerDisk disk =
+            openInTime(new DiskFile(Host.LOCAL, Path.of(named.directory())), named.broker());
+        boolean accepted =
+            running == Running.ACCEPTED
+                || (running == Running.FOR_METADATA
+                    && disk.contents() != BrokerDisk.Contents.PARTITIONS);
+        put(accepted ? disk : disk.requireStopped());
+      }
+    }
   }
 
   /** Like the constructor, but accepts a running node's directory for the metadata log in it. */
   public static BrokerDisks includingRunning(List<String> directories) {
-    BrokerDisks disks = new BrokerDisks(List.of());
-    for (String named : directories) {
-      BrokerDisk disk = open(named);
-      disks.put(disk.contents() == BrokerDisk.Contents.PARTITIONS ? disk.requireStopped() : disk);
+    return new BrokerDisks(directories, Running.FOR_METADATA, new BrokerShells(), List.of());
+  }
+
+  private boolean takeFound(DiskFile directory, int broker) {
+    try {
+      if (BrokerDisk.locked(directory)) {
+        return false;
+      }
+    } catch (IOException e) {
+      throw BrokerDisk.refused(directory, BrokerDisk.reason(e));
     }
-    return disks;
+    BrokerDisk disk = BrokerDisk.open(directory, Optional.of(broker));
+    if (!clusterId.isEmpty()) {
+      check(disk, clusterId);
+    }
+    put(disk);
+    return true;
   }
 
-  private static BrokerDisk open(String named) {
-    Matcher parts = NAMED.matcher(named);
-    Path directory = Path.of(parts.matches() ? parts.group(2) : named);
-    return openInTime(
-        directory,
-        parts.matches() ? Optional.of(Integer.valueOf(parts.group(1))) : Optional.empty());
+  /** Whether {@link #locate} could use the log directories of the live brokers. */
+  public boolean wantsHint(Collection<Broker> brokers) {
+    return finder.lacksHint()
+        && brokers.stream().anyMatch(one -> !one.live() && finder.hasShell(one.id()));
   }
 
-  private static BrokerDisk openInTime(Path directory, Optional<Integer> broker) {
+  /** Tells where the live brokers have their log directories. */
+  public void hint(Map<Integer, List<String>> directories) {
+    finder.hint(directories);
+  }
+
+  /**
+   * Opens the directories of those brokers that are down and have a shell. Waits only for a first
+   * search.
+   */
+  public void locate(Collection<Broker> brokers, Duration timeLimit) throws InterruptedException {
+    Deadline end = Deadline.after(timeLimit);
+    List<CompletableFuture<BrokerSite>> searches = new ArrayList<>();
+    for (Broker broker : brokers) {
+      if (broker.live()) {
+        finder.forget(broker.id());
+        drop(disk -> disk.broker() == broker.id());
+      } else if (finder.hasShell(broker.id())) {
+        searches.add(finder.find(broker));
+      }
+    }
+    for (CompletableFuture<BrokerSite> search : searches) {
+      try {
+        var unused = search.get(end.remainingMs(), TimeUnit.MILLISECONDS);
+      } catch (ExecutionException | TimeoutException e) {
+        // The broker's row tells of it, and the others must not wait.
+      }
+    }
+  }
+
+  /** Forgets those of the directories behind shells that match. */
+  private void drop(Predicate<BrokerDisk> unwanted) {
+    Predicate<BrokerDisk> gone = disk -> disk.directory().host().remote() && unwanted.test(disk);
+    withMetadata.values().removeIf(gone);
+    if (byBroker.values().removeIf(disks -> disks.all.disks().stream().anyMatch(gone))) {
+      revision.incrementAndGet();
+    }
+  }
+
+  /** Where a broker's files are. It fails with a {@link HostException} if its shell does. */
+  public CompletableFuture<BrokerSite> site(Broker broker) {
+    return finder.hasShell(broker.id())
+        ? finder.find(broker)
+        : CompletableFuture.completedFuture(localSites.getOrDefault(broker.id(), BrokerSite.HERE));
+  }
+
+  /** The nodes that a directory or a shell was given for. */
+  public Set<Integer> nodes() {
+    Set<Integer> nodes = finder.named();
+    nodes.addAll(localSites.keySet());
+    return nodes;
+  }
+
+  /** For each bootstrap host behind a shell, the nodes that have directories there. */
+  public Map<String, CompletableFuture<Set<Integer>>> discover() {
+    return finder.discover();
+  }
+
+  /** The ID of the cluster that answered last; empty before that. */
+  public String clusterId() {
+    return clusterId;
+  }
+
+  private static BrokerDisk openInTime(DiskFile directory, Optional<Integer> broker) {
     try {
       return CompletableFuture.supplyAsync(
               () -> BrokerDisk.open(directory, broker), BrokerDisks::startInBackground)
@@ -138,8 +256,13 @@ public final class BrokerDisks {
   }
 
   private synchronized void put(BrokerDisk disk) {
+    if (!disk.directory().host().remote()) {
+      localSites.put(
+          disk.broker(),
+          localSites.getOrDefault(disk.broker(), BrokerSite.HERE).with(disk.directory().path()));
+    }
     if (disk.contents() != BrokerDisk.Contents.PARTITIONS) {
-      withMetadata.put(disk.directory().toAbsolutePath().normalize(), disk);
+      withMetadata.put(disk.key(), disk);
     }
     if (disk.contents() != BrokerDisk.Contents.METADATA) {
       Disks disks = byBroker.computeIfAbsent(disk.broker(), id -> new Disks());
@@ -166,7 +289,7 @@ public final class BrokerDisks {
         .map(BrokerDisk::clusterId)
         .filter(id -> !id.isEmpty())
         .findFirst()
-        .ifPresent(this::check);
+        .ifPresent(id -> all().forEach(disk -> check(disk, id)));
     return metadataLogs.rank(List.copyOf(withMetadata.values()), timeLimit);
   }
 
@@ -176,7 +299,13 @@ public final class BrokerDisks {
    * @throws ClusterException as the constructor, and if it is of another cluster
    */
   public int add(String directory, String clusterId) {
-    BrokerDisk disk = open(directory).requireStopped();
+    Named named = Named.of(directory);
+    if (named.broker().isPresent() && finder.claim(named.broker(), named.directory())) {
+      return named.broker().get();
+    }
+    BrokerDisk disk =
+        openInTime(new DiskFile(Host.LOCAL, Path.of(named.directory())), named.broker())
+            .requireStopped();
     if (disk.contents() == BrokerDisk.Contents.METADATA) {
       throw BrokerDisk.refused(
           disk.directory(), "it holds only the metadata log; specify one of the broker's log.dirs");
@@ -186,15 +315,13 @@ public final class BrokerDisks {
     return disk.broker();
   }
 
-  /** The broker of each directory, by its absolute path. */
+  /** The broker of each directory on this machine, by its absolute path. */
   public Map<String, Integer> directories() {
     return disks()
+        .filter(disk -> !disk.directory().host().remote())
         .collect(
             Collectors.toMap(
-                disk -> disk.directory().toAbsolutePath().normalize().toString(),
-                BrokerDisk::broker,
-                (one, same) -> one,
-                TreeMap::new));
+                BrokerDisk::key, BrokerDisk::broker, (one, same) -> one, TreeMap::new));
   }
 
   public Set<Integer> brokers() {
@@ -236,8 +363,19 @@ public final class BrokerDisks {
    *
    * @throws ClusterException if there is one
    */
-  public void check(String clusterId) {
-    Stream.concat(disks(), withMetadata.values().stream()).forEach(disk -> check(disk, clusterId));
+  public void check(String id) {
+    if (!id.equals(clusterId)) {
+      clusterId = id;
+      all()
+          .filter(disk -> disk.directory().host().remote())
+          .forEach(disk -> finder.forget(disk.broker()));
+      drop(any -> true);
+    }
+    all().forEach(disk -> check(disk, id));
+  }
+
+  private Stream<BrokerDisk> all() {
+    return Stream.concat(disks(), withMetadata.values().stream());
   }
 
   private static void check(BrokerDisk disk, String clusterId) {
@@ -358,6 +496,9 @@ public final class BrokerDisks {
     } catch (TimeoutException e) {
       return Observed.unknown(Reason.NOT_RESPONDING, "its disk is not responding");
     } catch (ExecutionException e) {
+      if (e.getCause() instanceof HostException lost) {
+        return Observed.unknown(Reason.NOT_RESPONDING, String.valueOf(lost.getMessage()));
+      }
       throw new IllegalStateException("a disk could not be read", e);
     }
   }

@@ -2,11 +2,7 @@ package dev.kafkarecovery.disk;
 
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.io.IOException;
-import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
@@ -33,19 +29,19 @@ record Checkpoint(Map<String, Long> offsets, Optional<Instant> written, Optional
   private static final Pattern EPOCH_ENTRY = Pattern.compile("(\\d{1,9}) (\\d{1,18})");
   private static final int MAX_BYTES = 32 * 1024 * 1024;
 
-  static Checkpoint ofPartitions(Path file) {
+  static Checkpoint ofPartitions(DiskFile file) {
     return read(file, PARTITION_ENTRY);
   }
 
-  static Checkpoint ofEpochs(Path file) {
+  static Checkpoint ofEpochs(DiskFile file) {
     Checkpoint checkpoint = read(file, EPOCH_ENTRY);
     List<Long> starts = List.copyOf(checkpoint.epochStarts().values());
     return starts.equals(starts.stream().sorted().toList()) ? checkpoint : corrupt(file);
   }
 
-  private static Checkpoint read(Path file, Pattern entry) {
-    try (InputStream in = Files.newInputStream(file)) {
-      String text = new String(in.readNBytes(MAX_BYTES), StandardCharsets.ISO_8859_1);
+  private static Checkpoint read(DiskFile file, Pattern entry) {
+    try {
+      String text = file.text(MAX_BYTES);
       if (text.isEmpty()) {
         // Kafka creates these files empty.
         return ABSENT;
@@ -64,8 +60,7 @@ record Checkpoint(Map<String, Long> offsets, Optional<Instant> written, Optional
         }
         offsets.put(parts.group(1), Long.parseLong(parts.group(2)));
       }
-      return new Checkpoint(
-          offsets, Optional.of(Files.getLastModifiedTime(file).toInstant()), Optional.empty());
+      return new Checkpoint(offsets, Optional.of(file.stat().modified()), Optional.empty());
     } catch (NoSuchFileException e) {
       return ABSENT;
     } catch (IOException e) {
@@ -73,7 +68,7 @@ record Checkpoint(Map<String, Long> offsets, Optional<Instant> written, Optional
     }
   }
 
-  private static Checkpoint corrupt(Path file) {
+  private static Checkpoint corrupt(DiskFile file) {
     return unusable(file + " is corrupt");
   }
 

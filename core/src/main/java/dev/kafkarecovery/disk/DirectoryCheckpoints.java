@@ -1,7 +1,6 @@
 package dev.kafkarecovery.disk;
 
 import dev.kafkarecovery.cluster.TopicPartition;
-import java.nio.file.Path;
 import java.util.stream.Stream;
 
 /** The checkpoints that Kafka keeps for a whole log directory. Each can be stale after a crash. */
@@ -10,7 +9,7 @@ record DirectoryCheckpoints(
   static final DirectoryCheckpoints NONE =
       new DirectoryCheckpoints(Checkpoint.ABSENT, Checkpoint.ABSENT, Checkpoint.ABSENT);
 
-  static DirectoryCheckpoints read(Path directory) {
+  static DirectoryCheckpoints read(DiskFile directory) {
     return new DirectoryCheckpoints(
         Checkpoint.ofPartitions(directory.resolve("log-start-offset-checkpoint")),
         Checkpoint.ofPartitions(directory.resolve("replication-offset-checkpoint")),

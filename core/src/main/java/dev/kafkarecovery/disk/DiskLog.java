@@ -7,14 +7,11 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.Segment.ValidBatch;
+import dev.kafkarecovery.host.Host;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -30,7 +27,7 @@ final class DiskLog {
   static final String EPOCH_FILE = "leader-epoch-checkpoint";
 
   private static final Pattern TOPIC_ID = Pattern.compile("topic_id: *([\\w-]{22})\\s*$");
-  private static final String NO_TOPIC_ID = Uuid.ZERO_UUID.toString();
+  static final String NO_TOPIC_ID = Uuid.ZERO_UUID.toString();
 
   /** What a folder is to its broker. */
   enum Role {
@@ -42,7 +39,7 @@ final class DiskLog {
   }
 
   private final TopicPartition id;
-  private final Path folder;
+  private final DiskFile folder;
   private final Role role;
   private final DirectoryCheckpoints checkpoints;
   private final Set<String> damage = new ConcurrentSkipListSet<>();
@@ -52,7 +49,7 @@ final class DiskLog {
   private volatile long sizeBytes;
   private volatile Optional<String> notLoadable = Optional.empty();
 
-  DiskLog(TopicPartition id, Path folder, Role role, DirectoryCheckpoints checkpoints) {
+  DiskLog(TopicPartition id, DiskFile folder, Role role, DirectoryCheckpoints checkpoints) {
     this.id = id;
     this.folder = folder;
     this.role = role;
@@ -78,8 +75,11 @@ final class DiskLog {
         log = Observed.unknown(Reason.NO_REPLICA, folder + " has no segment files");
         return;
       }
-      sizeBytes =
-          segments.present().values().stream().mapToLong(file -> file.toFile().length()).sum();
+      long bytes = 0;
+      for (DiskFile file : segments.present().values()) {
+        bytes += file.host().stat(file.path()).map(Host.Stat::size).orElse(0L);
+      }
+      sizeBytes = bytes;
       readTopicId(wantedTopicId);
       if (role == Role.FUTURE) {
         damage.add("only an unfinished copy was found: " + folder);
@@ -97,10 +97,10 @@ final class DiskLog {
   }
 
   private void readTopicId(String wanted) {
-    Path file = folder.resolve("partition.metadata");
+    DiskFile file = folder.resolve("partition.metadata");
     String fault;
-    try (InputStream in = Files.newInputStream(file)) {
-      Matcher found = TOPIC_ID.matcher(new String(in.readNBytes(256), StandardCharsets.ISO_8859_1));
+    try {
+      Matcher found = TOPIC_ID.matcher(file.text(256));
       if (found.find()) {
         topicId = found.group(1);
         return;
@@ -135,7 +135,7 @@ final class DiskLog {
 
   Replica.Storage storage() {
     return new Replica.Storage(
-        String.valueOf(folder.getParent()),
+        String.valueOf(folder.path().getParent()),
         sizeBytes,
         role == Role.STRAY ? Optional.of(folder + " is a stray directory") : notLoadable);
   }
@@ -160,7 +160,7 @@ final class DiskLog {
     Long base = segments.present().floorKey(offset);
     boolean skipped = base == null;
     long from = base == null ? 0 : base;
-    for (Map.Entry<Long, Path> file : segments.present().tailMap(from).entrySet()) {
+    for (Map.Entry<Long, DiskFile> file : segments.present().tailMap(from).entrySet()) {
       skipped |= !segments.missing().subMap(from, file.getKey()).isEmpty();
       try (Segment segment = new Segment(file.getKey(), file.getValue())) {
         ValidBatch first = segment.find(offset);
@@ -178,5 +178,13 @@ final class DiskLog {
     }
     return new LogChunk(
         ByteBuffer.allocate(0), skipped ? known.endOffset() : start, known.endOffset());
+  }
+
+  DiskFile folder() {
+    return folder;
+  }
+
+  String topicId() {
+    return topicId;
   }
 }

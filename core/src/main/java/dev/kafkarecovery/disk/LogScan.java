@@ -7,8 +7,6 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.Segment.ValidBatch;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,7 +28,7 @@ final class LogScan {
   private static final Duration LOG_START_INTERVAL = Duration.ofMinutes(1);
 
   private final TopicPartition id;
-  private final Path folder;
+  private final DiskFile folder;
   private final SegmentFiles segments;
   private final DirectoryCheckpoints directory;
   private final Checkpoint epochFile;
@@ -41,7 +39,7 @@ final class LogScan {
    */
   LogScan(
       TopicPartition id,
-      Path folder,
+      DiskFile folder,
       SegmentFiles segments,
       DirectoryCheckpoints directory,
       Checkpoint epochFile,
@@ -103,8 +101,9 @@ final class LogScan {
   }
 
   /** Visits segments until one gives a batch. */
-  private @Nullable RecordBatch search(Map<Long, Path> files, SegmentRead read) throws IOException {
-    for (Map.Entry<Long, Path> file : files.entrySet()) {
+  private @Nullable RecordBatch search(Map<Long, DiskFile> files, SegmentRead read)
+      throws IOException {
+    for (Map.Entry<Long, DiskFile> file : files.entrySet()) {
       try (Segment segment = new Segment(file.getKey(), file.getValue())) {
         ValidBatch found = read.from(segment);
         if (segment.damaged()) {
@@ -134,12 +133,10 @@ final class LogScan {
 
   /** Looks for signs that the log was longer, as after a power failure. */
   private void checkEnd(long end) throws IOException {
-    Path active = segments.present().lastEntry().getValue();
+    DiskFile active = segments.present().lastEntry().getValue();
     long reached = directory.recoveryPoints().offset(id).orElse(0L);
     // A high watermark from before the last truncation can be beyond the end of a sound log.
-    if (directory
-        .highWatermarks()
-        .writtenAfter(Files.getLastModifiedTime(active).toInstant().plusSeconds(1))) {
+    if (directory.highWatermarks().writtenAfter(active.stat().modified().plusSeconds(1))) {
       reached = Math.max(reached, directory.highWatermarks().offset(id).orElse(0L));
     }
     if (end < reached) {

@@ -8,8 +8,6 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.Map;
 import java.util.Objects;
@@ -17,7 +15,6 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.ControlRecordUtils;
@@ -43,7 +40,7 @@ final class MetadataLogScan {
   private MetadataLogScan() {}
 
   /** Blocks while the disk hangs. */
-  static Observed<MetadataLog.Content> read(Path folder) {
+  static Observed<MetadataLog.Content> read(DiskFile folder) {
     MetadataLogScan scan = new MetadataLogScan();
     try {
       Optional<String> damage = scan.readSnapshot(folder);
@@ -63,15 +60,12 @@ final class MetadataLogScan {
   }
 
   /** Returns the damage, if any. */
-  private Optional<String> readSnapshot(Path folder) throws IOException {
-    Optional<Matcher> latest;
-    try (Stream<Path> files = Files.list(folder)) {
-      latest =
-          files
-              .map(file -> SNAPSHOT.matcher(String.valueOf(file.getFileName())))
-              .filter(Matcher::matches)
-              .max(Comparator.comparing(name -> name.group()));
-    }
+  private Optional<String> readSnapshot(DiskFile folder) throws IOException {
+    Optional<Matcher> latest =
+        folder.names().stream()
+            .map(SNAPSHOT::matcher)
+            .filter(Matcher::matches)
+            .max(Comparator.comparing(name -> name.group()));
     if (latest.isEmpty()) {
       return Optional.empty();
     }
@@ -89,10 +83,10 @@ final class MetadataLogScan {
   }
 
   /** Returns the damage, if any. A torn last batch is none: Kafka truncates it at startup. */
-  private Optional<String> readSegments(Path folder) throws IOException {
+  private Optional<String> readSegments(DiskFile folder) throws IOException {
     SegmentFiles files = SegmentFiles.list(folder);
     long from = Objects.requireNonNullElse(files.present().floorKey(end), 0L);
-    for (Map.Entry<Long, Path> file : files.present().tailMap(from).entrySet()) {
+    for (Map.Entry<Long, DiskFile> file : files.present().tailMap(from).entrySet()) {
       if (file.getKey() > end) {
         return missingBefore(file.getKey());
       }
@@ -110,7 +104,7 @@ final class MetadataLogScan {
     }
     return files.missing().tailMap(from).values().stream()
         .findFirst()
-        .map(file -> file.getFileName() + " is missing");
+        .map(file -> file.name() + " is missing");
   }
 
   private Optional<String> missingBefore(long offset) {
@@ -145,6 +139,26 @@ final class MetadataLogScan {
       ControlRecordUtils.deserializeVotersRecord(record)
           .voters()
           .forEach(voter -> voters.put(voter.voterId(), voter.voterDirectoryId().toString()));
+    }
+  }
+
+  /**
+   * Damage that a starting node cannot get past. It truncates a damaged end, and fetches it again.
+   */
+  static Optional<String> fatalDamage(DiskFile folder) {
+    MetadataLogScan scan = new MetadataLogScan();
+    try {
+      Optional<String> damage = scan.readSnapshot(folder);
+      long first = SegmentFiles.list(folder).present().keySet().stream().findFirst().orElse(0L);
+      return damage.isEmpty() && first > scan.end
+          ? Optional.of("no snapshot covers the offsets before " + first)
+          : damage;
+    } catch (IOException
+        | UncheckedIOException
+        | KafkaException
+        | BufferUnderflowException
+        | IllegalArgumentException e) {
+      return Optional.empty();
     }
   }
 }

@@ -3,10 +3,9 @@ package dev.kafkarecovery.disk;
 import dev.kafkarecovery.cluster.MetadataLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -17,14 +16,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.stream.Stream;
 
 /** Ranks the metadata logs of the supplied directories. A log is scanned again when it changes. */
 final class MetadataLogs {
   /** The content of a log while its files had these names, sizes and times. */
   private record Scan(List<String> files, Observed<MetadataLog.Content> content) {}
 
-  private final Map<Path, CompletableFuture<Scan>> scans = new HashMap<>();
+  private final Map<DiskFile, CompletableFuture<Scan>> scans = new HashMap<>();
 
   /** Newest first. A disk that hangs delays no other. */
   synchronized List<MetadataLog> rank(List<BrokerDisk> disks, Duration timeLimit)
@@ -46,7 +44,7 @@ final class MetadataLogs {
     return logs;
   }
 
-  private CompletableFuture<Scan> start(Path folder) {
+  private CompletableFuture<Scan> start(DiskFile folder) {
     Optional<CompletableFuture<Scan>> last = Optional.ofNullable(scans.get(folder));
     if (last.isPresent() && !last.get().isDone()) {
       return last.get();
@@ -61,18 +59,17 @@ final class MetadataLogs {
     return next;
   }
 
-  private static Scan scan(Path folder, Optional<Scan> before) {
-    try (Stream<Path> all = Files.list(folder)) {
+  private static Scan scan(DiskFile folder, Optional<Scan> before) {
+    try {
       List<String> files =
-          all.map(Path::toFile)
-              .filter(file -> !file.getName().startsWith("quorum-state"))
-              .map(file -> file.getName() + " " + file.length() + " " + file.lastModified())
-              .sorted()
+          folder.list().entrySet().stream()
+              .filter(file -> !file.getKey().startsWith("quorum-state"))
+              .map(file -> file.getKey() + " " + file.getValue())
               .toList();
       return before
           .filter(scan -> scan.files().equals(files))
           .orElseGet(() -> new Scan(files, MetadataLogScan.read(folder)));
-    } catch (IOException e) {
+    } catch (IOException | HostException e) {
       return new Scan(List.of(), Observed.unknown(Reason.FAILED, BrokerDisk.reason(e)));
     }
   }

@@ -1,17 +1,14 @@
 package dev.kafkarecovery.disk;
 
+import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.zip.CRC32;
 import java.util.zip.CRC32C;
 import java.util.zip.Checksum;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.RecordBatch;
-import org.apache.kafka.common.utils.Utils;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +26,7 @@ final class Segment implements AutoCloseable {
   private static final int SMALLEST_BATCH = 26;
 
   private static final int WINDOW = 64 * 1024;
+  private static final int[] TAILS = {16 << 10, 128 << 10, 1 << 20, 4 << 20};
 
   /** A longer batch is checked before it is loaded, in case its length is corrupt. */
   private static final int LARGE_BATCH = 2 * 1024 * 1024;
@@ -44,19 +42,16 @@ final class Segment implements AutoCloseable {
   }
 
   private final long baseOffset;
-  private final Path file;
-  private final FileChannel channel;
+  private final DiskFile file;
+  private final Host.Reader channel;
   private final int size;
   private boolean damaged;
 
-  Segment(long baseOffset, Path file) throws IOException {
-    if (Files.isDirectory(file)) {
-      throw new IOException(file + " is a directory");
-    }
+  Segment(long baseOffset, DiskFile file) throws IOException {
     this.baseOffset = baseOffset;
     this.file = file;
-    size = (int) Math.min(Integer.MAX_VALUE, Files.size(file));
-    channel = FileChannel.open(file);
+    channel = file.open();
+    size = (int) Math.min(Integer.MAX_VALUE, channel.size());
   }
 
   /** Whether damaged bytes were skipped so far. */
@@ -84,11 +79,49 @@ final class Segment implements AutoCloseable {
   }
 
   @Nullable ValidBatch last() throws IOException {
-    ValidBatch last = null;
+    ValidBatch last = file.host().remote() ? lastByTail() : null;
+    if (last != null) {
+      return last;
+    }
     for (ValidBatch next = near(Long.MAX_VALUE); next != null; next = after(next)) {
       last = next;
     }
     return last;
+  }
+
+  /**
+   * The last batch of a file that ends in two sound, consecutive batches. It saves the search in
+   * the index, of which each step is a round trip.
+   */
+  private @Nullable ValidBatch lastByTail() throws IOException {
+    for (int length : TAILS) {
+      int start = Math.max(0, size - length);
+      ByteBuffer tail = bytes(start, length);
+      ValidBatch last = endingAt(tail, start, size);
+      ValidBatch before = last == null ? null : endingAt(tail, start, last.position());
+      if (last != null && (before != null || last.position() == 0)) {
+        return last.batch().baseOffset()
+                == (before == null ? baseOffset : before.batch().nextOffset())
+            ? last
+            : null;
+      }
+      if (start == 0 || (last == null && zero(tail))) {
+        break;
+      }
+    }
+    return null;
+  }
+
+  private @Nullable ValidBatch endingAt(ByteBuffer tail, int start, int end) {
+    for (int i = end - start - SMALLEST_BATCH; i >= 0; i--) {
+      if (start + i + BODY + tail.getInt(i + LENGTH) == end && plausible(tail, i, start + i)) {
+        RecordBatch batch = parse(tail.slice(i, end - start - i));
+        if (batch != null) {
+          return new ValidBatch(start + i, batch);
+        }
+      }
+    }
+    return null;
   }
 
   /** Whole, sound batches from this one on: at least one, and else at most so many bytes. */
@@ -108,6 +141,9 @@ final class Segment implements AutoCloseable {
 
   /** The first sound batch at or behind a position that begins at or after the expected offset. */
   private @Nullable ValidBatch from(int position, long expected) throws IOException {
+    if (position >= size) {
+      return null;
+    }
     ValidBatch found = at(position);
     if (found != null && inOrder(found, expected)) {
       return found;
@@ -202,17 +238,14 @@ final class Segment implements AutoCloseable {
   }
 
   private ByteBuffer bytes(int position, int most) throws IOException {
-    ByteBuffer bytes = ByteBuffer.allocate(Math.min(most, size - position));
-    try {
-      Utils.readFullyOrFail(channel, bytes, position, "record batch");
-    } catch (IOException e) {
-      throw new IOException("%s: %s".formatted(file, e.getMessage()), e);
-    }
-    return bytes.flip();
+    return channel.read(position, Math.min(most, size - position));
   }
 
   /** A batch from which reading on reaches this offset. */
   private @Nullable ValidBatch near(long offset) throws IOException {
+    if (offset <= baseOffset || (file.host().remote() && size <= WINDOW)) {
+      return first();
+    }
     IndexEntry entry = indexed(offset);
     ValidBatch batch = at(entry.position());
     return batch != null && batch.batch().lastOffset() <= entry.offset() ? batch : first();
@@ -222,15 +255,14 @@ final class Segment implements AutoCloseable {
 
   /** The last index entry up to an offset. */
   private IndexEntry indexed(long offset) {
-    Path index = file.resolveSibling(String.valueOf(file.getFileName()).replace(".log", ".index"));
-    ByteBuffer entry = ByteBuffer.allocate(INDEX_ENTRY_BYTES);
+    DiskFile index = file.sibling(file.name().replace(".log", ".index"));
     IndexEntry found = new IndexEntry(baseOffset, 0);
-    try (FileChannel entries = FileChannel.open(index)) {
+    try (Host.Reader entries = index.open()) {
       long low = 0;
       long high = entries.size() / INDEX_ENTRY_BYTES;
       while (low < high) {
         long middle = (low + high) / 2;
-        entries.read(entry.clear(), middle * INDEX_ENTRY_BYTES);
+        ByteBuffer entry = entries.read(middle * INDEX_ENTRY_BYTES, INDEX_ENTRY_BYTES);
         // Unused entries are all zero.
         if (entry.getInt(0) > 0 && baseOffset + entry.getInt(0) <= offset) {
           found = new IndexEntry(baseOffset + entry.getInt(0), entry.getInt(Integer.BYTES));

@@ -1,8 +1,6 @@
 package dev.kafkarecovery.disk;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -10,7 +8,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * The segment files of a log, as Kafka would load them. Files ending in {@code .deleted} or {@code
@@ -19,21 +16,19 @@ import java.util.stream.Stream;
  * @param present by base offset
  * @param missing segments after the first of which only an index is left, by base offset
  */
-record SegmentFiles(NavigableMap<Long, Path> present, NavigableMap<Long, Path> missing) {
+record SegmentFiles(NavigableMap<Long, DiskFile> present, NavigableMap<Long, DiskFile> missing) {
   private static final Pattern NAME = Pattern.compile("(00\\d{18})\\.(.+)");
 
-  static SegmentFiles list(Path folder) throws IOException {
+  static SegmentFiles list(DiskFile folder) throws IOException {
     NavigableMap<Long, Set<String>> suffixes = new TreeMap<>();
-    try (Stream<Path> files = Files.list(folder)) {
-      files
-          .map(file -> NAME.matcher(String.valueOf(file.getFileName())))
-          .filter(Matcher::matches)
-          .forEach(
-              name ->
-                  suffixes
-                      .computeIfAbsent(Long.valueOf(name.group(1)), base -> new HashSet<>())
-                      .add(name.group(2)));
-    }
+    folder.names().stream()
+        .map(NAME::matcher)
+        .filter(Matcher::matches)
+        .forEach(
+            name ->
+                suffixes
+                    .computeIfAbsent(Long.valueOf(name.group(1)), base -> new HashSet<>())
+                    .add(name.group(2)));
     SegmentFiles found = new SegmentFiles(new TreeMap<>(), new TreeMap<>());
     boolean cleaning = false;
     for (Map.Entry<Long, Set<String>> entry : suffixes.entrySet()) {
@@ -54,7 +49,7 @@ record SegmentFiles(NavigableMap<Long, Path> present, NavigableMap<Long, Path> m
     return found;
   }
 
-  private static Path file(Path folder, long base, String suffix) {
+  private static DiskFile file(DiskFile folder, long base, String suffix) {
     String digits = Long.toString(base);
     return folder.resolve("0".repeat(20 - digits.length()) + digits + "." + suffix);
   }

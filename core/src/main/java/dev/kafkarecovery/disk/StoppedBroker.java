@@ -6,10 +6,10 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
-import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The supplied log directories of one broker, and what they hold together. */
@@ -20,22 +20,13 @@ record StoppedBroker(List<BrokerDisk> disks) {
 
   /** With one more directory; one that is given twice counts once. */
   StoppedBroker with(BrokerDisk disk) {
-    Path added = disk.directory().toAbsolutePath().normalize();
     return new StoppedBroker(
-        Stream.concat(
-                disks.stream()
-                    .filter(one -> !one.directory().toAbsolutePath().normalize().equals(added)),
-                Stream.of(disk))
+        Stream.concat(disks.stream().filter(one -> !one.key().equals(disk.key())), Stream.of(disk))
             .toList());
   }
 
   StoppedBroker reopened() {
-    return new StoppedBroker(
-        disks.stream()
-            .map(
-                disk ->
-                    BrokerDisk.open(disk.directory(), Optional.of(disk.broker())).requireStopped())
-            .toList());
+    return new StoppedBroker(disks.stream().map(BrokerDisk::reopened).toList());
   }
 
   /** Scans a partition's folders. Blocks while a disk hangs. */
@@ -120,5 +111,27 @@ record StoppedBroker(List<BrokerDisk> disks) {
 
   private Stream<DiskLog> logs() {
     return disks.stream().flatMap(disk -> disk.logs().values().stream()).flatMap(List::stream);
+  }
+
+  /** Scans the folders of many partitions, those of each directory together. */
+  void scan(List<PartitionState> partitions, DiskHints hints) {
+    record Wanted(DiskLog log, PartitionState partition) {}
+    partitions.stream()
+        .flatMap(
+            one ->
+                folders(one.id()).stream()
+                    .filter(log -> !log.scanned())
+                    .map(log -> new Wanted(log, one)))
+        .collect(Collectors.groupingBy(one -> one.log().folder().host()))
+        .forEach(
+            (host, wanted) ->
+                host.batch(
+                    wanted,
+                    one ->
+                        one.log()
+                            .scan(
+                                one.partition().topicId(),
+                                Optional.ofNullable(
+                                    hints.tiered().get(one.partition().id().topic())))));
   }
 }

@@ -68,7 +68,7 @@ final class AdminCalls implements AutoCloseable {
       config.put(AdminClientConfig.DEFAULT_API_TIMEOUT_MS_CONFIG, CALL_LIMIT_MS);
       config.put(AdminClientConfig.METRIC_REPORTER_CLASSES_CONFIG, "");
       try {
-        admin = Admin.create(config);
+        admin = Network.admin(settings, config, live.isEmpty() ? known : live);
       } catch (KafkaException e) {
         throw new ClusterException(
             ClusterException.Kind.CONNECTION,

@@ -104,7 +104,11 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
             error == Errors.CORRUPT_MESSAGE
                 ? Optional.of(new BatchCheck(id, offset, /* corrupt= */ true, OptionalLong.empty()))
                 : error == Errors.NONE
-                    ? verify(id, offset, FetchResponse.recordsOrFail(data).batches().iterator())
+                    ? verify(
+                        id,
+                        offset,
+                        FetchResponse.recordsOrFail(data).batches().iterator(),
+                        bytes > PARTITION_BYTES.get(0))
                     : Optional.empty();
         result.ifPresent(checked::add);
         if (result.isPresent() || error != Errors.NONE) {
@@ -114,9 +118,9 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
     }
   }
 
-  /** Empty if no whole batch came. */
+  /** Empty if a larger fetch can tell more. */
   private static Optional<BatchCheck> verify(
-      TopicPartition id, long offset, Iterator<? extends RecordBatch> batches) {
+      TopicPartition id, long offset, Iterator<? extends RecordBatch> batches, boolean largest) {
     OptionalLong next = OptionalLong.empty();
     try {
       if (!batches.hasNext()) {
@@ -127,6 +131,9 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
         return Optional.of(new BatchCheck(id, offset, /* corrupt= */ false, next));
       }
       next = OptionalLong.of(first.nextOffset());
+      if (!largest && !batches.hasNext()) {
+        return Optional.empty();
+      }
       // The corrupt batch's own length in offsets may be wrong.
       next = batches.hasNext() ? OptionalLong.of(batches.next().baseOffset()) : next;
     } catch (KafkaException | IllegalArgumentException damaged) {

@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterException.Kind;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.host.Tunnel;
 import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.Collection;
@@ -364,5 +365,9 @@ final class BrokerClient implements AutoCloseable {
       peer.thread.execute(() -> close(peer));
       peer.thread.shutdown();
     }
+  }
+
+  Optional<Tunnel> tunnel() {
+    return settings.tunnel();
   }
 }

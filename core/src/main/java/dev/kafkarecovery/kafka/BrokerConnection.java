@@ -6,24 +6,16 @@ import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
-import org.apache.kafka.clients.ApiVersions;
-import org.apache.kafka.clients.BootstrapConfiguration;
+import java.util.Optional;
 import org.apache.kafka.clients.ClientRequest;
 import org.apache.kafka.clients.ClientResponse;
-import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.ManualMetadataUpdater;
-import org.apache.kafka.clients.MetadataRecoveryStrategy;
 import org.apache.kafka.clients.NetworkClient;
 import org.apache.kafka.clients.NetworkClientUtils;
-import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.Node;
 import org.apache.kafka.common.errors.AuthenticationException;
-import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.metrics.Metrics;
-import org.apache.kafka.common.network.ChannelBuilder;
-import org.apache.kafka.common.network.Selector;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.AbstractResponse;
 import org.apache.kafka.common.requests.ApiVersionsRequest;
@@ -39,14 +31,6 @@ import org.apache.kafka.common.utils.internals.LogContext;
  * same properties as the admin client's.
  */
 final class BrokerConnection implements AutoCloseable {
-  private static final int BUFFER_BYTES = 256 * 1024;
-  private static final long BACKOFF_MS = 50;
-
-  /**
-   * More than any answer takes, and less than the four bytes of "HTTP" or of a TLS alert make when
-   * they are read as a size: without a limit as much memory would be asked for.
-   */
-  private static final int MAX_RECEIVE_BYTES = 256 * 1024 * 1024;
 
   /** How soon an interrupt is noticed while connecting. */
   private static final long SLICE_MS = 100;
@@ -93,51 +77,15 @@ final class BrokerConnection implements AutoCloseable {
     this.node = node;
     this.metrics = metrics;
     LogContext logContext = new LogContext("[connection to " + address() + "] ");
-    client = client(settings.config(), node, metrics, logContext);
-  }
-
-  private NetworkClient client(
-      AdminClientConfig config, Node node, Metrics metrics, LogContext logContext) {
-    ChannelBuilder builder = ClientUtils.createChannelBuilder(config, Time.SYSTEM, logContext);
-    Selector selector =
-        new Selector(
-            MAX_RECEIVE_BYTES,
-            config.getLong(AdminClientConfig.CONNECTIONS_MAX_IDLE_MS_CONFIG),
+    // Deadlines end it. A busy broker that needs long for a login must not look like a closed port.
+    client =
+        Network.client(
+            settings,
+            new ManualMetadataUpdater(List.of(node)),
+            host -> current,
+            Integer.MAX_VALUE,
             metrics,
-            Time.SYSTEM,
-            "recovery",
-            Map.of(),
-            /* metricsPerConnection= */ false,
-            /* recordTimePerConnection= */ false,
-            builder,
-            MemoryPool.NONE,
             logContext);
-    return new NetworkClient(
-        new ManualMetadataUpdater(List.of(node)),
-        /* metadata= */ null,
-        selector,
-        String.valueOf(config.getString(AdminClientConfig.CLIENT_ID_CONFIG)),
-        /* maxInFlightRequestsPerConnection= */ 1,
-        BACKOFF_MS,
-        BACKOFF_MS,
-        BUFFER_BYTES,
-        BUFFER_BYTES,
-        /* defaultRequestTimeoutMs= */ Integer.MAX_VALUE,
-        // Deadlines end it. A busy broker that needs long for a login must not look like a closed
-        // port.
-        /* connectionSetupTimeoutMs= */ Integer.MAX_VALUE,
-        /* connectionSetupTimeoutMaxMs= */ Integer.MAX_VALUE,
-        Time.SYSTEM,
-        /* discoverBrokerVersions= */ true,
-        new ApiVersions(),
-        /* throttleTimeSensor= */ null,
-        logContext,
-        host -> current,
-        /* clientTelemetrySender= */ null,
-        /* rebootstrapTriggerMs= */ Long.MAX_VALUE,
-        MetadataRecoveryStrategy.NONE,
-        BootstrapConfiguration.DISABLED,
-        /* metadataClusterCheckEnable= */ false);
   }
 
   /**
@@ -223,6 +171,12 @@ final class BrokerConnection implements AutoCloseable {
 
   /** A login that was refused shows as a connection that failed, if the last look came late. */
   private BrokerException notConnected() {
+    Optional<String> noWay =
+        settings.tunnel().flatMap(tunnel -> tunnel.failure(node.host(), node.port()));
+    if (noWay.isPresent()) {
+      return failed(
+          Reason.UNREACHABLE, "no connection to %s: %s".formatted(address(), noWay.get()));
+    }
     AuthenticationException refused = client.authenticationException(node);
     return refused == null
         ? failed(

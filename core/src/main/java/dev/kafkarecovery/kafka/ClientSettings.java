@@ -1,11 +1,13 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.host.Tunnel;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.UnknownHostException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
@@ -33,15 +35,17 @@ final class ClientSettings {
   private final AdminClientConfig config;
   private final SecretValues secrets;
   private final HostResolver resolver;
+  private final Optional<Tunnel> tunnel;
   private final Map<String, List<InetAddress>> lastResolved = new ConcurrentHashMap<>();
   private @Nullable List<Node> bootstrapNodes;
 
   ClientSettings(Properties given) {
-    this(given, InetAddress::getAllByName);
+    this(given, Tunnel.of(given).isPresent() ? Network::unresolved : InetAddress::getAllByName);
   }
 
   ClientSettings(Properties given, HostResolver resolver) {
     this.resolver = resolver;
+    tunnel = Tunnel.of(given);
     Properties properties = new Properties();
     DEFAULTS.forEach(properties::setProperty);
     given.stringPropertyNames().forEach(key -> properties.put(key, given.getProperty(key)));
@@ -111,10 +115,11 @@ final class ClientSettings {
             String.valueOf(config.getString(AdminClientConfig.CLIENT_DNS_LOOKUP_CONFIG)));
     int[] id = {0};
     try {
-      List<InetSocketAddress> resolved = ClientUtils.parseAndValidateAddresses(servers, lookup);
+      List<InetSocketAddress> resolved =
+          tunnel.isPresent() ? List.of() : ClientUtils.parseAndValidateAddresses(servers, lookup);
       // A name that does not resolve now may do so when its broker is back.
       Stream<InetSocketAddress> addresses =
-          lookup == ClientDnsLookup.USE_ALL_DNS_IPS
+          tunnel.isPresent() || lookup == ClientDnsLookup.USE_ALL_DNS_IPS
               ? servers.stream()
                   .filter(server -> !server.isEmpty())
                   .map(
@@ -139,5 +144,10 @@ final class ClientSettings {
   static ClusterException unusable(RuntimeException e, SecretValues secrets) {
     return new ClusterException(
         ClusterException.Kind.CONFIGURATION, UNUSABLE + secrets.explain(e), secrets.hide(e));
+  }
+
+  /** Empty if connections are made from here. */
+  Optional<Tunnel> tunnel() {
+    return tunnel;
   }
 }

@@ -197,7 +197,7 @@ record QuorumReader(BrokerClient brokers, BrokerDisks disks) {
         .orElse("PLAINTEXT");
   }
 
-  private static Observed<List<Voter>> voters(
+  private Observed<List<Voter>> voters(
       Map<String, String> settings, boolean dynamic, Set<Integer> serving) {
     List<Node> nodes = nodes(settings, nodes(settings, VOTERS).isEmpty() ? BOOTSTRAP : VOTERS);
     if (nodes.isEmpty()) {
@@ -207,7 +207,8 @@ record QuorumReader(BrokerClient brokers, BrokerDisks disks) {
     Function<Node, CompletableFuture<VoterProbe>> probe =
         node ->
             started.computeIfAbsent(
-                BrokerClient.address(node), any -> VoterProbe.start(node, protocol(settings)));
+                BrokerClient.address(node),
+                any -> VoterProbe.start(node, protocol(settings), brokers.tunnel()));
     List<CompletableFuture<VoterProbe>> probes = nodes.stream().map(probe).toList();
     if (dynamic) {
       nodes =

@@ -5,16 +5,16 @@ import dev.kafkarecovery.time.Deadline;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.Map;
+import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
-import org.apache.kafka.clients.ClientUtils;
 import org.apache.kafka.clients.admin.AdminClientConfig;
 import org.apache.kafka.common.KafkaException;
-import org.apache.kafka.common.memory.MemoryPool;
 import org.apache.kafka.common.metrics.Metrics;
 import org.apache.kafka.common.network.ByteBufferSend;
 import org.apache.kafka.common.network.ChannelState;
@@ -25,7 +25,6 @@ import org.apache.kafka.common.protocol.ByteBufferAccessor;
 import org.apache.kafka.common.protocol.DataOutputStreamWritable;
 import org.apache.kafka.common.protocol.Readable;
 import org.apache.kafka.common.protocol.Writable;
-import org.apache.kafka.common.utils.Time;
 import org.apache.kafka.common.utils.internals.LogContext;
 
 /**
@@ -92,28 +91,17 @@ final class RawChannel implements AutoCloseable {
     this.deadline = deadline;
     this.metrics = metrics;
     LogContext log = new LogContext("[channel to %s] ".formatted(place.who()));
-    selector =
-        new Selector(
-            MAX_RECEIVE_BYTES,
-            MAX_IDLE_MS,
-            metrics,
-            Time.SYSTEM,
-            "recovery-rpc",
-            Map.of(),
-            /* metricsPerConnection= */ false,
-            /* recordTimePerConnection= */ false,
-            ClientUtils.createChannelBuilder(settings.config(), Time.SYSTEM, log),
-            MemoryPool.NONE,
-            log);
+    selector = Network.selector(settings, MAX_RECEIVE_BYTES, MAX_IDLE_MS, metrics, log);
   }
 
   private void connect() throws BrokerException, InterruptedException {
-    InetSocketAddress address = new InetSocketAddress(place.host(), place.port());
-    if (address.isUnresolved()) {
+    List<InetAddress> addresses = settings.addresses(place.host());
+    if (addresses.isEmpty()) {
       throw failed(Reason.UNREACHABLE, "has a host name that cannot be resolved");
     }
     try {
-      selector.connect(PEER, address, BUFFER_BYTES, BUFFER_BYTES);
+      selector.connect(
+          PEER, new InetSocketAddress(addresses.get(0), place.port()), BUFFER_BYTES, BUFFER_BYTES);
     } catch (IOException e) {
       throw failed(Reason.UNREACHABLE, "is unreachable");
     }
@@ -222,6 +210,11 @@ final class RawChannel implements AutoCloseable {
   }
 
   private BrokerException lost(ChannelState state) {
+    Optional<String> noWay =
+        settings.tunnel().flatMap(tunnel -> tunnel.failure(place.host(), place.port()));
+    if (noWay.isPresent()) {
+      return failed(Reason.UNREACHABLE, "cannot be reached: " + noWay.get());
+    }
     return switch (state.state()) {
       case NOT_CONNECTED ->
           failed(Reason.UNREACHABLE, "refuses connections: not started, or its broker is down");

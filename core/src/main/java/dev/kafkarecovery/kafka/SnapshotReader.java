@@ -3,6 +3,7 @@ package dev.kafkarecovery.kafka;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.LogDirectory;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -12,6 +13,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kafka.ControllerClient.Reassignments;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
+import dev.kafkarecovery.plan.AutomaticElections;
 import dev.kafkarecovery.plan.KeepDown;
 import dev.kafkarecovery.time.Deadline;
 import java.time.Clock;
@@ -23,6 +25,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -223,6 +226,7 @@ final class SnapshotReader implements AutoCloseable {
 
   private Logs logs(Targets targets, ClusterMetadata metadata, List<Gap> gaps, Duration timeLimit)
       throws InterruptedException {
+    locateDisks(metadata, timeLimit);
     ReplicaCollector collector =
         new ReplicaCollector(brokers, metadata.liveNodes(), disks, timeLimit);
     UnlistedPartitions.Found others =
@@ -235,6 +239,7 @@ final class SnapshotReader implements AutoCloseable {
       others.remember().accept(collected);
     }
     gaps.addAll(collector.gaps());
+    gaps.addAll(AutomaticElections.gaps(collected.subList(0, listed), topics.unclean()));
     gaps.addAll(KeepDown.gaps(collected.subList(listed, collected.size())));
     List<PartitionState> partitions = collected.subList(0, listed);
     if (addOns.isPresent()) {
@@ -284,5 +289,32 @@ final class SnapshotReader implements AutoCloseable {
 
   HiddenTopics hiddenTopics() {
     return hiddenTopics;
+  }
+
+  /** Looks for the disks of stopped brokers where the live ones have theirs. */
+  private void locateDisks(ClusterMetadata metadata, Duration timeLimit)
+      throws InterruptedException {
+    if (disks.wantsHint(metadata.brokers().values())) {
+      Deadline deadline = Deadline.after(timeLimit).atMost(RULES_LIMIT);
+      Map<Integer, List<String>> directories = new TreeMap<>();
+      brokers
+          .askAll(
+              metadata.liveNodes(),
+              id -> broker -> BrokerStorage.readByName(broker, List.of(), deadline),
+              deadline)
+          .forEach(
+              (id, answer) ->
+                  answer
+                      .asOptional()
+                      .ifPresent(
+                          storage ->
+                              directories.put(
+                                  id,
+                                  storage.directories().stream()
+                                      .map(LogDirectory::path)
+                                      .toList())));
+      disks.hint(directories);
+    }
+    disks.locate(metadata.brokers().values(), timeLimit);
   }
 }

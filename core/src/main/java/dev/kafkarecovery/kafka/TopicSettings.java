@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -22,6 +23,7 @@ final class TopicSettings {
 
   private final BrokerClient brokers;
   private final Set<String> notCompacted = ConcurrentHashMap.newKeySet();
+  private final Set<String> unclean = ConcurrentHashMap.newKeySet();
   private final Map<String, Boolean> known = new ConcurrentHashMap<>();
 
   TopicSettings(BrokerClient brokers) {
@@ -34,7 +36,7 @@ final class TopicSettings {
         partitions.stream()
             .map(partition -> partition.id().topic())
             .distinct()
-            .filter(topic -> !known.containsKey(topic))
+            .filter(topic -> !known.containsKey(topic) || unclean.contains(topic))
             .map(
                 topic ->
                     new DescribeConfigsResource()
@@ -43,7 +45,8 @@ final class TopicSettings {
                         .setConfigurationKeys(
                             List.of(
                                 TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG,
-                                TopicConfig.CLEANUP_POLICY_CONFIG)))
+                                TopicConfig.CLEANUP_POLICY_CONFIG,
+                                TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)))
             .toList();
     if (!topics.isEmpty()) {
       Deadline deadline = Deadline.after(LIMIT);
@@ -77,10 +80,23 @@ final class TopicSettings {
                     String.valueOf(config.value()).contains(TopicConfig.CLEANUP_POLICY_COMPACT))) {
           notCompacted.add(topic.resourceName());
         }
-        known.put(
-            topic.resourceName(),
-            topic.configs().stream().anyMatch(config -> Boolean.parseBoolean(config.value())));
+        Set<String> on =
+            topic.configs().stream()
+                .filter(config -> Boolean.parseBoolean(config.value()))
+                .map(config -> config.name())
+                .collect(Collectors.toSet());
+        known.put(topic.resourceName(), on.contains(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG));
+        if (on.contains(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)) {
+          unclean.add(topic.resourceName());
+        } else {
+          unclean.remove(topic.resourceName());
+        }
       }
     }
+  }
+
+  /** Those with {@code unclean.leader.election.enable}. To be called after {@link #tiered}. */
+  Set<String> unclean() {
+    return Set.copyOf(unclean);
   }
 }

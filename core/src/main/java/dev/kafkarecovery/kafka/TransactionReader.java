@@ -149,6 +149,16 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
             Deadline.after(timeLimit))
         .found()
         .forEach(one -> suspects.merge(one.producerId(), one.producerEpoch(), Math::max));
+    // Partitions forget a producer after a day, and its coordinator still waits.
+    known.forEach(
+        (producer, state) -> {
+          if (state.state().startsWith("Prepare")
+              && state.startedMs() < since
+              && !newest.containsKey(producer)
+              && writable(state)) {
+            suspects.putIfAbsent(producer, state.producerEpoch());
+          }
+        });
     if (suspects.entrySet().stream()
         .anyMatch(
             one ->
@@ -205,6 +215,10 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
     if (state.ongoing() || producer.producerEpoch() != state.producerEpoch()) {
       return producer.producerEpoch() > state.producerEpoch() + (state.ongoing() ? 1 : 0);
     }
+    return writable(state);
+  }
+
+  private boolean writable(Coordinated state) {
     return leaders.health().silent().isEmpty()
         && Stream.concat(
                 state.partitions().stream().map(leaders.health()::partition),

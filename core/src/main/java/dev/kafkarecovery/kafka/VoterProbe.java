@@ -1,6 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Quorum.Contact;
+import dev.kafkarecovery.host.Tunnel;
 import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
 import java.net.ConnectException;
@@ -11,6 +12,7 @@ import java.net.UnknownHostException;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -29,9 +31,9 @@ record VoterProbe(Contact contact, List<Node> registered) {
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   /** Starts a probe that always completes in time, even if the name service hangs. */
-  static CompletableFuture<VoterProbe> start(Node voter, String protocol) {
+  static CompletableFuture<VoterProbe> start(Node voter, String protocol, Optional<Tunnel> tunnel) {
     return CompletableFuture.supplyAsync(
-            () -> run(voter, protocol),
+            () -> run(voter, protocol, tunnel),
             task -> {
               Thread thread = new Thread(task, "voter-probe");
               thread.setDaemon(true);
@@ -45,15 +47,17 @@ record VoterProbe(Contact contact, List<Node> registered) {
     return new VoterProbe(contact, List.of());
   }
 
-  private static VoterProbe run(Node voter, String protocol) {
+  private static VoterProbe run(Node voter, String protocol, Optional<Tunnel> tunnel) {
     Deadline deadline = Deadline.after(LIMIT);
-    Contact contact = connect(voter, deadline);
+    Contact contact =
+        tunnel.map(way -> connect(voter, way)).orElseGet(() -> connect(voter, deadline));
     if (!contact.up() || !protocol.endsWith("PLAINTEXT")) {
       return of(contact);
     }
     // A frozen process accepts connections too. ApiVersions needs no login.
     Properties plain = new Properties();
     plain.setProperty("bootstrap.servers", BrokerClient.address(voter));
+    tunnel.ifPresent(way -> way.attachTo(plain));
     try (BrokerConnection connection = BrokerConnection.open(new ClientSettings(plain), voter)) {
       connection.connect(deadline);
       return new VoterProbe(
@@ -104,5 +108,13 @@ record VoterProbe(Contact contact, List<Node> registered) {
     } catch (BrokerException e) {
       return List.of();
     }
+  }
+
+  private static Contact connect(Node voter, Tunnel tunnel) {
+    return tunnel.accepts(voter.host(), voter.port())
+        ? Contact.ACCEPTS_CONNECTIONS
+        : tunnel.failure(voter.host(), voter.port()).orElse("").contains("refused")
+            ? Contact.REFUSES_CONNECTIONS
+            : Contact.NO_RESPONSE;
   }
 }

@@ -10,6 +10,7 @@ import java.net.URISyntaxException;
 import java.net.URL;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -134,5 +135,10 @@ public final class BrokerAddresses<T> {
       throw new IllegalArgumentException("has port %d; ports go from 1 to 65535".formatted(port));
     }
     return port;
+  }
+
+  /** The brokers that have an address of their own. */
+  public Set<Integer> named() {
+    return Set.copyOf(byBroker.keySet());
   }
 }

@@ -11,7 +11,7 @@ import java.util.List;
  * How long one log directory still takes to load: what is left, at the recent rate. All times are
  * seconds of a clock that never goes back.
  */
-final class LoadingRate {
+public final class LoadingRate {
   /** Without any change for so long there is no progress. */
   private static final double STUCK = 300;
 
@@ -45,7 +45,7 @@ final class LoadingRate {
     }
   }
 
-  void add(double second, LogDir dir) {
+  public void add(double second, LogDir dir) {
     Reading last = readings.isEmpty() ? null : readings.get(readings.size() - 1);
     if (last == null || !last.dir().equals(dir)) {
       changed = second;
@@ -58,7 +58,7 @@ final class LoadingRate {
   }
 
   /** Counted from the newest reading, of which there must be one. */
-  Observed<Duration> timeLeft() {
+  public Observed<Duration> timeLeft() {
     Reading last = readings.get(readings.size() - 1);
     double unchanged = last.second() - changed;
     if (last.logs() == 0) {

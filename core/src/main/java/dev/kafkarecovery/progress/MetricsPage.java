@@ -19,12 +19,14 @@ final class MetricsPage {
   private static final Pattern LABEL =
       Pattern.compile("(\\w+)\\s*=\\s*\"((?:[^\"\\\\]++|\\\\.)*+)\"");
 
+  private static final Pattern STATE_FIELD = Pattern.compile("\"(\\w+)\"\\s*:\\s*(\\d{1,9})");
   private static final Pattern NAME_LABEL = Pattern.compile("\\bname=\"(\\w+)\"");
 
   private final Map<String, Optional<Gauge>> gaugesByName = new HashMap<>();
   private final GaugeCollector gauges = new GaugeCollector();
   private boolean anySample;
   private boolean html;
+  private boolean strimzi;
 
   MetricsPage(Map<String, Gauge> ownNames) {
     ownNames.forEach((name, gauge) -> gaugesByName.put(name, Optional.of(gauge)));
@@ -57,6 +59,19 @@ final class MetricsPage {
   }
 
   void addLine(String line) {
+    if (!anySample && line.startsWith("{") && line.contains("brokerState")) {
+      // Strimzi's /v1/broker-state.
+      STATE_FIELD
+          .matcher(line)
+          .results()
+          .forEach(
+              field ->
+                  Gauge.named(field.group(1)).ifPresent(gauge -> add(gauge, "", field.group(2))));
+      anySample = true;
+      strimzi = true;
+      return;
+    }
+
     Matcher sample = SAMPLE.matcher(line);
     if (!sample.matches()) {
       html |= !anySample && line.stripLeading().startsWith("<");
@@ -102,6 +117,8 @@ final class MetricsPage {
 
   /** What the page tells; empty if it is no page of metrics. */
   Optional<RecoveryGauges> gauges() {
-    return anySample && !html ? Optional.of(gauges.gauges().fromExporter()) : Optional.empty();
+    return anySample && !html
+        ? Optional.of(strimzi ? gauges.gauges() : gauges.gauges().fromExporter())
+        : Optional.empty();
   }
 }

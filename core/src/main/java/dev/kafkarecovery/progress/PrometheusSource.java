@@ -3,6 +3,8 @@ package dev.kafkarecovery.progress;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.host.HostException;
+import dev.kafkarecovery.host.Tunnel;
 import dev.kafkarecovery.progress.GaugeCollector.Gauge;
 import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
@@ -14,6 +16,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Base64;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Reads pages of metrics in Prometheus' text format, as the JMX exporter serves them. Follows no
@@ -31,6 +34,13 @@ public final class PrometheusSource implements RecoverySource {
   private final Map<String, Gauge> ownNames;
   private final String user;
   private final String password;
+  private final Routes routes;
+
+  /** How a broker's page is reached. */
+  public interface Routes {
+    /** Empty for a direct connection. */
+    Optional<Tunnel> to(Broker broker, URL page);
+  }
 
   /**
    * Connects to nothing yet.
@@ -43,6 +53,13 @@ public final class PrometheusSource implements RecoverySource {
    * @throws InvalidOptionException if URLs or names cannot be understood
    */
   public PrometheusSource(String urls, String ownNames, String user, String password) {
+    this(urls, ownNames, user, password, (broker, url) -> Optional.empty());
+  }
+
+  /** The same, where some pages are reached through tunnels. */
+  public PrometheusSource(
+      String urls, String ownNames, String user, String password, Routes routes) {
+    this.routes = routes;
     this.addresses = BrokerAddresses.urls("--metrics-url", urls);
     this.ownNames = MetricsPage.parseNames(ownNames);
     this.user = user;
@@ -51,21 +68,36 @@ public final class PrometheusSource implements RecoverySource {
 
   @Override
   public Observed<RecoveryGauges> read(Broker broker, Duration timeLimit) {
-    return addresses.of(broker).flatMap(url -> read(url, timeLimit));
+    try {
+      return addresses.of(broker).flatMap(url -> read(url, routes.to(broker, url), timeLimit));
+    } catch (HostException e) {
+      return Observed.unknown(Reason.FAILED, String.valueOf(e.getMessage()));
+    }
   }
 
-  private Observed<RecoveryGauges> read(URL url, Duration timeLimit) {
+  private Observed<RecoveryGauges> read(URL url, Optional<Tunnel> tunnel, Duration timeLimit) {
+    int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
+    String host = url.getHost().replaceAll("[\\[\\]]", "");
     // Without the query, which could hold a token.
     String page = "page %s://%s%s".formatted(url.getProtocol(), url.getAuthority(), url.getPath());
     try {
-      HttpURLConnection connection = (HttpURLConnection) url.openConnection();
+      HttpURLConnection connection =
+          (HttpURLConnection)
+              (tunnel.isPresent()
+                  ? url.openConnection(tunnel.get().proxy(host, port))
+                  : url.openConnection());
       try {
         return read(connection, page, timeLimit);
       } finally {
         connection.disconnect();
       }
     } catch (IOException e) {
-      return NetworkFailure.unknown(page, e, "does not speak HTTP");
+      Optional<String> failure = tunnel.flatMap(way -> way.failure(host, port));
+      return failure.isPresent()
+          ? Observed.unknown(
+              failure.get().contains("refused") ? Reason.UNREACHABLE : Reason.FAILED,
+              "%s cannot be reached: %s".formatted(page, failure.get()))
+          : NetworkFailure.unknown(page, e, "does not speak HTTP");
     }
   }
 

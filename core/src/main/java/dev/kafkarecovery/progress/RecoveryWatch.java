@@ -34,6 +34,7 @@ public final class RecoveryWatch implements AutoCloseable {
   private static final Duration GRACE = Duration.ofMillis(500);
 
   private final List<RecoverySource> sources;
+  private final Inspector inspector;
   private final Duration interval;
   private final Duration deadline;
   private final Consumer<Map<Integer, BrokerRecovery>> listener;
@@ -72,6 +73,17 @@ public final class RecoveryWatch implements AutoCloseable {
       Duration interval,
       Duration deadline,
       Consumer<Map<Integer, BrokerRecovery>> listener) {
+    this(sources, Inspector.NONE, interval, deadline, listener);
+  }
+
+  /** The same with an inspector, which is closed with the watch. */
+  public RecoveryWatch(
+      List<RecoverySource> sources,
+      Inspector inspector,
+      Duration interval,
+      Duration deadline,
+      Consumer<Map<Integer, BrokerRecovery>> listener) {
+    this.inspector = inspector;
     this.sources = List.copyOf(sources);
     this.interval = interval;
     this.deadline = deadline;
@@ -139,8 +151,12 @@ public final class RecoveryWatch implements AutoCloseable {
             .entrySet()
             .removeIf(entry -> !brokers.containsKey(entry.getKey()) && !entry.getValue().pending);
         for (Broker broker : brokers.values()) {
-          request(broker).recovery.ifPresent(recovery -> recoveries.put(broker.id(), recovery));
+          request(broker)
+              .recovery
+              .ifPresent(
+                  recovery -> recoveries.put(broker.id(), inspector.refine(broker, recovery)));
         }
+        inspector.retain(brokers.keySet());
         if (known.equals(latest)) {
           return;
         }
@@ -191,7 +207,8 @@ public final class RecoveryWatch implements AutoCloseable {
     Deadline end = Deadline.after(deadline);
     Observed<RecoveryGauges> answer =
         Observed.unknown(
-            Reason.NOT_REQUESTED, "use --addon, --jmx or --metrics-url to see its log recovery");
+            Reason.NOT_REQUESTED,
+            "use --addon, --jmx or --metrics-url, or --broker-log, to see its log recovery");
     for (int i = 0; i < sources.size() && !answer.isKnown(); i++) {
       long share = end.remainingMs() / (sources.size() - i);
       Observed<RecoveryGauges> next =
@@ -220,5 +237,6 @@ public final class RecoveryWatch implements AutoCloseable {
   public void close() {
     timer.shutdownNow();
     requests.shutdownNow();
+    inspector.close();
   }
 }

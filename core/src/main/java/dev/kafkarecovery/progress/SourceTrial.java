@@ -2,6 +2,7 @@ package dev.kafkarecovery.progress;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -25,7 +26,32 @@ public record SourceTrial(SourceAddresses addresses, List<BrokerRecovery> readin
 
   /** Whether any broker reported its state. */
   public boolean works() {
-    return anyState(readings);
+    return addresses.kind().gauges()
+        ? anyState(readings)
+        : readings.stream().anyMatch(one -> !one.sourceFailed());
+  }
+
+  /** Takes a first reading of logs or disks, and closes the inspector. */
+  public static SourceTrial inspect(
+      SourceAddresses addresses, Inspector inspector, List<Broker> brokers)
+      throws InterruptedException {
+    try (RecoveryWatch watch = new RecoveryWatch(List.of(), inspector, LIMIT, LIMIT, known -> {})) {
+      watch.watch(
+          brokers.stream()
+              .map(
+                  one ->
+                      new Broker(one.id(), one.host(), one.port(), one.rack(), Broker.State.FENCED))
+              .toList());
+      return new SourceTrial(
+          addresses,
+          watch.await(one -> !one.start().pending(), LIMIT).values().stream()
+              .filter(
+                  one ->
+                      !one.start().pending()
+                          && !(one.timeLeft().isUnknown(Reason.NOT_REQUESTED)
+                              && one.start().equals(BrokerStart.NONE)))
+              .toList());
+    }
   }
 
   private static boolean anyState(Collection<BrokerRecovery> readings) {

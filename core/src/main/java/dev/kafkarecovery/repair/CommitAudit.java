@@ -206,7 +206,9 @@ public final class CommitAudit {
     Optional<Rewind> rewind =
         judged
             .verdict()
-            .filter(one -> one.to() < commit.offset())
+            .filter(
+                one ->
+                    one.to() < commit.offset() || (group.share() && !judged.divergences.isEmpty()))
             .filter(
                 one ->
                     one.certain() || !history.kept(group.name(), partition.id(), commit.offset()));
@@ -404,6 +406,19 @@ public final class CommitAudit {
             beyondEnd
                 || (predates
                     && divergences.stream().anyMatch(one -> one.invalidates(commit.offset()))),
+            /* estimated= */ false);
+      }
+      OptionalLong lowest =
+          divergences.stream()
+              .filter(one -> !one.branches().isEmpty())
+              .mapToLong(Divergence::lowest)
+              .min();
+      if (group.share() && !beyondEnd && lowest.isPresent()) {
+        // A share group's start offset trails its acknowledgements, which a reset to the same
+        // offset clears.
+        return rewind(
+            Math.min(commit.offset(), lowest.getAsLong()),
+            /* certain= */ false,
             /* estimated= */ false);
       }
       return beyondEnd || (seen.isPresent() && divergences.isEmpty())

@@ -202,7 +202,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
                 ? OptionalLong.empty()
                 : Truncation.offset(leaderLog.get(), log.get());
         long end = log.map(ReplicaLog::endOffset).orElse(-1L);
-        if (broker == leader
+        if ((broker == leader && !replica.onDisk())
             || replica.log().isUnknown(Reason.NO_REPLICA)
             || from.equals(OptionalLong.of(end))) {
           continue;

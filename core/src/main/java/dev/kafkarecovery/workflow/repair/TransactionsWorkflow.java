@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.workflow.Consent;
 import dev.kafkarecovery.workflow.RecoveryContext;
@@ -23,6 +24,7 @@ public final class TransactionsWorkflow implements Repair {
   private final RecoveryContext context;
   private final Set<String> fence;
   private final List<String> stuck;
+  private final RepairHistory history;
   private final List<BlockingTransaction> aborts = new ArrayList<>();
   private final List<RepairResult> changes = new ArrayList<>();
 
@@ -37,6 +39,7 @@ public final class TransactionsWorkflow implements Repair {
     this.context = context;
     this.fence = fence;
     stuck = findings.stuck();
+    history = findings.history();
     for (BlockingTransaction one : chosen) {
       Optional<String> obstacle = obstacle(one, findings.health());
       changes.add(obstacle.map(one.planned()::skipped).orElse(one.planned()));
@@ -52,10 +55,13 @@ public final class TransactionsWorkflow implements Repair {
       case ENDING ->
           !stuck.contains(one.name())
               ? Optional.of("its coordinator is ending it: make all its partitions writable")
-              : fence.contains(one.name())
-                  ? unwritable(one, health)
-                  : Optional.of(
-                      "its coordinator's commit marker does not arrive: if its log says \"permanently failed\", name the ID in --fence");
+              : !markerRefused(one, health)
+                  ? Optional.of(
+                      "it is committed, and its marker may only be late: check the inter-broker link from its coordinator")
+                  : fence.contains(one.name())
+                      ? unwritable(one, health)
+                      : Optional.of(
+                          "its coordinator's commit marker does not arrive: if its log says \"permanently failed\", name the ID in --fence");
       case PRODUCER_ACTIVE ->
           Optional.of("its producer is in another transaction: stop the producer first");
       case HANGING, REOPENED -> unwritable(one, health);
@@ -183,5 +189,17 @@ public final class TransactionsWorkflow implements Repair {
   private static boolean ended(BlockingTransaction one, OpenTransactions now) {
     return !now.unread().containsKey(one.open().id())
         && now.open().stream().noneMatch(other -> other.key().equals(one.open().key()));
+  }
+
+  /** A partition refuses a commit marker only from a coordinator that was set back. */
+  private boolean markerRefused(BlockingTransaction one, ClusterHealth health) {
+    return one.open()
+            .coordinated()
+            .filter(state -> state.producerEpoch() <= one.open().producerEpoch())
+            .isPresent()
+        && health
+            .coordinator(ClusterHealth.TRANSACTIONS, one.name())
+            .filter(state -> !history.elections(state).isEmpty())
+            .isPresent();
   }
 }

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.workflow.salvage;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -11,6 +12,7 @@ import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.Truncation;
+import dev.kafkarecovery.salvage.DamageSearch;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
@@ -153,5 +155,68 @@ public record DiskComparison(RecoveryContext context) {
       }
     }
     return ranges;
+  }
+
+  /**
+   * Adds what follows a damage in the logs that have no live replica: their brokers may truncate
+   * them there. Reads those logs in full.
+   */
+  public CollectProposal withDamagedLogs(CollectProposal proposal) throws InterruptedException {
+    List<Removal> removals = new ArrayList<>(proposal.removals());
+    List<Tail> unsaved = new ArrayList<>(proposal.unsaved());
+    List<Unreadable> unreadable = new ArrayList<>(proposal.unreadable());
+    for (PartitionState partition : proposal.snapshot().partitions()) {
+      for (Replica disk :
+          partition.offline() && partition.replicas().stream().noneMatch(Replica::online)
+              ? partition.replicas()
+              : List.<Replica>of()) {
+        if (!disk.onDisk()) {
+          continue;
+        }
+        ReplicaLog log = disk.log().asOptional().orElseThrow();
+        Observed<OptionalLong> damage =
+            DamageSearch.first(context.cluster()::readLog, partition, disk.broker());
+        damage
+            .why()
+            .ifPresent(
+                why ->
+                    unreadable.add(
+                        new Unreadable(
+                            partition.id(),
+                            disk.withLog(Observed.unknown(why.reason(), why.detail())))));
+        damage
+            .asOptional()
+            .orElse(OptionalLong.empty())
+            .ifPresent(
+                from -> {
+                  // Its future leader is the broker itself, with what it keeps.
+                  Replica kept =
+                      disk.withLog(
+                          Replica.State.FENCED,
+                          Observed.known(
+                              new ReplicaLog(
+                                  log.startOffset(), from, List.of(), from, OptionalLong.empty())));
+                  removals.add(
+                      new Removal(
+                          partition.withReplicas(List.of(kept, disk)),
+                          new PlannedElection(
+                              partition.id(), disk.broker(), Optional.empty(), "")));
+                  unsaved.add(
+                      new Tail(
+                          partition.id(), disk.broker(), OptionalLong.of(from), log.endOffset()));
+                });
+      }
+    }
+    return new CollectProposal(
+        proposal.snapshot(),
+        proposal.brokers(),
+        removals,
+        unsaved,
+        proposal.saved(),
+        unreadable,
+        proposal.withHoles(),
+        proposal.undecided(),
+        proposal.alone(),
+        proposal.offloaded());
   }
 }

@@ -1,0 +1,184 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.host.BrokerShells;
+import dev.kafkarecovery.host.PerBroker;
+import dev.kafkarecovery.host.ShellCommand;
+import dev.kafkarecovery.host.Tunnel;
+import dev.kafkarecovery.progress.InvalidOptionException;
+import dev.kafkarecovery.progress.SourceAddresses;
+import dev.kafkarecovery.startup.LogSources;
+import dev.kafkarecovery.text.Words;
+import java.net.URL;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options that reach brokers where they run: a picocli mixin. Every command accepts them. */
+final class HostOptions {
+  private static final Pattern SECRET = Pattern.compile("(?i)token|passw|secret|sshpass|://\\S*@");
+  private static final int SPARE_SHELLS = 4;
+
+  @Option(
+      names = "--broker-shell",
+      paramLabel = "<[id=]command>",
+      description =
+          "Read disks and logs of stopped brokers through a command such as 'ssh {host}'.")
+  private List<String> shellCommands = List.of();
+
+  @Option(
+      names = "--connect-via",
+      paramLabel = "<command>",
+      description = "Open all connections from behind a command such as 'ssh bastion'.")
+  private String connectVia = "";
+
+  @Option(
+      names = "--broker-log",
+      paramLabel = "<id=file>",
+      description = "A broker's server.log, for its progress and why it does not start.")
+  private List<String> logFiles = List.of();
+
+  @Option(
+      names = "--broker-log-command",
+      paramLabel = "<id=command>",
+      description = "The same from a command's output, such as 'kubectl logs -f kafka-{id}'.")
+  private List<String> logCommands = List.of();
+
+  private final BrokerShells shells = new BrokerShells();
+  private @Nullable Tunnel tunnel;
+
+  /** The same without a shell that is open, for a trial. */
+  HostOptions copy() {
+    HostOptions copy = new HostOptions();
+    copy.shellCommands = shellCommands;
+    copy.logFiles = logFiles;
+    copy.logCommands = logCommands;
+    return copy;
+  }
+
+  /** Takes the settings of this cluster ID; true if the configuration has any. */
+  boolean select(ConfigFile config, String clusterId) {
+    List<SourceAddresses> saved =
+        Stream.of(SourceAddresses.Kind.values())
+            .filter(kind -> !kind.gauges())
+            .flatMap(
+                kind ->
+                    config
+                        .byId(clusterId, kind.setting())
+                        .map(text -> new SourceAddresses(kind, text))
+                        .stream())
+            .toList();
+    saved.forEach(this::use);
+    return !saved.isEmpty();
+  }
+
+  /** Replaces the source of that kind, unless the new one cannot be understood. */
+  void use(SourceAddresses source) {
+    List<String> entries = List.of(source.text());
+    var unused = parse(source.kind(), entries);
+    switch (source.kind()) {
+      case LOG -> logFiles = entries;
+      case LOG_COMMAND -> logCommands = entries;
+      case SHELL -> {
+        shellCommands = entries;
+        shells.use(parse(SourceAddresses.Kind.SHELL, entries));
+      }
+      case JMX, EXPORTER -> throw new IllegalArgumentException(source.kind().name());
+    }
+  }
+
+  boolean any() {
+    return !shellCommands.isEmpty() || !logFiles.isEmpty() || !logCommands.isEmpty();
+  }
+
+  BrokerShells shells() {
+    shells.use(parse(SourceAddresses.Kind.SHELL, shellCommands));
+    return shells;
+  }
+
+  LogSources logs() {
+    PerBroker files = parse(SourceAddresses.Kind.LOG, logFiles);
+    if (shellCommands.isEmpty()
+        && files.others().filter(file -> !file.contains("{id}")).isPresent()) {
+      throw new InvalidOptionException("--broker-log", "name the broker, as in 3=FILE");
+    }
+    PerBroker commands = parse(SourceAddresses.Kind.LOG_COMMAND, logCommands);
+    if (commands
+        .others()
+        .map(ShellCommand::parse)
+        .filter(one -> !one.needsId() && !one.needsHost())
+        .isPresent()) {
+      throw new InvalidOptionException(
+          "--broker-log-command", "name the broker, as in '3=COMMAND', or use {id} or {host}");
+    }
+    return new LogSources(files, commands);
+  }
+
+  /** One value can hold several entries, as in the configuration file: {@code 3=A; 4=B}. */
+  private static PerBroker parse(SourceAddresses.Kind kind, List<String> values) {
+    boolean files = kind == SourceAddresses.Kind.LOG;
+    try {
+      PerBroker parsed =
+          PerBroker.parse(
+              values.stream()
+                  .flatMap(
+                      value -> Stream.of(value.split((files ? "[,;]" : ";") + "\\s*(?=\\d+=)", -1)))
+                  .map(
+                      entry ->
+                          files
+                              ? entry.replaceFirst(
+                                  "^(\\d+=)~/",
+                                  "$1" + Matcher.quoteReplacement(Words.withHome("~/")))
+                              : entry)
+                  .toList());
+      if (!files) {
+        Stream.concat(parsed.named().values().stream(), parsed.others().stream())
+            .forEach(ShellCommand::parse);
+      }
+      return parsed;
+    } catch (IllegalArgumentException e) {
+      throw new InvalidOptionException("--" + kind.setting(), String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** Empty without {@code --connect-via}. */
+  synchronized Optional<Tunnel> tunnel() {
+    if (tunnel == null && !connectVia.isEmpty()) {
+      try {
+        tunnel = new Tunnel(ShellCommand.parse(connectVia), SPARE_SHELLS);
+      } catch (IllegalArgumentException e) {
+        throw new UsageException("--connect-via: " + e.getMessage(), e);
+      }
+    }
+    return Optional.ofNullable(tunnel);
+  }
+
+  /** With a shell, a page on localhost is on the broker's host. */
+  Optional<Tunnel> route(Broker broker, URL page) {
+    return shells
+        .command(broker.id())
+        .filter(any -> List.of("localhost", "127.0.0.1", "[::1]").contains(page.getHost()))
+        .map(command -> shells.host(command.of(broker.id(), broker.host())).tunnel())
+        .or(this::tunnel);
+  }
+
+  /** As one would type them, but for commands that may hold a secret. */
+  String asTyped() {
+    return typed("--connect-via", connectVia.isEmpty() ? List.of() : List.of(connectVia))
+        + typed("--broker-shell", shellCommands);
+  }
+
+  private static String typed(String option, List<String> commands) {
+    return commands.stream()
+        .map(
+            one ->
+                " %s %s"
+                    .formatted(option, SECRET.matcher(one).find() ? "COMMAND" : Words.shell(one)))
+        .collect(Collectors.joining());
+  }
+}

@@ -1,0 +1,257 @@
+package dev.kafkarecovery.disk;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.host.BrokerShells;
+import dev.kafkarecovery.host.HostException;
+import dev.kafkarecovery.host.PerBroker;
+import dev.kafkarecovery.host.ShellCommand;
+import dev.kafkarecovery.host.ShellHost;
+import dev.kafkarecovery.time.Deadline;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Finds brokers' log directories behind their shells. Each search has a thread of its own. */
+final class DiskFinder {
+  /** Of Kafka's defaults, its images, Strimzi, Bitnami and Confluent. */
+  private static final List<String> USUAL =
+      List.of(
+          "/var/lib/kafka/data*",
+          "/var/lib/kafka/data*/kafka-log*",
+          "/var/lib/kafka",
+          "/bitnami/kafka/data",
+          "/mnt/data/data*/logs",
+          "/kafka/kafka-logs*",
+          "/data*/kafka*",
+          "/tmp/kafka-logs",
+          "/tmp/kraft-*-logs");
+
+  private static final Duration RETRY = Duration.ofSeconds(5);
+
+  /** Takes a directory that was found; false if it has to be offered again. */
+  interface Taker {
+    boolean take(DiskFile directory, int broker);
+  }
+
+  /**
+   * @param complete nothing is left to look for
+   */
+  private record Found(BrokerSite site, boolean complete) {}
+
+  /**
+   * @param before the result of the previous search
+   */
+  private record Search(
+      CompletableFuture<Found> result, Deadline retry, Optional<CompletableFuture<Found>> before) {}
+
+  private final BrokerShells shells;
+  private final List<String> bootstrapHosts;
+  private final Taker taker;
+  private final Map<Integer, List<String>> named = new HashMap<>();
+  private final List<String> unnamed = new ArrayList<>();
+  private final Map<Integer, Search> searches = new ConcurrentHashMap<>();
+  private volatile Map<Integer, List<String>> liveDirectories = Map.of();
+  private PerBroker commands = PerBroker.NONE;
+
+  DiskFinder(BrokerShells shells, List<String> bootstrapHosts, Taker taker) {
+    this.shells = shells;
+    this.bootstrapHosts = List.copyOf(bootstrapHosts);
+    this.taker = taker;
+  }
+
+  boolean hasShell(int broker) {
+    return shells.commands().of(broker).isPresent();
+  }
+
+  /** Takes a directory that the user named, if it is behind a shell. */
+  synchronized boolean claim(Optional<Integer> broker, String directory) {
+    if (broker.map(this::hasShell).orElse(!shells.commands().isEmpty())) {
+      broker
+          .map(id -> named.computeIfAbsent(id, any -> new ArrayList<>()))
+          .orElse(unnamed)
+          .add(directory);
+      broker.ifPresentOrElse(searches::remove, searches::clear);
+      return true;
+    }
+    return false;
+  }
+
+  /** Where the live brokers have their directories. */
+  void hint(Map<Integer, List<String>> directories) {
+    liveDirectories = Map.copyOf(directories);
+  }
+
+  boolean lacksHint() {
+    return liveDirectories.isEmpty();
+  }
+
+  /** The next search starts anew, as after the broker has served. */
+  void forget(int broker) {
+    searches.remove(broker);
+  }
+
+  /** The latest result, or the first search if it is still under way. Does not block. */
+  synchronized CompletableFuture<BrokerSite> find(Broker broker) {
+    if (!commands.equals(shells.commands())) {
+      commands = shells.commands();
+      searches.clear();
+    }
+    Search search = searches.get(broker.id());
+    if (search == null
+        || (search.result().isDone()
+            && search.retry().passed()
+            && (search.result().isCompletedExceptionally()
+                || !search.result().join().complete()))) {
+      List<String> typed = List.copyOf(named.getOrDefault(broker.id(), unnamed));
+      search =
+          new Search(
+              CompletableFuture.supplyAsync(
+                  () -> search(broker, typed), BrokerDisks::startInBackground),
+              Deadline.after(RETRY),
+              Optional.ofNullable(search).map(Search::result));
+      searches.put(broker.id(), search);
+    }
+    return (search.result().isDone() ? search.result() : search.before().orElse(search.result()))
+        .thenApply(Found::site);
+  }
+
+  private Found search(Broker broker, List<String> typed) {
+    int id = broker.id();
+    ShellCommand command = shells.command(id).orElseThrow();
+    ShellHost host =
+        command.needsHost() && broker.host().isEmpty()
+            ? amongBootstrapHosts(command, id, patterns(id, typed))
+            : shells.host(command.of(id, broker.host()));
+    List<Path> directories;
+    String problem = "";
+    if (typed.isEmpty()
+        || typed.stream().anyMatch(one -> one.contains("*"))
+        || !named.containsKey(id)) {
+      Map<Path, Integer> all = survey(host, patterns(id, typed));
+      directories = all.keySet().stream().filter(one -> Objects.equals(all.get(one), id)).toList();
+      if (directories.isEmpty()) {
+        problem =
+            "no log directory of broker %d was found on its host%s: name it with --log-dirs %d=DIR"
+                .formatted(
+                    id,
+                    all.entrySet().stream()
+                        .findFirst()
+                        .map(
+                            one ->
+                                " (%s belongs to node %d)".formatted(one.getKey(), one.getValue()))
+                        .orElse(""),
+                    id);
+      }
+    } else {
+      directories = patterns(id, typed).stream().map(Path::of).toList();
+    }
+    boolean complete = !directories.isEmpty();
+    for (Path directory : directories) {
+      try {
+        complete &= taker.take(new DiskFile(host, directory), id);
+      } catch (ClusterException e) {
+        problem = String.valueOf(e.getMessage());
+        complete = false;
+      }
+    }
+    return new Found(new BrokerSite(host, directories, problem), complete);
+  }
+
+  private List<String> patterns(int broker, List<String> typed) {
+    if (!typed.isEmpty()) {
+      return typed.stream().map(one -> one.replace("{id}", Integer.toString(broker))).toList();
+    }
+    Set<String> patterns = new LinkedHashSet<>(USUAL);
+    // Only a number that is the live broker's ID can differ between hosts.
+    liveDirectories.forEach(
+        (live, paths) ->
+            paths.forEach(
+                path -> {
+                  patterns.add(path.replaceAll("(?<!\\d)" + live + "(?!\\d)", "*"));
+                }));
+    return List.copyOf(patterns);
+  }
+
+  /** The node ID in each of these directories that has one. */
+  private static Map<Path, Integer> survey(ShellHost host, List<String> patterns) {
+    Map<Path, Integer> found = new TreeMap<>();
+    try {
+      for (Path meta :
+          host.existing(patterns.stream().map(one -> one + "/" + BrokerDisk.META).toList())) {
+        Path directory = Objects.requireNonNullElse(meta.getParent(), Path.of("."));
+        BrokerDisk.nodeId(BrokerDisk.meta(new DiskFile(host, directory)))
+            .ifPresent(id -> found.put(directory, id));
+      }
+      return found;
+    } catch (IOException e) {
+      throw new HostException(
+          BrokerDisk.reason(e)
+              + (e instanceof AccessDeniedException
+                  ? ": log in as the broker's user, or add sudo -n -u kafka"
+                  : ""));
+    }
+  }
+
+  /**
+   * Before Kafka 4.0, and without a cluster, the metadata does not name a stopped broker's host.
+   */
+  private ShellHost amongBootstrapHosts(ShellCommand command, int broker, List<String> patterns) {
+    for (Map.Entry<String, CompletableFuture<Set<Integer>>> one :
+        surveyAll(command, broker, patterns).entrySet()) {
+      if (one.getValue().exceptionally(failure -> Set.of()).join().contains(broker)) {
+        return shells.host(command.of(broker, one.getKey()));
+      }
+    }
+    throw new HostException(
+        "its host is not known, and no bootstrap host has its disk: add --broker-shell '%d=COMMAND'"
+            .formatted(broker));
+  }
+
+  private Map<String, CompletableFuture<Set<Integer>>> surveyAll(
+      ShellCommand command, int broker, List<String> patterns) {
+    Map<String, CompletableFuture<Set<Integer>>> surveys = new LinkedHashMap<>();
+    for (String name : command.needsHost() ? bootstrapHosts : List.of("")) {
+      surveys.put(
+          name,
+          CompletableFuture.supplyAsync(
+              () -> Set.copyOf(survey(shells.host(command.of(broker, name)), patterns).values()),
+              BrokerDisks::startInBackground));
+    }
+    return surveys;
+  }
+
+  /** The brokers that the options name. */
+  synchronized Set<Integer> named() {
+    Set<Integer> ids = new TreeSet<>(named.keySet());
+    ids.addAll(shells.commands().named().keySet());
+    return ids;
+  }
+
+  /** Asks each bootstrap host which nodes have disks there. */
+  synchronized Map<String, CompletableFuture<Set<Integer>>> discover() {
+    List<String> patterns =
+        unnamed.isEmpty() ? USUAL : unnamed.stream().map(one -> one.replace("{id}", "*")).toList();
+    return shells
+        .commands()
+        .others()
+        .map(ShellCommand::parse)
+        .filter(command -> !command.needsId())
+        .map(command -> surveyAll(command, 0, patterns))
+        .orElse(Map.of());
+  }
+}

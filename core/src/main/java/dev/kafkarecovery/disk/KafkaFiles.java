@@ -1,0 +1,54 @@
+package dev.kafkarecovery.disk;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/** Whether Kafka can load a name or a file. It accepts some that are not whole. */
+final class KafkaFiles {
+  static final List<String> CHECKPOINTS =
+      List.of(
+          "recovery-point-offset-checkpoint",
+          "replication-offset-checkpoint",
+          "log-start-offset-checkpoint",
+          "cleaner-offset-checkpoint");
+
+  private static final Pattern FOLDER =
+      Pattern.compile(
+          "remote-log-index-cache|.+-\\d{1,9}|\\S+-\\d{1,9}\\.\\S+-(delete|future|stray)");
+  private static final Pattern OFFSET = Pattern.compile("\\S+\\s+\\d{1,10}\\s+-?\\d{1,19}\\s*");
+  private static final Pattern EPOCH = Pattern.compile("-?\\d{1,10}\\s+-?\\d{1,19}\\s*");
+  private static final Pattern PARTITION_METADATA =
+      Pattern.compile("[^\\n]*:\\s+0\\r?\\n[^\\n]*:\\s+([\\w-]{22})\\s*");
+
+  private KafkaFiles() {}
+
+  static boolean folder(String name) {
+    return FOLDER.matcher(name).matches();
+  }
+
+  /** The files at the top of a log directory. */
+  static boolean file(String name) {
+    return CHECKPOINTS.contains(name)
+        || List.of(BrokerDisk.META, ".lock", ".kafka_cleanshutdown", "bootstrap.checkpoint")
+            .contains(name);
+  }
+
+  static boolean checkpoint(String text, boolean ofEpochs) {
+    List<String> lines = text.lines().toList();
+    return lines.isEmpty()
+        || (lines.get(0).equals("0")
+            && (lines.size() == 1
+                || (lines.get(1).equals(String.valueOf(lines.size() - 2))
+                    && lines.stream()
+                        .skip(2)
+                        .allMatch((ofEpochs ? EPOCH : OFFSET).asMatchPredicate()))));
+  }
+
+  /** The topic ID in a partition.metadata; empty if it is corrupt. */
+  static Optional<String> topicId(String text) {
+    Matcher parts = PARTITION_METADATA.matcher(text);
+    return parts.matches() ? Optional.of(parts.group(1)) : Optional.empty();
+  }
+}

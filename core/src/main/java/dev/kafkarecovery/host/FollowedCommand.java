@@ -1,0 +1,66 @@
+package dev.kafkarecovery.host;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.ByteBuffer;
+import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/** A user's command, such as {@code journalctl -f}, whose output is passed on as it comes. */
+public final class FollowedCommand implements AutoCloseable {
+  /** Ends the command when its standard input closes, which it does even if we are killed. */
+  private static final String LEASH =
+      "exec 3<&0; \"$@\" </dev/null & p=$!; { read -r _ <&3; kill %s; } >/dev/null 2>&1 & wait $p";
+
+  private final ShellCommand command;
+  private final Process process;
+  private final LastWords lastWords;
+  private final Thread reader;
+
+  /** Starts it. The listener is called on another thread. */
+  public FollowedCommand(ShellCommand command, Consumer<ByteBuffer> listener) {
+    this.command = command;
+    process =
+        Children.start(
+            Stream.concat(
+                    Stream.of("sh", "-c", LEASH.formatted(Children.SETSID ? "0" : "$p"), "sh"),
+                    command.words().stream())
+                .toList());
+    lastWords = new LastWords(process);
+    reader = Children.background("followed-command", () -> read(listener));
+  }
+
+  private void read(Consumer<ByteBuffer> listener) {
+    byte[] bytes = new byte[64 * 1024];
+    try (InputStream in = process.getInputStream()) {
+      for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
+        listener.accept(ByteBuffer.wrap(bytes, 0, count));
+      }
+    } catch (IOException e) {
+      // It has ended.
+    }
+  }
+
+  /** Whether more output can come. */
+  public boolean running() {
+    return reader.isAlive() || process.isAlive();
+  }
+
+  /** Why it failed; empty while it runs, and after a success. */
+  public Optional<String> failure() {
+    if (running() || process.exitValue() == 0) {
+      return Optional.empty();
+    }
+    String said = lastWords.line();
+    return Optional.of(
+        "%s failed%s"
+            .formatted(
+                command, said.isEmpty() ? " with status " + process.exitValue() : ": " + said));
+  }
+
+  @Override
+  public void close() {
+    Children.end(process);
+  }
+}

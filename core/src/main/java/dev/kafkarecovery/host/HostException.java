@@ -1,0 +1,16 @@
+package dev.kafkarecovery.host;
+
+/**
+ * A host cannot be reached, which says nothing about its files. It is unchecked, so that no reader
+ * takes it for a damaged log.
+ */
+public final class HostException extends RuntimeException {
+  private static final long serialVersionUID = 1L;
+
+  /**
+   * @param clause the cause, and what to do about it
+   */
+  public HostException(String clause) {
+    super(clause);
+  }
+}

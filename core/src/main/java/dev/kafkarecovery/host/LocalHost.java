@@ -1,0 +1,117 @@
+package dev.kafkarecovery.host;
+
+import java.io.EOFException;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
+import java.nio.channels.FileLock;
+import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
+import java.nio.file.DirectoryStream;
+import java.nio.file.FileStore;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/** This machine. */
+final class LocalHost implements Host {
+  @Override
+  public Optional<Stat> stat(Path path) throws IOException {
+    try {
+      Map<String, Object> read =
+          Files.readAttributes(path, "unix:mode,size,lastModifiedTime,uid,ino");
+      return Optional.of(
+          new Stat(
+              number(read, "mode").intValue(),
+              number(read, "size").longValue(),
+              ((FileTime) Objects.requireNonNull(read.get("lastModifiedTime"))).toInstant(),
+              Integer.toUnsignedLong(number(read, "uid").intValue()),
+              number(read, "ino").longValue()));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Number number(Map<String, Object> attributes, String name) {
+    return (Number) Objects.requireNonNull(attributes.get(name));
+  }
+
+  @Override
+  public List<String> names(Path directory) throws IOException {
+    try (DirectoryStream<Path> entries = Files.newDirectoryStream(directory)) {
+      List<String> names = new ArrayList<>();
+      entries.forEach(entry -> names.add(String.valueOf(entry.getFileName())));
+      return names;
+    } catch (DirectoryIteratorException e) {
+      throw new IOException(directory + " cannot be listed", e);
+    }
+  }
+
+  @Override
+  public Reader open(Path file) throws IOException {
+    if (Files.isDirectory(file)) {
+      throw new IOException(file + " is a directory");
+    }
+    long size = Files.size(file);
+    return new OpenFile(file, size, FileChannel.open(file));
+  }
+
+  private record OpenFile(Path file, long size, FileChannel channel) implements Reader {
+    @Override
+    public ByteBuffer read(long position, int most) throws IOException {
+      ByteBuffer bytes = ByteBuffer.allocate((int) Math.max(0, Math.min(most, size - position)));
+      try {
+        while (bytes.hasRemaining()) {
+          if (channel.read(bytes, position + bytes.position()) < 0) {
+            throw new EOFException("it became shorter while it was read");
+          }
+        }
+      } catch (IOException e) {
+        throw new IOException("%s: %s".formatted(file, e.getMessage()), e);
+      }
+      return bytes.flip();
+    }
+
+    @Override
+    public void close() throws IOException {
+      channel.close();
+    }
+  }
+
+  @Override
+  public Space space(Path directory) throws IOException {
+    FileStore store = Files.getFileStore(directory);
+    return new Space(store.getUsableSpace(), store.getTotalSpace(), /* outOfInodes= */ false);
+  }
+
+  /** Makes no file and keeps no lock. */
+  @Override
+  public synchronized boolean locked(Path file) throws IOException {
+    try (FileChannel channel = FileChannel.open(file)) {
+      try (FileLock lock = channel.tryLock(0, Long.MAX_VALUE, /* shared= */ true)) {
+        return lock == null;
+      } catch (OverlappingFileLockException e) {
+        return true;
+      } catch (IOException e) {
+        // A file system without locks. Whether the broker is live is known to the cluster as well.
+        return false;
+      }
+    } catch (NoSuchFileException | AccessDeniedException e) {
+      return false;
+    }
+  }
+
+  @Override
+  public Instant now() {
+    return Instant.now();
+  }
+}

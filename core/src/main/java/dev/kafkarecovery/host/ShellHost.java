@@ -1,0 +1,251 @@
+package dev.kafkarecovery.host;
+
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeParseException;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** A machine behind a shell with GNU or BusyBox utilities. Nothing is written there. */
+public final class ShellHost implements Host, AutoCloseable {
+  /** No path contains the two slashes that end a record. */
+  private static final String STAT = "stat -L -c '%f %s %u %i %y %n//'";
+
+  private static final Pattern RECORD =
+      Pattern.compile(
+          "(\\p{XDigit}+) (\\d+) (\\d+) (\\d+) (\\S+) (\\S+) (?:[+-]\\d{4} )?(.*)", Pattern.DOTALL);
+  private static final Pattern LOCK = Pattern.compile(" (\\p{XDigit}+):(\\p{XDigit}+):(\\d+) ");
+
+  /** Reads begin at multiples of this. */
+  static final int BLOCK = 256 * 1024;
+
+  private final ShellPool shells;
+  private final Tunnel tunnel;
+  private final Semaphore turns = new Semaphore(3, /* fair= */ true);
+  private final AtomicLong roundTrips = new AtomicLong();
+
+  /** Connects to nothing yet. */
+  public ShellHost(ShellCommand command) {
+    shells = new ShellPool(command);
+    tunnel = new Tunnel(command, 0);
+  }
+
+  /** Connections from this host. */
+  public Tunnel tunnel() {
+    return tunnel;
+  }
+
+  /** How many scripts were run there so far. */
+  public long roundTrips() {
+    return roundTrips.get();
+  }
+
+  Shell.Reply run(String script, int expected) {
+    turns.acquireUninterruptibly();
+    try {
+      Shell shell = shells.take();
+      roundTrips.incrementAndGet();
+      Shell.Reply reply = shell.run(script, expected);
+      shells.give(shell);
+      if (reply.status() == 127) {
+        throw new HostException("the host lacks a utility: " + LastWords.lineOf(reply.errors()));
+      }
+      return reply;
+    } finally {
+      turns.release();
+    }
+  }
+
+  private Shell.Reply succeed(Path path, String script, int expected) throws IOException {
+    Shell.Reply reply = run(script, expected);
+    if (reply.status() != 0) {
+      throw failure(path, reply.errors());
+    }
+    return reply;
+  }
+
+  static IOException failure(Path path, String errors) {
+    String said = LastWords.lineOf(errors);
+    if (errors.endsWith("Permission denied")) {
+      return new AccessDeniedException(path.toString());
+    }
+    return errors.endsWith("No such file or directory") || errors.endsWith("Not a directory")
+        ? new NoSuchFileException(path.toString())
+        : new IOException("%s: %s".formatted(path, said.isEmpty() ? "it could not be read" : said));
+  }
+
+  /** A path that cannot be taken for an option. */
+  static String quote(Path path) {
+    return ShellCommand.quote(path.isAbsolute() ? path.toString() : "./" + path);
+  }
+
+  @Override
+  public Optional<Stat> stat(Path path) throws IOException {
+    try {
+      return records(succeed(path, STAT + " " + quote(path), 0)).values().stream().findFirst();
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Those of these files that exist. A {@code *} in one stands for any part of a name. */
+  public List<Path> existing(Collection<String> patterns) throws IOException {
+    String words =
+        patterns.stream()
+            .map(one -> quote(Path.of(one)).replace("*", "'*'"))
+            .collect(Collectors.joining(" "));
+    return records(run(STAT + " " + words, 0)).keySet().stream()
+        .map(name -> Path.of(name).normalize())
+        .distinct()
+        .toList();
+  }
+
+  /** What is in a directory down to this depth, as {@code ./name}, with the errors on the way. */
+  Shell.Reply find(Path directory, int depth) {
+    // The error of cd names no cause in every shell.
+    return run(
+        "ls -d %s/. >/dev/null && cd %s && find -L . -mindepth 1 -maxdepth %d -exec %s {} +"
+            .formatted(quote(directory), quote(directory), depth, STAT),
+        0);
+  }
+
+  static Map<String, Stat> records(Shell.Reply reply) throws IOException {
+    Map<String, Stat> found = new LinkedHashMap<>();
+    String text = reply.text();
+    for (int at = 0, end = text.indexOf("//\n");
+        at < text.length();
+        at = end + 3, end = text.indexOf("//\n", at)) {
+      Matcher parts = RECORD.matcher(text).region(at, Math.max(at, end));
+      if (!parts.matches()) {
+        throw new IOException("the host's stat is not that of GNU or BusyBox");
+      }
+      try {
+        found.put(
+            parts.group(7),
+            new Stat(
+                Integer.parseInt(parts.group(1), 16),
+                Long.parseLong(parts.group(2)),
+                LocalDateTime.parse(parts.group(5) + "T" + parts.group(6))
+                    .toInstant(ZoneOffset.UTC),
+                Long.parseLong(parts.group(3)),
+                Long.parseUnsignedLong(parts.group(4))));
+      } catch (DateTimeParseException | NumberFormatException e) {
+        throw new IOException("the host's stat is not that of GNU or BusyBox", e);
+      }
+    }
+    return found;
+  }
+
+  @Override
+  public Map<String, Stat> list(Path directory) throws IOException {
+    Shell.Reply reply = find(directory, 1);
+    if (reply.status() != 0) {
+      throw failure(directory, reply.errors());
+    }
+    Map<String, Stat> entries = new TreeMap<>();
+    records(reply).forEach((name, stat) -> entries.put(name.substring(2), stat));
+    return entries;
+  }
+
+  @Override
+  public List<String> names(Path directory) throws IOException {
+    return List.copyOf(list(directory).keySet());
+  }
+
+  @Override
+  public Reader open(Path file) throws IOException {
+    return new ShellFile(
+        file, stat(file), (size, position, length) -> read(file, size, position, length));
+  }
+
+  /** Exactly these bytes of a file that has at least this size. */
+  ByteBuffer read(Path file, long size, long position, int length) throws IOException {
+    long first = position / BLOCK;
+    long blocks = (position + length + BLOCK - 1) / BLOCK - first;
+    ByteBuffer bytes =
+        succeed(
+                file,
+                "dd if=%s bs=%d skip=%d count=%d".formatted(quote(file), BLOCK, first, blocks),
+                (int) Math.min(blocks * BLOCK, size - first * BLOCK))
+            .output();
+    int from = (int) (position - first * BLOCK);
+    if (bytes.limit() < from + length) {
+      throw new IOException(file + ": it became shorter while it was read");
+    }
+    return bytes.slice(from, length);
+  }
+
+  @Override
+  public Space space(Path directory) throws IOException {
+    long[] numbers =
+        numbers(succeed(directory, "stat -f -c '%S %a %b %d %c' " + quote(directory), 0).text(), 5);
+    return new Space(
+        numbers[0] * numbers[1], numbers[0] * numbers[2], numbers[3] == 0 && numbers[4] > 0);
+  }
+
+  private static long[] numbers(String line, int count) throws IOException {
+    if (!line.strip().matches("\\d{1,20}( \\d{1,20}){%d}".formatted(count - 1))) {
+      throw new IOException("the host's utilities are not those of GNU or BusyBox");
+    }
+    return Stream.of(line.strip().split(" ", -1)).mapToLong(Long::parseUnsignedLong).toArray();
+  }
+
+  @Override
+  public boolean locked(Path file) throws IOException {
+    Shell.Reply reply = run("stat -L -c '%%d %%i' %s && cat /proc/locks".formatted(quote(file)), 0);
+    if (reply.status() != 0) {
+      return false;
+    }
+    String text = reply.text();
+    long[] id = numbers(text.lines().findFirst().orElse(""), 2);
+    long major = (id[0] >> 8) & 0xfff;
+    long minor = (id[0] & 0xff) | ((id[0] >> 12) & 0xfff00);
+    // Overlay and Btrfs report other device numbers to stat than the kernel lists.
+    return LOCK.matcher(text)
+        .results()
+        .anyMatch(
+            lock ->
+                Long.parseUnsignedLong(lock.group(3)) == id[1]
+                    && (major == 0
+                        || (Long.parseLong(lock.group(1), 16) == major
+                            && Long.parseLong(lock.group(2), 16) == minor)));
+  }
+
+  @Override
+  public Instant now() throws IOException {
+    return Instant.ofEpochSecond(numbers(run("date +%s", 0).text(), 1)[0]);
+  }
+
+  @Override
+  public Host tree(Path directory) throws IOException {
+    return new ShellTree(this, directory);
+  }
+
+  @Override
+  public boolean remote() {
+    return true;
+  }
+
+  @Override
+  public void close() {
+    shells.close();
+    tunnel.close();
+  }
+}

@@ -1,0 +1,66 @@
+package dev.kafkarecovery.host;
+
+import dev.kafkarecovery.time.Deadline;
+import java.time.Duration;
+import java.util.Deque;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentLinkedDeque;
+
+/** The open shells of one command. A failed login is not repeated at once. */
+final class ShellPool implements AutoCloseable {
+  private static final Duration RETRY = Duration.ofSeconds(3);
+
+  private record Failure(String clause, Deadline retry) {}
+
+  private final ShellCommand command;
+  private final Deque<Shell> idle = new ConcurrentLinkedDeque<>();
+  private volatile Optional<Failure> failure = Optional.empty();
+  private volatile boolean closed;
+
+  ShellPool(ShellCommand command) {
+    this.command = command;
+  }
+
+  /** An idle shell, or else a new one. The caller closes it or gives it back. */
+  Shell take() {
+    for (Shell shell = idle.poll(); shell != null; shell = idle.poll()) {
+      if (shell.alive()) {
+        return shell;
+      }
+      shell.close();
+    }
+    return open();
+  }
+
+  Shell open() {
+    Optional<Failure> recent = failure.filter(last -> !last.retry().passed());
+    if (recent.isPresent() || closed) {
+      throw new HostException(recent.map(Failure::clause).orElse("the shell is closed"));
+    }
+    try {
+      return Shell.open(command);
+    } catch (HostException e) {
+      failure = Optional.of(new Failure(String.valueOf(e.getMessage()), Deadline.after(RETRY)));
+      throw e;
+    }
+  }
+
+  void give(Shell shell) {
+    idle.push(shell);
+    if (closed) {
+      close();
+    }
+  }
+
+  int idle() {
+    return idle.size();
+  }
+
+  @Override
+  public void close() {
+    closed = true;
+    for (Shell shell = idle.poll(); shell != null; shell = idle.poll()) {
+      shell.close();
+    }
+  }
+}

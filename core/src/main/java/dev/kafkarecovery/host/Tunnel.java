@@ -1,0 +1,178 @@
+package dev.kafkarecovery.host;
+
+import java.io.DataInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.net.InetAddress;
+import java.net.Proxy;
+import java.net.ServerSocket;
+import java.net.Socket;
+import java.net.SocketAddress;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+
+/**
+ * Opens TCP connections from the far side of a user's command, one shell for each. A client reaches
+ * one through a loopback port that accepts a single connection.
+ */
+public final class Tunnel implements AutoCloseable {
+  private static final String PROPERTY = Tunnel.class.getName();
+  private static final int ACCEPT_MS = 5_000;
+  private static final int BUFFER = 64 * 1024;
+
+  /** What a client says before its data. */
+  private interface Greeting {
+    boolean accepted(Socket client) throws IOException;
+  }
+
+  private final ShellPool shells;
+  private final int spare;
+  private final AtomicInteger opening = new AtomicInteger();
+  private final Set<Shell> connected = ConcurrentHashMap.newKeySet();
+  private final Map<String, String> failures = new ConcurrentHashMap<>();
+
+  /**
+   * Connects to nothing yet.
+   *
+   * @param spare how many shells are logged in ahead, from the first connection on
+   */
+  public Tunnel(ShellCommand command, int spare) {
+    this.shells = new ShellPool(command);
+    this.spare = spare;
+  }
+
+  /** Sends the clients that are made from these properties this way. No file can do that. */
+  public void attachTo(Properties client) {
+    client.put(PROPERTY, this);
+  }
+
+  public static Optional<Tunnel> of(Properties client) {
+    return client.get(PROPERTY) instanceof Tunnel tunnel ? Optional.of(tunnel) : Optional.empty();
+  }
+
+  /** Where a socket with this local address has to connect to reach that host. */
+  public SocketAddress entrance(String host, int port, SocketAddress client) throws IOException {
+    return listen(host, port, socket -> socket.getRemoteSocketAddress().equals(client));
+  }
+
+  /** A proxy for one connection, which leads to this host whatever the client asks for. */
+  public Proxy proxy(String host, int port) throws IOException {
+    return new Proxy(Proxy.Type.SOCKS, listen(host, port, Tunnel::socks));
+  }
+
+  private static boolean socks(Socket client) throws IOException {
+    DataInputStream in = new DataInputStream(client.getInputStream());
+    in.skipNBytes(1);
+    in.skipNBytes(in.readUnsignedByte());
+    client.getOutputStream().write(new byte[] {5, 0});
+    in.skipNBytes(3);
+    int type = in.readUnsignedByte();
+    in.skipNBytes(2L + (type == 1 ? 4 : type == 4 ? 16 : in.readUnsignedByte()));
+    client.getOutputStream().write(new byte[] {5, 0, 0, 1, 0, 0, 0, 0, 0, 0});
+    return true;
+  }
+
+  /** Why the last connection to this address failed; empty if it did not. */
+  public Optional<String> failure(String host, int port) {
+    return Optional.ofNullable(failures.get(host + ":" + port));
+  }
+
+  /** Whether something there accepts a connection. */
+  public boolean accepts(String host, int port) {
+    Optional<Shell> shell = connect(host, port);
+    shell.ifPresent(Shell::close);
+    return shell.isPresent();
+  }
+
+  private SocketAddress listen(String host, int port, Greeting greeting) throws IOException {
+    ServerSocket door = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
+    door.setSoTimeout(ACCEPT_MS);
+    SocketAddress address = door.getLocalSocketAddress();
+    var unused =
+        Children.background(
+            "tunnel",
+            () -> {
+              try (door;
+                  Socket client = door.accept()) {
+                door.close();
+                client.setTcpNoDelay(true);
+                if (greeting.accepted(client)) {
+                  relay(client, host, port);
+                }
+              } catch (IOException e) {
+                // The client sees its connection closed.
+              }
+            });
+    return address;
+  }
+
+  private Optional<Shell> connect(String host, int port) {
+    try {
+      ShellCommand.requireHostName(host);
+      logInAhead();
+      Shell shell = shells.take();
+      shell.connect(host, port);
+      failures.remove(host + ":" + port);
+      return Optional.of(shell);
+    } catch (HostException e) {
+      failures.put(host + ":" + port, String.valueOf(e.getMessage()));
+      return Optional.empty();
+    }
+  }
+
+  private synchronized void logInAhead() {
+    while (shells.idle() + opening.get() < spare) {
+      opening.incrementAndGet();
+      var unused = Children.background("tunnel-login", this::logIn);
+    }
+  }
+
+  private void logIn() {
+    try {
+      shells.give(shells.open());
+    } catch (HostException e) {
+      // The connection that needs a shell reports it.
+    } finally {
+      synchronized (this) {
+        opening.decrementAndGet();
+      }
+    }
+  }
+
+  private void relay(Socket client, String host, int port) throws IOException {
+    InputStream requests = client.getInputStream();
+    OutputStream responses = client.getOutputStream();
+    connect(host, port)
+        .ifPresent(
+            shell -> {
+              connected.add(shell);
+              var unused =
+                  Children.background("tunnel", () -> copy(requests, shell.output(), shell));
+              copy(shell.input(), responses, shell);
+            });
+  }
+
+  private void copy(InputStream from, OutputStream to, Shell shell) {
+    byte[] bytes = new byte[BUFFER];
+    try (shell) {
+      for (int count = from.read(bytes); count >= 0; count = from.read(bytes)) {
+        to.write(bytes, 0, count);
+        to.flush();
+      }
+    } catch (IOException e) {
+      // Either end has gone, and with it the connection.
+    }
+    connected.remove(shell);
+  }
+
+  @Override
+  public void close() {
+    shells.close();
+    connected.forEach(Shell::close);
+  }
+}

@@ -1,0 +1,61 @@
+package dev.kafkarecovery.plan;
+
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.PartitionState;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * The elections that Kafka makes by itself where {@code unclean.leader.election.enable} is true.
+ */
+public final class AutomaticElections {
+  private static final int NAMED = 3;
+
+  private AutomaticElections() {}
+
+  /** A gap for each stale broker that Kafka would elect if it came first. */
+  public static List<Gap> gaps(List<PartitionState> partitions, Set<String> uncleanTopics) {
+    Map<String, List<PartitionState>> byStale = new TreeMap<>();
+    for (PartitionState partition : partitions) {
+      if (partition.offline() && uncleanTopics.contains(partition.id().topic())) {
+        partition.replicas().stream()
+            .filter(one -> !partition.lastInSync().contains(one.broker()))
+            .map(one -> one.online() ? "" : String.valueOf(one.broker()))
+            .distinct()
+            .forEach(
+                subject ->
+                    byStale.computeIfAbsent(subject, any -> new ArrayList<>()).add(partition));
+      }
+    }
+    return byStale.entrySet().stream()
+        .map(
+            one -> {
+              List<String> topics =
+                  one.getValue().stream()
+                      .map(partition -> partition.id().topic())
+                      .distinct()
+                      .sorted()
+                      .toList();
+              return new Gap(
+                  Gap.Kind.UNCLEAN_ELECTION,
+                  one.getKey(),
+                  "%s%s; last in sync on %s"
+                      .formatted(
+                          String.join(", ", topics.subList(0, Math.min(NAMED, topics.size()))),
+                          topics.size() > NAMED
+                              ? " and %d more".formatted(topics.size() - NAMED)
+                              : "",
+                          one.getValue().stream()
+                              .flatMap(partition -> partition.lastInSync().stream())
+                              .distinct()
+                              .sorted()
+                              .map(String::valueOf)
+                              .collect(Collectors.joining(", "))));
+            })
+        .toList();
+  }
+}

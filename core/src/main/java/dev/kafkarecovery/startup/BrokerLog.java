@@ -1,0 +1,264 @@
+package dev.kafkarecovery.startup;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.startup.BrokerRun.Stage;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/** Splits a broker's log into its starts. It goes by the messages alone, so any layout will do. */
+final class BrokerLog {
+  private static final int LONGEST_LINE = 16 * 1024;
+  private static final int RUNS_KEPT = 50;
+
+  private static final Pattern COMPLETED =
+      Pattern.compile("\\((\\d{1,9})/(\\d{1,9}) (?:completed|loaded) in ([^\"]*)\\)");
+  private static final Pattern LOG =
+      Pattern.compile("topic=([\\w.-]+), partition=(\\d{1,9}),.*?logEndOffset=(\\d{1,18})");
+  private static final Pattern DIRECTORY =
+      Pattern.compile("(?:Recovering|Skipping recovery of) (\\d{1,9}) logs from (.*?) since ");
+  private static final Pattern EMPTY = Pattern.compile("No logs found to be loaded in (\\S+)");
+  private static final Pattern SEGMENT =
+      Pattern.compile(
+          "partition=([\\w.-]+)-(\\d{1,9}), dir=.*Recovering unflushed segment (\\d{1,18})");
+  private static final Pattern LOADED = Pattern.compile("Loaded \\d+ logs in");
+  private static final Pattern STARTED =
+      Pattern.compile("Kafka Server started|\\[KafkaServer id=\\d+] started");
+  private static final Pattern NODE =
+      Pattern.compile("\\[(?:BrokerServer|KafkaServer) id=(\\d{1,9})]");
+  private static final Pattern THREADS =
+      Pattern.compile("num\\.recovery\\.threads\\.per\\.data\\.dir = (\\d{1,4})");
+  private static final Pattern FAILED =
+      Pattern.compile(
+          "(?:Stopping serving logs in dir|Stopping serving replicas in dir|Error while loading log dir) (/[^\\s\"]+)");
+  private static final Pattern EXCEPTION =
+      Pattern.compile("\\b[a-z]+\\.[\\w.$]+(?:Exception|Error)\\b");
+  private static final List<String> FATAL =
+      List.of(
+          "Exiting Kafka due to fatal exception",
+          "Fatal error during",
+          "Shutdown broker because",
+          "Encountered fatal fault",
+          "Shutting down because we were unable",
+          "Exception in thread \"main\"",
+          "Shutting down because the metadata log dir",
+          "Received a fatal error while waiting");
+
+  private final List<BrokerRun> runs = new ArrayList<>();
+  private final Set<Integer> nodes = new TreeSet<>();
+  private final byte[] line = new byte[LONGEST_LINE];
+  private int length;
+  private boolean whole;
+  private double second;
+  private Optional<LogTime> time = Optional.empty();
+
+  /** The last line with a possible time, which is parsed only when it is needed. */
+  private String untimed = "";
+
+  /**
+   * Takes the next bytes. A line counts once it has ended.
+   *
+   * @param arrival in seconds; the time of the lines if the log has none
+   */
+  void add(ByteBuffer bytes, double arrival) {
+    second = time.isEmpty() ? arrival : second;
+    byte[] array = bytes.array();
+    int end = bytes.arrayOffset() + bytes.limit();
+    for (int from = bytes.arrayOffset() + bytes.position(); from < end; ) {
+      int to = from;
+      while (to < end && array[to] != '\n') {
+        to++;
+      }
+      int taken = Math.min(to - from, LONGEST_LINE - length);
+      System.arraycopy(array, from, line, length, taken);
+      length += taken;
+      if (to < end) {
+        take(new String(line, 0, length, StandardCharsets.UTF_8));
+        length = 0;
+      }
+      from = to + 1;
+    }
+    if (!runs.isEmpty()) {
+      run().seen(now());
+    }
+  }
+
+  /** Oldest first. */
+  List<BrokerRun> runs() {
+    return runs;
+  }
+
+  /** Whether the launch of a process was seen, so that the last run is complete. */
+  boolean whole() {
+    return whole;
+  }
+
+  /** The broker IDs that its lines name. */
+  Set<Integer> nodes() {
+    return nodes;
+  }
+
+  Optional<LogTime> lastTime() {
+    return time;
+  }
+
+  private double now() {
+    if (!untimed.isEmpty()) {
+      LogTime.in(untimed)
+          .ifPresent(
+              found -> {
+                time = Optional.of(found);
+                second = found.second();
+              });
+      untimed = "";
+    }
+    return second;
+  }
+
+  private BrokerRun run() {
+    if (runs.isEmpty()) {
+      runs.add(new BrokerRun(now()));
+    }
+    return runs.get(runs.size() - 1);
+  }
+
+  /** A process that has passed this stage, or has ended, cannot write the line. */
+  private void begin(Stage stage, String text) {
+    if (!runs.isEmpty()
+        && (run().stage().compareTo(stage) >= 0 || run().dead() || run().isShutDown())) {
+      run().seen(now());
+      untimed = text;
+      runs.add(new BrokerRun(now()));
+      if (runs.size() > RUNS_KEPT) {
+        runs.remove(0);
+      }
+      runs.get(runs.size() - 2).ends().clear();
+    }
+    untimed = text;
+    whole = true;
+    run().reach(stage, now());
+  }
+
+  private void take(String raw) {
+    if (raw.startsWith("\tat ") || raw.isEmpty()) {
+      return;
+    }
+    String text =
+        raw.indexOf('\\') < 0
+            ? raw.stripTrailing()
+            : raw.replace("\\/", "/")
+                .replace("\\n", "\n")
+                .replace("\\t", "\t")
+                .replace("\\\"", "\"");
+    if (text.contains("kafka.Log4jController") && text.contains("Registered")) {
+      begin(Stage.LAUNCHED, text);
+    } else if (text.contains("Registered signal handlers")) {
+      begin(Stage.STARTING, text);
+    } else if (text.contains("Loading logs from log dirs")) {
+      begin(Stage.LOADING, text);
+      run()
+          .announce(
+              text.substring(text.indexOf("Loading logs from log dirs")).split(", /", -1).length);
+    } else {
+      if (text.indexOf(':') > 0 && (text.charAt(0) == '{' || text.contains("20"))) {
+        untimed = text;
+      }
+      if (!progress(text)) {
+        stage(text);
+        trouble(text);
+      }
+    }
+  }
+
+  private static Optional<MatchResult> find(String text, String keyword, Pattern pattern) {
+    return text.contains(keyword) ? pattern.matcher(text).results().findFirst() : Optional.empty();
+  }
+
+  private static TopicPartition partition(MatchResult found) {
+    return new TopicPartition(found.group(1), Integer.parseInt(found.group(2)));
+  }
+
+  private boolean progress(String text) {
+    if (text.contains("Completed load of") || text.contains("Error while loading logs in")) {
+      Optional<MatchResult> log = find(text, "topic=", LOG);
+      find(text, " in ", COMPLETED)
+          .ifPresent(
+              count -> {
+                run()
+                    .count(
+                        count.group(3),
+                        Integer.parseInt(count.group(1)),
+                        Integer.parseInt(count.group(2)),
+                        log.map(BrokerLog::partition),
+                        now());
+                // A stray or future folder has the same partition, and another end.
+                log.filter(
+                        any ->
+                            !text.contains("-stray,")
+                                && !text.contains("-future,")
+                                && !text.contains("-delete,"))
+                    .ifPresent(
+                        found -> run().ends().put(partition(found), Long.valueOf(found.group(3))));
+              });
+      return true;
+    }
+    find(text, "Recovering unflushed segment", SEGMENT)
+        .ifPresent(found -> run().recovering(partition(found), Long.parseLong(found.group(3))));
+    find(text, " logs from ", DIRECTORY)
+        .ifPresent(
+            found ->
+                run()
+                    .count(
+                        found.group(2),
+                        0,
+                        Integer.parseInt(found.group(1)),
+                        Optional.empty(),
+                        now()));
+    find(text, "No logs found", EMPTY)
+        .ifPresent(found -> run().count(found.group(1), 0, 0, Optional.empty(), now()));
+    return false;
+  }
+
+  private void stage(String text) {
+    find(text, "Loaded ", LOADED).ifPresent(any -> run().reach(Stage.LOADED, now()));
+    find(text, " started", STARTED).ifPresent(any -> run().reach(Stage.STARTED, now()));
+    find(text, "Server id=", NODE).ifPresent(found -> nodes.add(Integer.valueOf(found.group(1))));
+    find(text, "num.recovery", THREADS)
+        .ifPresent(found -> run().threads(Integer.parseInt(found.group(1))));
+    if (text.contains("Terminating process due to signal")) {
+      run().terminate();
+    } else if (text.contains("Server id=") && text.contains("shut down completed")) {
+      run().shutDown();
+    }
+  }
+
+  private void trouble(String text) {
+    if (!(text.contains("rror")
+        || text.contains("xception")
+        || text.contains("ERROR")
+        || text.contains("FATAL")
+        || text.contains("because")
+        || text.contains("Stopping serving"))) {
+      return;
+    }
+    // Logged at WARN, a new start shows only by failing again.
+    if (run().dead() && now() - run().last() > 5 && !whole) {
+      runs.add(new BrokerRun(now()));
+    }
+    run().seen(now());
+    find(text, " dir /", FAILED).ifPresent(found -> run().failedDirectory(found.group(1)));
+    if (FATAL.stream().anyMatch(text::contains)) {
+      run().die(text, now());
+    }
+    StartSigns.in(text).ifPresent(sign -> run().sign(sign, now()));
+    if (EXCEPTION.matcher(text).find()) {
+      run().error(text, text.startsWith("Caused by"), now());
+    }
+  }
+}

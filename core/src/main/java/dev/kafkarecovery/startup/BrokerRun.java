@@ -1,0 +1,280 @@
+package dev.kafkarecovery.startup;
+
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartFault.Cause;
+import dev.kafkarecovery.cluster.StartFault.Fact;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.progress.LoadingRate;
+import dev.kafkarecovery.progress.RecoveryGauges;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+
+/** What one process of a broker has written to its log. Times are seconds of the log's clock. */
+final class BrokerRun {
+  /** An error that a broker has outlived for so long did not end it. */
+  private static final double HEALED = 300;
+
+  private static final int MOST_SIGNS = 200;
+  private static final int MOST_SEGMENTS = 200_000;
+
+  /** How far it has come. */
+  enum Stage {
+    LAUNCHED,
+    STARTING,
+    LOADING,
+    LOADED,
+    STARTED
+  }
+
+  /** The logs of one log directory. */
+  static final class Directory {
+    private int total;
+    private int done;
+    private final List<TopicPartition> loaded = new ArrayList<>();
+    private final LoadingRate rate = new LoadingRate();
+    private double counted = Double.NEGATIVE_INFINITY;
+
+    int total() {
+      return total;
+    }
+
+    int left() {
+      return total - done;
+    }
+
+    /** Empty unless the log was read from the first of them on. */
+    Optional<List<TopicPartition>> loaded() {
+      return Optional.of(loaded).filter(all -> all.size() == done);
+    }
+
+    private void count(double second) {
+      // Thousands of logs can be loaded in a second.
+      if (second - counted >= 0.5) {
+        counted = second;
+        rate.add(
+            second,
+            new RecoveryGauges.LogDir(
+                "", false, OptionalInt.of(left()), OptionalInt.empty(), OptionalLong.empty()));
+      }
+    }
+
+    /** At the recent rate of logs. */
+    Observed<Duration> timeLeft(double second) {
+      count(second);
+      return left() == 0 ? Observed.known(Duration.ZERO) : rate.timeLeft();
+    }
+  }
+
+  private record Sighting(StartFault fault, double second) {}
+
+  private final Map<String, Directory> directories = new LinkedHashMap<>();
+  private final Map<TopicPartition, Long> ends = new HashMap<>();
+  private final Map<TopicPartition, Long> segments = new HashMap<>();
+  private final Map<String, Sighting> signs = new LinkedHashMap<>();
+  private Stage stage = Stage.LAUNCHED;
+  private final double began;
+  private double loadingBegan;
+  private double last;
+  private int threads;
+  private int announced;
+  private boolean terminated;
+  private boolean shutDown;
+  private String fatal = "";
+  private double died;
+  private String error = "";
+  private double errorAt = Double.NEGATIVE_INFINITY;
+  private String failedDirectory = "";
+
+  BrokerRun(double second) {
+    began = second;
+    loadingBegan = second;
+    last = second;
+  }
+
+  Stage stage() {
+    return stage;
+  }
+
+  void reach(Stage next, double second) {
+    if (next.compareTo(stage) > 0) {
+      loadingBegan = next == Stage.LOADING ? second : loadingBegan;
+      stage = next;
+    }
+  }
+
+  void seen(double second) {
+    last = Math.max(last, second);
+  }
+
+  double last() {
+    return last;
+  }
+
+  double lifetime() {
+    return last - began;
+  }
+
+  double loadingBegan() {
+    return loadingBegan;
+  }
+
+  /** 0 if the log does not say. */
+  int threads() {
+    return threads;
+  }
+
+  void threads(int count) {
+    threads = count;
+  }
+
+  /** Before Kafka 3.5 a directory's total is known only once a log in it is loaded. */
+  void announce(int count) {
+    announced = count;
+  }
+
+  boolean allCounted() {
+    return directories.size() >= announced;
+  }
+
+  void count(String path, int done, int total, Optional<TopicPartition> id, double second) {
+    reach(Stage.LOADING, second);
+    Directory directory = directories.computeIfAbsent(path, any -> new Directory());
+    directory.total = total;
+    directory.done = Math.min(total, Math.max(directory.done, done));
+    id.ifPresent(directory.loaded::add);
+    id.ifPresent(segments::remove);
+    directory.count(second);
+  }
+
+  Collection<Directory> directories() {
+    return directories.values();
+  }
+
+  int logsLeft() {
+    return directories().stream().mapToInt(Directory::left).sum();
+  }
+
+  Map<TopicPartition, Long> ends() {
+    return ends;
+  }
+
+  void recovering(TopicPartition id, long baseOffset) {
+    if (segments.size() < MOST_SEGMENTS) {
+      segments.put(id, baseOffset);
+    }
+  }
+
+  /** The base offset of the segment that is being recovered in each unfinished log. */
+  Map<TopicPartition, Long> segments() {
+    return segments;
+  }
+
+  /** It got SIGTERM. */
+  void terminate() {
+    terminated = true;
+  }
+
+  boolean terminated() {
+    return terminated;
+  }
+
+  void shutDown() {
+    shutDown = true;
+  }
+
+  boolean isShutDown() {
+    return shutDown;
+  }
+
+  void sign(StartFault fault, double second) {
+    // What fails while a broker shuts down is not why it does.
+    if (dead() && second - died > 5 && !signs.isEmpty()) {
+      return;
+    }
+    signs.values().removeIf(one -> !dead() && second - one.second() > HEALED);
+    String key = fault.cause() + fault.path();
+    if (signs.size() < MOST_SIGNS || signs.containsKey(key)) {
+      signs.merge(
+          key, new Sighting(fault, second), (first, later) -> new Sighting(first.fault(), second));
+    }
+  }
+
+  void failedDirectory(String path) {
+    failedDirectory = path;
+  }
+
+  /** An exception's line. The one that follows the fatal message, or its root cause, tells most. */
+  void error(String line, boolean rootCause, double second) {
+    if (!dead() || (second - died <= 1 && (rootCause || errorAt < died))) {
+      error = line;
+      errorAt = second;
+    }
+  }
+
+  void die(String line, double second) {
+    if (!dead()) {
+      fatal = line;
+      died = second;
+      errorAt = Math.min(errorAt, Math.nextDown(second));
+    }
+  }
+
+  /** It has said that it gives up. */
+  boolean dead() {
+    return !fatal.isEmpty();
+  }
+
+  /** Why it gave up; nothing if it has not. */
+  List<StartFault> faults() {
+    // A JVM that runs out of memory often ends without another word.
+    boolean outOfMemory =
+        stage != Stage.STARTED
+            && signs.values().stream()
+                .anyMatch(
+                    one ->
+                        one.fault().cause() == Cause.HEAP
+                            || one.fault().cause() == Cause.MAP_COUNT);
+    if (!dead() && !outOfMemory) {
+      return List.of();
+    }
+    double end = dead() ? died : last;
+    List<StartFault> causes =
+        StartSigns.causes(
+            signs.values().stream()
+                .filter(one -> end - one.second() <= HEALED)
+                .map(Sighting::fault)
+                .toList());
+    if (causes.isEmpty()) {
+      return List.of(
+          StartFault.of(Cause.UNKNOWN, "")
+              .with(
+                  Fact.LOG_LINE,
+                  StartSigns.shown(fatal)
+                      + (end - errorAt > 5 || error.equals(fatal)
+                          ? ""
+                          : " | " + StartSigns.shown(error))));
+    }
+    return causes.stream()
+        .map(
+            one ->
+                one.path().isEmpty()
+                        && (one.cause() == Cause.FULL_VOLUME || one.cause() == Cause.IO_ERROR)
+                    ? one.with(Fact.PATH, failedDirectory)
+                    : one)
+        .toList();
+  }
+
+  /** It began to load its logs, and neither finished nor gave a reason. */
+  boolean interrupted() {
+    return stage == Stage.LOADING && !dead();
+  }
+}
