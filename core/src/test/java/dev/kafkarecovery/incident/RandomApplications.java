@@ -8,39 +8,69 @@ import dev.kafkarecovery.lab.Topics;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.Set;
-import java.util.TreeMap;
+import java.util.SplittableRandom;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.admin.AlterShareGroupOffsetsOptions;
 import org.apache.kafka.clients.consumer.CloseOptions;
+import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.TopicPartition;
+import org.apache.kafka.common.serialization.StringDeserializer;
 
 /**
  * A transactional producer, a plain producer and a consumer group that work through a random
  * incident, on topics of their own. The group commits without leader epochs, as librdkafka did
- * before 2.1.
+ * before 2.1. Each incident also draws some {@link Condition}s.
  */
 final class RandomApplications {
+  /** What else applications do, or have left behind. */
+  enum Condition {
+    /** A second group keeps committing the first leader epoch that it saw. */
+    STALE_EPOCH,
+    COMMIT_PAST_END,
+    COMMIT_BEFORE_START,
+    /** A producer that is mostly between transactions, so that its epoch alone is set back. */
+    SHORT_TRANSACTIONS,
+    OPEN_TRANSACTION,
+    /** Its start offsets follow the first group's commits. */
+    SHARE_GROUP
+  }
+
   private static final int PARTITIONS = 8;
+  private static final int QUIET_RECORDS = 10;
   private static final Duration PATIENCE = Duration.ofSeconds(3);
 
+  final Set<Condition> conditions = EnumSet.noneOf(Condition.class);
+  final RandomGroups groups;
+
+  private final boolean hasShareGroups;
+  private final String quiet;
+  private final Map<TopicPartition, Integer> firstEpochs = new HashMap<>();
+  private final Map<TopicPartition, Long> positions = new ConcurrentHashMap<>();
+  private final Map<String, List<TopicPartition>> producers = new ConcurrentHashMap<>();
   private final String group;
   private final String transfers;
   private final List<TopicPartition> events;
   private final StockClients clients;
+  private final StockClients patient;
   private final Set<String> consumed = ConcurrentHashMap.newKeySet();
   private final List<CompletableFuture<Void>> loops = new ArrayList<>();
   private volatile boolean stopped;
@@ -49,12 +79,28 @@ final class RandomApplications {
   RandomApplications(Lab lab, long seed) {
     group = "events-" + seed;
     transfers = "transfers-" + seed;
-    events = IntStream.range(0, PARTITIONS).mapToObj(n -> new TopicPartition(group, n)).toList();
+    quiet = "quiet-" + seed;
+    events = partitions(group);
+    groups = new RandomGroups(lab);
+    hasShareGroups = !lab.kafkaVersion().matches("([23]\\.|4\\.[01]\\.).*");
+    // Its own draws, so that the conditions do not change the incident of a seed.
+    SplittableRandom random = new SplittableRandom(seed).split();
+    for (Condition condition : Condition.values()) {
+      if (random.nextBoolean() && (hasShareGroups || condition != Condition.SHARE_GROUP)) {
+        conditions.add(condition);
+      }
+    }
     clients = new StockClients(lab, RandomHistory.BROKERS, PATIENCE);
+    patient = new StockClients(lab, RandomHistory.BROKERS, Duration.ofSeconds(60));
   }
 
-  String transactionalId() {
-    return transfers;
+  private static List<TopicPartition> partitions(String topic) {
+    return IntStream.range(0, PARTITIONS).mapToObj(n -> new TopicPartition(topic, n)).toList();
+  }
+
+  /** The transactional IDs, with the partitions that each writes to. */
+  Map<String, List<TopicPartition>> producers() {
+    return producers;
   }
 
   /**
@@ -68,21 +114,12 @@ final class RandomApplications {
             .deleteTopics(
                 existing.stream()
                     .map(TopicPartition::topic)
-                    .filter(name -> name.matches("(events|transfers)-.*"))
+                    .filter(name -> name.matches("(events|transfers|quiet)-.*"))
                     .distinct()
                     .toList())
             .all());
     for (String topic : List.of("__consumer_offsets", "__transaction_state")) {
-      List<List<Integer>> replicas = replicas(4, random);
-      if (existing.contains(new TopicPartition(topic, 0))) {
-        topics.reassign(
-            IntStream.range(0, 4)
-                .boxed()
-                .collect(Collectors.toMap(n -> new TopicPartition(topic, n), replicas::get)));
-      } else {
-        topics.createInternal(topic, replicas);
-      }
-      topics.configure(topic, "min.insync.replicas", String.valueOf(random.nextInt(1, 3)));
+      placeInternal(topics, topic, existing, random);
     }
     for (String topic : List.of(group, transfers)) {
       topics.create(
@@ -91,9 +128,117 @@ final class RandomApplications {
           Map.of("min.insync.replicas", String.valueOf(random.nextInt(1, 3))));
     }
     betweenFailures = Duration.ofSeconds(2L * random.nextInt(4));
+    groups.add(group, /* share= */ false, events, consumed);
+    producers.put(transfers, partitions(transfers));
+    Random ofConditions = new Random(quiet.hashCode());
+    if (hasShareGroups) {
+      placeInternal(topics, "__share_group_state", existing, ofConditions);
+    }
+    topics.create(quiet, replicas(4, ofConditions), Map.of());
+    topics.awaitSettled(RandomHistory.BROKERS);
+    try {
+      for (Condition condition : conditions) {
+        bringAbout(condition, admin);
+      }
+    } catch (InterruptedException | ExecutionException e) {
+      throw new IllegalStateException(e);
+    }
     repeat(this::produceAndConsume);
-    repeat(this::transact);
+    repeat(() -> transact(transfers, /* mostlyOpen= */ true));
     Await.until("the group to consume", Duration.ofSeconds(90), () -> !consumed.isEmpty());
+  }
+
+  private static void placeInternal(
+      Topics topics, String topic, Set<TopicPartition> existing, Random random) {
+    List<List<Integer>> replicas = replicas(4, random);
+    if (existing.contains(new TopicPartition(topic, 0))) {
+      topics.reassign(
+          IntStream.range(0, 4)
+              .boxed()
+              .collect(Collectors.toMap(n -> new TopicPartition(topic, n), replicas::get)));
+    } else {
+      topics.createInternal(topic, replicas);
+    }
+    topics.configure(topic, "min.insync.replicas", String.valueOf(random.nextInt(1, 3)));
+  }
+
+  private void bringAbout(Condition condition, Admin admin)
+      throws InterruptedException, ExecutionException {
+    switch (condition) {
+      case STALE_EPOCH -> groups.add("stale-" + group, /* share= */ false, events, consumed);
+      case COMMIT_PAST_END ->
+          commitOnce(admin, "past-end-" + quiet, new TopicPartition(quiet, 0), QUIET_RECORDS + 1);
+      case COMMIT_BEFORE_START -> {
+        TopicPartition id = new TopicPartition(quiet, 1);
+        commitOnce(admin, "before-start-" + quiet, id, 2);
+        new Topics(admin).deleteBefore(Map.of(id, QUIET_RECORDS / 2L));
+      }
+      case SHORT_TRANSACTIONS -> {
+        producers.put("short-" + quiet, List.of(new TopicPartition(quiet, 2)));
+        repeat(() -> transact("short-" + quiet, /* mostlyOpen= */ false));
+      }
+      case OPEN_TRANSACTION -> {
+        List<TopicPartition> ids = List.of(new TopicPartition(quiet, 3));
+        producers.put("open-" + quiet, ids);
+        patient.begin("open-" + quiet, ids).close(Duration.ZERO);
+      }
+      case SHARE_GROUP -> {
+        groups.add("share-" + group, /* share= */ true, events, consumed);
+        repeat(this::moveShareGroup);
+      }
+    }
+  }
+
+  /** Fills a partition, and commits for a group that has read up to this offset. */
+  private void commitOnce(Admin admin, String name, TopicPartition id, int offset)
+      throws InterruptedException, ExecutionException {
+    Set<String> read = new HashSet<>();
+    try (var producer = patient.producer(Map.of())) {
+      for (int n = 0; n < QUIET_RECORDS; n++) {
+        producer.send(new ProducerRecord<>(id.topic(), id.partition(), "key", "old-" + n)).get();
+        if (n < offset) {
+          read.add("old-" + n);
+        }
+      }
+    }
+    admin.alterConsumerGroupOffsets(name, Map.of(id, new OffsetAndMetadata(offset))).all().get();
+    groups.add(name, /* share= */ false, List.of(id), read);
+  }
+
+  private void moveShareGroup() {
+    Admin admin = Admin.create(Map.of("bootstrap.servers", clients.servers()));
+    var options = new AlterShareGroupOffsetsOptions().timeoutMs((int) PATIENCE.toMillis());
+    try {
+      while (!stopped) {
+        pause();
+        if (!positions.isEmpty()) {
+          RandomHistory.done(
+              admin.alterShareGroupOffsets("share-" + group, Map.copyOf(positions), options).all());
+        }
+      }
+    } finally {
+      admin.close(Duration.ZERO);
+    }
+  }
+
+  /** A share consumer gets records of every partition in which its group has a start offset. */
+  void assertShareGroupWorks(Admin admin, StockClients live) throws Exception {
+    if (!conditions.contains(Condition.SHARE_GROUP)) {
+      return;
+    }
+    Set<TopicPartition> silent = new HashSet<>(groups.commits(admin, "share-" + group).keySet());
+    live.write(events, 1);
+    var text = new StringDeserializer();
+    Map<String, Object> config =
+        Map.of("bootstrap.servers", live.servers(), "group.id", "share-" + group);
+    try (var consumer = new KafkaShareConsumer<>(config, text, text)) {
+      consumer.subscribe(List.of(group));
+      long end = System.nanoTime() + Duration.ofSeconds(45).toNanos();
+      while (!silent.isEmpty() && System.nanoTime() < end) {
+        silent.removeAll(consumer.poll(Duration.ofMillis(200)).partitions());
+      }
+    }
+    assertThat(silent).as("partitions that give the share group nothing").isEmpty();
   }
 
   /** Lets the applications get ahead of the brokers that are down, in most incidents. */
@@ -129,36 +274,52 @@ final class RandomApplications {
   private void produceAndConsume() {
     var producer = clients.producer(Map.of("enable.idempotence", false));
     var consumer = clients.consumer(Map.of("group.id", group, "request.timeout.ms", 2_000));
+    var stale = clients.consumer(Map.of("group.id", "stale-" + group, "request.timeout.ms", 2_000));
     try {
       consumer.assign(events);
       // Resuming from a commit could skip records before the product has had its turn.
       consumer.seekToBeginning(events);
       while (!stopped) {
-        send(producer, group);
+        send(producer, events);
         pause();
         Map<TopicPartition, OffsetAndMetadata> commits = new HashMap<>();
         for (var record : consumer.poll(Duration.ofMillis(100))) {
           consumed.add(record.value());
-          commits.put(events.get(record.partition()), new OffsetAndMetadata(record.offset() + 1));
+          TopicPartition id = events.get(record.partition());
+          commits.put(id, new OffsetAndMetadata(record.offset() + 1));
+          positions.put(id, record.offset() + 1);
+          firstEpochs.putIfAbsent(id, record.leaderEpoch().orElseThrow());
         }
         consumer.commitSync(commits);
+        if (conditions.contains(Condition.STALE_EPOCH)) {
+          commits.replaceAll(
+              (id, commit) ->
+                  new OffsetAndMetadata(commit.offset(), Optional.of(firstEpochs.get(id)), ""));
+          stale.commitSync(commits);
+        }
       }
     } finally {
       producer.close(Duration.ZERO);
       consumer.close(CloseOptions.timeout(Duration.ZERO));
+      stale.close(CloseOptions.timeout(Duration.ZERO));
     }
   }
 
-  private void transact() {
+  private void transact(String id, boolean mostlyOpen) {
     var producer =
-        clients.producer(Map.of("transactional.id", transfers, "transaction.timeout.ms", 900_000));
+        clients.producer(Map.of("transactional.id", id, "transaction.timeout.ms", 900_000));
     try {
       producer.initTransactions();
       while (!stopped) {
         producer.beginTransaction();
-        send(producer, transfers);
-        pause();
+        send(producer, producers.get(id));
+        if (mostlyOpen) {
+          pause();
+        }
         producer.commitTransaction();
+        if (!mostlyOpen) {
+          pause();
+        }
       }
     } finally {
       producer.close(Duration.ZERO);
@@ -166,27 +327,17 @@ final class RandomApplications {
   }
 
   @SuppressWarnings("FutureReturnValueIgnored") // Writes are expected to fail while brokers do.
-  private void send(KafkaProducer<String, String> producer, String topic) {
-    for (int partition = 0; partition < PARTITIONS && !stopped; partition++) {
-      producer.send(new ProducerRecord<>(topic, partition, "key", UUID.randomUUID().toString()));
+  private void send(KafkaProducer<String, String> producer, List<TopicPartition> partitions) {
+    for (TopicPartition id : partitions) {
+      if (!stopped) {
+        producer.send(
+            new ProducerRecord<>(id.topic(), id.partition(), "key", UUID.randomUUID().toString()));
+      }
     }
   }
 
   private static void pause() {
     LockSupport.parkNanos(Duration.ofMillis(300).toNanos());
-  }
-
-  /** No commit is beyond the end of its log, and the group has seen every record before it. */
-  void assertNothingSkipped(Admin admin, StockClients readers) {
-    Map<TopicPartition, Long> commits = new Topics(admin).committed(group);
-    var logs = readers.read(events.stream().collect(Collectors.toMap(id -> id, id -> 0L)));
-    commits.forEach(
-        (id, commit) -> {
-          Map<Long, String> skipped = new TreeMap<>(logs.get(id).headMap(commit));
-          assertThat(skipped).as("records of %s before the commit", id).hasSize(commit.intValue());
-          skipped.values().removeAll(consumed);
-          assertThat(skipped.keySet()).as("offsets that the group skips in %s", id).isEmpty();
-        });
   }
 
   void stop() {

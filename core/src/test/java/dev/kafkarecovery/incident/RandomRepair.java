@@ -15,9 +15,12 @@ import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.NextStep;
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairRequest;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.ReplicaMove;
+import dev.kafkarecovery.repair.Rewind;
 import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.election.BrokerWait;
@@ -30,12 +33,12 @@ import dev.kafkarecovery.workflow.repair.MoveWorkflow;
 import dev.kafkarecovery.workflow.repair.OffsetsWorkflow;
 import dev.kafkarecovery.workflow.repair.Repair;
 import dev.kafkarecovery.workflow.repair.RepairCheck;
-import dev.kafkarecovery.workflow.repair.TransactionsWorkflow;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +46,8 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.stream.Collectors;
+import org.apache.kafka.common.TopicPartition;
 
 /** Finishes the recovery of a random incident, and holds each all-clear against stock clients. */
 final class RandomRepair {
@@ -64,9 +69,11 @@ final class RandomRepair {
   private final String clusterId;
   private final KillPoints killPoints = new KillPoints();
   private boolean killing;
+  private boolean watching;
   private final Set<Integer> lost = new TreeSet<>(RandomHistory.BROKERS);
   private final StockClients clients;
   private final Set<Finding.Kind> seen = EnumSet.noneOf(Finding.Kind.class);
+  private final Set<String> abandoned = new TreeSet<>();
   private int allClears;
 
   RandomRepair(
@@ -99,6 +106,7 @@ final class RandomRepair {
   String run(Random random) throws Exception {
     StockAdmin admin = new StockAdmin(history.admin);
     Set<String> settings = admin.settings();
+    applications.groups.readReplicas();
     check();
     electRemaining();
     Findings found = check();
@@ -112,7 +120,7 @@ final class RandomRepair {
             lost, /* internalOnly= */ false, /* lowerReplicationFactor= */ true, throttle);
     List<ReplicaMove> reviewed =
         MoveWorkflow.propose(context(cluster), found, request, Set.of()).plan().moves();
-    for (int round = 0; round < ROUNDS && !found.finished(); round++) {
+    for (int round = 0; round < ROUNDS && (round == 0 || !found.finished()); round++) {
       found = apply((context, now) -> MoveWorkflow.propose(context, now, request, Set.of()), found);
       found =
           apply(
@@ -123,12 +131,18 @@ final class RandomRepair {
       found =
           apply(
               (context, now) ->
-                  new TransactionsWorkflow(context, now, now.transactions(), goneProducers(now)),
+                  Repair.propose(
+                      context, now, new RepairRequest.Transactions(goneProducers(now)), Set.of()),
               found);
+      found = follow(Finding.Kind.PRODUCER_EPOCHS_SET_BACK, found);
     }
+    found = follow(Finding.Kind.GROUPS_BEFORE_LOG_START, found);
     found.stuck().forEach(clients::assertCannotStart);
+    abandoned.addAll(found.stuck());
     found = apply((context, now) -> new AbandonWorkflow(context, now.stuck()), found);
     found = awaitFollowers(found);
+    assertThat(found.symptoms().resets(Rewind.Cause.BEFORE_LOG_START)).isEmpty();
+    assertThat(found.symptoms().running()).as("transactions left open").isEmpty();
     assertThat(found.rows())
         .as("left after the repair")
         .allMatch(
@@ -143,13 +157,36 @@ final class RandomRepair {
           .as("replicas of %s", move.id())
           .hasSameSizeAs(move.to());
     }
-    return "repaired %s, %d kills, %d all-clears".formatted(seen, killPoints.kills(), allClears);
+    applications.assertShareGroupWorks(history.admin, clients);
+    return "drew %s, repaired %s, %d commits moved, %d kills, %d all-clears"
+        .formatted(
+            applications.conditions,
+            seen,
+            applications.groups.resets(),
+            killPoints.kills(),
+            allClears);
+  }
+
+  /** Makes the repair that the next step of this finding names, if there is one. */
+  private Findings follow(Finding.Kind kind, Findings found) throws Exception {
+    Optional<RepairRequest> request =
+        NextStep.of(found).stream()
+            .filter(step -> step.finding().kind() == kind && !step.waits())
+            .flatMap(step -> step.repair().stream())
+            .findFirst();
+    return request.isEmpty()
+        ? found
+        : apply((context, now) -> Repair.propose(context, now, request.get(), Set.of()), found);
   }
 
   /** Only the followers that Kafka was seen to give up on may stay behind. */
   private Findings awaitFollowers(Findings last) throws Exception {
-    long end = System.nanoTime() + LIMIT.toNanos();
+    watching = true;
     Findings found = last;
+    if (!found.partitions(Finding.Kind.REPLICAS_OUT_OF_SYNC).isEmpty()) {
+      found = follow(Finding.Kind.REPLICAS_OUT_OF_SYNC, check());
+    }
+    long end = System.nanoTime() + LIMIT.toNanos();
     while (!found.partitions(Finding.Kind.REPLICAS_OUT_OF_SYNC).stream()
         .allMatch(one -> history.stuck.contains(one.id()))) {
       assertThat(end - System.nanoTime()).as("time for followers: %s", found.rows()).isPositive();
@@ -158,9 +195,9 @@ final class RandomRepair {
     return found;
   }
 
-  /** The application's transactional ID, and its producer ID if the coordinator has lost that. */
+  /** The applications' transactional IDs, and their producer IDs if coordinators lost those. */
   private Set<String> goneProducers(Findings found) {
-    Set<String> names = new TreeSet<>(Set.of(applications.transactionalId()));
+    Set<String> names = new TreeSet<>(applications.producers().keySet());
     found.transactions().stream()
         .filter(one -> one.verdict() == BlockingTransaction.Verdict.UNLISTED)
         .forEach(one -> names.add(one.name()));
@@ -193,6 +230,13 @@ final class RandomRepair {
     if (repair.changes().isEmpty()) {
       return before;
     }
+    for (RepairResult change : repair.changes()) {
+      if (change.what() instanceof RepairChange.Reset reset) {
+        applications.groups.proposed(reset);
+      }
+    }
+    StockAdmin admin = new StockAdmin(history.admin);
+    Set<TopicPartition> offline = admin.offline();
     List<RepairResult> results;
     try {
       results = repair.apply(any -> {}, () -> false).results();
@@ -200,6 +244,7 @@ final class RandomRepair {
       history.say("", repair.getClass().getSimpleName() + " was killed");
       assertThat(killPoints.kills()).as("repeated runs make progress").isLessThan(MOST_KILLS);
       Thread.sleep(RESTART_MS);
+      assertThat(admin.offline()).as("offline after a killed repair").isSubsetOf(offline);
       return apply(step, check());
     }
     history.say(
@@ -209,18 +254,45 @@ final class RandomRepair {
                 repair.getClass().getSimpleName(),
                 results.size(),
                 results.stream().filter(one -> !one.success()).toList()));
+    assertThat(admin.offline()).as("offline after a repair").isSubsetOf(offline);
     return check();
   }
 
   private Findings check() throws Exception {
-    Findings found = new RepairCheck(context(cluster)).confirmed();
+    RepairCheck check = new RepairCheck(context(cluster));
+    Findings found = watching ? check.watched() : check.confirmed();
     history.say("", "check: " + found.rows());
     found.rows().forEach(row -> seen.add(row.kind()));
     if (found.applicationsWork()) {
       allClears++;
-      applications.assertNothingSkipped(history.admin, clients);
-      clients.assertWork(new StockAdmin(history.admin).partitions().keySet());
+      confirm(found);
     }
     return found;
+  }
+
+  private void confirm(Findings allClear) throws Exception {
+    StockAdmin admin = new StockAdmin(history.admin);
+    assertThat(
+            allClear.symptoms().resets(Rewind.Cause.BEFORE_LOG_START).stream()
+                .map(Rewind::group)
+                .collect(Collectors.toSet()))
+        .as("groups before the log start")
+        .isEqualTo(applications.groups.assertPositions(history.admin, clients));
+    // A transaction that may be live holds read_committed back until a later step fences it.
+    Set<TopicPartition> usable = new HashSet<>(admin.partitions().keySet());
+    Set<String> unusable = new TreeSet<>(abandoned);
+    for (BlockingTransaction running : allClear.symptoms().running()) {
+      assertThat(admin.ongoing()).contains(running.name());
+      usable.remove(RandomHistory.kafka(running.open().id()));
+      unusable.add(running.name());
+    }
+    clients.assertWork(usable);
+    for (var producer : applications.producers().entrySet()) {
+      if (!unusable.contains(producer.getKey())) {
+        try (var restarted = clients.begin(producer.getKey(), producer.getValue())) {
+          restarted.commitTransaction();
+        }
+      }
+    }
   }
 }

@@ -30,6 +30,7 @@ final class RandomSettings {
     config.put("log.segment.delete.delay.ms", pick(random, "1000", "60000"));
     config.put("num.replica.fetchers", pick(random, "1", "1", "2"));
     config.put("transaction.state.log.num.partitions", "4");
+    config.put("share.coordinator.state.topic.num.partitions", "4");
     // These only shorten pauses.
     config.put("log.initial.task.delay.ms", "300");
     config.put("log.cleaner.backoff.ms", "300");

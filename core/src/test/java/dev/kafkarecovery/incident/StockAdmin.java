@@ -29,6 +29,12 @@ record StockAdmin(Admin admin) {
     return replicas;
   }
 
+  Set<TopicPartition> offline() {
+    Map<TopicPartition, TopicPartitionInfo> all = partitions();
+    all.values().removeIf(info -> info.leader() != null && !info.leader().isEmpty());
+    return all.keySet();
+  }
+
   /** The dynamic settings of all topics, the live brokers and the cluster. */
   Set<String> settings() throws Exception {
     Set<ConfigResource> resources = new HashSet<>();
