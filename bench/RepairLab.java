@@ -17,7 +17,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import org.apache.kafka.clients.admin.Admin;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
 import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.PartitionInfo;
@@ -25,15 +30,18 @@ import org.apache.kafka.common.TopicPartition;
 import org.apache.kafka.common.serialization.StringSerializer;
 
 /**
- * The cluster and the stock producer of bench/repair-speed. Argument: the number of partitions.
+ * The cluster and the stock producer of bench/repair-speed. Arguments: the numbers of partitions
+ * and of clients.
  *
  * <p>Prints the Kafka version and the live brokers' addresses. After a line on standard input it
  * prints when (ms since 1970) every partition has acknowledged a write with acks=all, and then when
- * all have three live replicas in sync. Another line, or the end of the input, removes the cluster.
+ * all have three live replicas in sync. The line "clients" then adds the groups and transactional
+ * IDs, and prints how many Kafka lists. Another line, or the end of the input, removes the cluster.
  */
 final class RepairLab {
   private static final List<Integer> LIVE = List.of(1, 2, 3);
   private static final int TOPIC_SIZE = 500;
+  private static final int CLIENT_PARTITIONS = 10;
 
   /** Each partition was in sync on the lost brokers 4 and 5, and has one stale live replica. */
   private record TwoOfFiveLost(int partitions) implements Incident {
@@ -80,8 +88,54 @@ final class RepairLab {
       System.out.println(lab.kafkaVersion() + " " + servers);
       if (in.readLine() != null) {
         observe(servers, topics, partitions);
-        in.readLine();
+        if ("clients".equals(in.readLine())) {
+          addClients(servers, partitions, Integer.parseInt(arguments[1]));
+          in.readLine();
+        }
       }
+    }
+  }
+
+  /** Each group is behind in its partitions, so that the check reads the batches at its commits. */
+  private static void addClients(String servers, int partitions, int clients) throws Exception {
+    ExecutorService threads = Executors.newFixedThreadPool(16);
+    try (Admin admin = Admin.create(Map.of("bootstrap.servers", servers))) {
+      List<Callable<Void>> work = new ArrayList<>();
+      for (int client = 0; client < clients; client++) {
+        String name = "client-" + client;
+        Map<TopicPartition, OffsetAndMetadata> commits = new HashMap<>();
+        for (int n = 0; n < CLIENT_PARTITIONS; n++) {
+          int at = (client * CLIENT_PARTITIONS + n) % partitions;
+          commits.put(
+              new TopicPartition("events-" + at / TOPIC_SIZE, at % TOPIC_SIZE),
+              new OffsetAndMetadata(1));
+        }
+        work.add(
+            () -> {
+              transact(servers, name, commits.keySet());
+              return admin.alterConsumerGroupOffsets(name, commits).all().get();
+            });
+      }
+      for (Future<Void> done : threads.invokeAll(work)) {
+        done.get();
+      }
+      int groups = admin.listGroups().all().get().size();
+      System.out.println(groups + " " + admin.listTransactions().all().get().size());
+    } finally {
+      threads.shutdownNow();
+    }
+  }
+
+  private static void transact(String servers, String id, Set<TopicPartition> partitions) {
+    Map<String, Object> config = Map.of("bootstrap.servers", servers, "transactional.id", id);
+    try (var producer =
+        new KafkaProducer<>(config, new StringSerializer(), new StringSerializer())) {
+      producer.initTransactions();
+      producer.beginTransaction();
+      for (TopicPartition one : partitions) {
+        producer.send(new ProducerRecord<>(one.topic(), one.partition(), "k", "v"));
+      }
+      producer.commitTransaction();
     }
   }
 
