@@ -5,15 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.lab.Topics;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.TimeUnit;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartitionInfo;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Test;
@@ -102,7 +105,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
   @Order(20)
   void console_elects_the_leader_that_was_chosen_there() throws Exception {
     try (Shell shell = new Shell(folder)) {
-      console(shell, "payments.settlement-3", "elect 1");
+      console(shell, "payments.settlement-3", /* overrides= */ true, "elect 1");
       shell.await("Run finished").press("Escape").await("NEXT STEP").await("back online");
       shell.type("q").await("status=0");
       assertThat(shell.screen()).contains("## Notes", "console.jsonl");
@@ -119,7 +122,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
   void console_whose_terminal_is_gone_sees_its_elections_to_their_end() throws Exception {
     ProcessHandle java;
     try (Shell shell = new Shell(folder)) {
-      console(shell, "inventory.snapshots-0", "elect 1");
+      console(shell, "inventory.snapshots-0", /* overrides= */ false, "elect 1");
       java = ProcessHandle.of(Long.parseLong(shell.java())).orElseThrow();
       Path journal = folder.resolve("console.jsonl");
       shell.await("a sent request", screen -> Tool.text(journal).contains("-sent"));
@@ -132,13 +135,17 @@ final class ClusterOnKafka440IT extends ClusterContract {
   }
 
   /** Starts the console, chooses broker 1 for a partition, and elects it. */
-  private void console(Shell shell, String partition, String answer) {
+  private void console(Shell shell, String partition, boolean overrides, String answer) {
     shell.start(
         "%s --bootstrap-server %s --journal %s"
             .formatted(Shell.CONSOLE, lab.bootstrapServers(), folder.resolve("console.jsonl")));
     shell.await("DATA LOSS").type("/" + partition).press("Enter");
     shell.await("  " + partition + "  ").type("jo").await("New leader of " + partition);
-    shell.type("k").press("Enter").type("c").await("Type  " + answer).type(answer).press("Enter");
+    shell.type("k").press("Enter");
+    if (overrides) {
+      shell.await("Why broker 1").press("Enter");
+    }
+    shell.type("c").await("Type  " + answer).type(answer).press("Enter");
   }
 
   @Test
@@ -168,6 +175,35 @@ final class ClusterOnKafka440IT extends ClusterContract {
     for (TopicPartition id : back) {
       leads(id, RETURNING);
     }
+  }
+
+  @Test
+  @Order(40)
+  void commit_before_the_log_start_and_a_fresh_transaction_are_repaired_on_request()
+      throws Exception {
+    var id = new org.apache.kafka.common.TopicPartition("leftovers", 0);
+    Topics topics = new Topics(lab.admin());
+    topics.create(id.topic(), List.of(List.of(1)), Map.of());
+    StockClients clients = new StockClients(lab, List.of(1, 2), Duration.ofSeconds(20));
+    clients.write(List.of(id), 10);
+    lab.admin().alterConsumerGroupOffsets("late", Map.of(id, new OffsetAndMetadata(2))).all().get();
+    topics.deleteBefore(Map.of(id, 6L));
+    clients.begin("left-open", List.of(id)).close(Duration.ZERO);
+    clients.write(List.of(id), 1);
+    RepairTools tools = new RepairTools(folder, lab);
+
+    JsonNode findings = tools.run(0, "offsets").get("findings");
+    assertThat(findings)
+        .filteredOn(one -> one.get("kind").asText().equals("GROUPS_BEFORE_LOG_START"))
+        .extracting(one -> one.at("/subjects/0").asText())
+        .containsExactly("late");
+    assertThat(topics.committed("late")).containsEntry(id, 2L);
+    tools.run(0, "offsets", "--to-log-start");
+    assertThat(topics.committed("late")).containsEntry(id, 6L);
+
+    assertThat(topics.openTransactions(id, 1)).containsExactly(10L);
+    tools.run(0, "transactions", "--fence=left-open");
+    assertThat(clients.read(Map.of(id, 6L)).get(id)).containsOnlyKeys(6L, 7L, 8L, 9L, 11L);
   }
 
   /** A run that has elected what it can, and waits. */
