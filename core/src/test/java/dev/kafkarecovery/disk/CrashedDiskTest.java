@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Log directories with the stale, empty and missing files that a crash or an operator leaves. */
-final class CrashedDiskTest {
+class CrashedDiskTest {
   private static final TopicPartition P = new TopicPartition("t", 0);
   private static final Duration LIMIT = Duration.ofSeconds(30);
   private static final String STARTS = "log-start-offset-checkpoint";
@@ -58,8 +58,16 @@ final class CrashedDiskTest {
     disk = new DiskFolder(folder.resolve("logs"), 3, "c");
   }
 
-  private BrokerDisks open() {
-    return new BrokerDisks(List.of("3=" + disk.directory));
+  private BrokerDisks open() throws InterruptedException {
+    return open("3=" + disk.directory);
+  }
+
+  BrokerDisks open(String directory) throws InterruptedException {
+    return new BrokerDisks(List.of(directory));
+  }
+
+  int mutations() {
+    return 400;
   }
 
   private Replica replica() throws InterruptedException {
@@ -286,7 +294,7 @@ final class CrashedDiskTest {
     byte[] whole = Files.readAllBytes(log.segment());
     byte[] index = Files.readAllBytes(log.index());
     int batch = whole.length / 8;
-    for (int seed = 0; seed < 400; seed++) {
+    for (int seed = 0; seed < mutations(); seed++) {
       Random random = new Random(seed);
       int from =
           random.nextBoolean()

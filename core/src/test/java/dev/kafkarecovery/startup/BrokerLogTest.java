@@ -1,0 +1,253 @@
+package dev.kafkarecovery.startup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerRecovery.State;
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartFault.Cause;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.DiskCheck;
+import dev.kafkarecovery.host.Host;
+import dev.kafkarecovery.host.ShellCommand;
+import dev.kafkarecovery.time.Backoff;
+import dev.kafkarecovery.time.Deadline;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.LocalDateTime;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class BrokerLogTest {
+  private static final String LAUNCH = "Registered kafka:type=kafka.Log4jController MBean";
+  private static final String EXIT = "Exiting Kafka due to fatal exception";
+  private static final String FOREIGN =
+      "org.apache.kafka.common.KafkaException: Found directory /d/old, 'old' is not in the form of topic-partition";
+
+  @TempDir private Path folder;
+
+  private static String line(int layout, int second, String message) {
+    String time =
+        LocalDateTime.of(2026, 1, 2, 3, 4, 1)
+            .plusSeconds(second)
+            .format(DateTimeFormatter.ISO_LOCAL_DATE_TIME);
+    return switch (layout) {
+      case 0 ->
+          "[%s,000] INFO %s (kafka.log.LogManager)\n".formatted(time.replace('T', ' '), message);
+      case 1 -> "%s INFO  [main] LogManager:66 - %s\r\n".formatted(time.replace('T', ' '), message);
+      default ->
+          "{\"@timestamp\":\"%sZ\",\"message\":\"%s\",\"logger\":\"x\"}\n"
+              .formatted(time, message.replace("/", "\\/"));
+    };
+  }
+
+  /** A start that loads a log each second. */
+  private static String start(int layout, int second, int done, int total) {
+    StringBuilder text =
+        new StringBuilder(line(layout, second, LAUNCH))
+            .append(line(layout, second, "Loading logs from log dirs ArrayBuffer(/d)"));
+    for (int i = 1; i <= done; i++) {
+      text.append(
+          line(
+              layout,
+              second + i,
+              ("Completed load of Log(dir=/d/t-%d, topic=t, partition=%d, highWatermark=0, lastStableOffset=0, logStartOffset=0, logEndOffset=%d)"
+                      + " with 1 segments in 5ms (%d/%d %s in /d)")
+                  .formatted(i, i, 10 * i, i, total, layout == 1 ? "loaded" : "completed")));
+    }
+    return text.toString();
+  }
+
+  private static BrokerRecovery read(String text, int silentSeconds, Optional<DiskCheck> disk) {
+    BrokerLog log = new BrokerLog();
+    log.add(ByteBuffer.wrap(text.getBytes(StandardCharsets.UTF_8)), 0);
+    return LogVerdict.of(3, new LogFeed.Reading(log, Duration.ofSeconds(silentSeconds)), disk);
+  }
+
+  private static BrokerRecovery read(String text) {
+    return read(text, 0, Optional.empty());
+  }
+
+  private static List<Cause> causes(BrokerRecovery recovery) {
+    return recovery.start().faults().stream().map(StartFault::cause).toList();
+  }
+
+  @Test
+  void any_layout_noise_and_chunking_give_the_last_start() {
+    for (int seed = 0; seed < 300; seed++) {
+      Random random = new Random(seed);
+      int layout = random.nextInt(3);
+      int restarts = random.nextInt(3);
+      int total = 2 + random.nextInt(40);
+      int done = 1 + random.nextInt(total - 1);
+      StringBuilder text =
+          new StringBuilder(
+              line(layout, 0, LAUNCH) + line(layout, 1, EXIT) + line(layout, 1, FOREIGN));
+      for (int run = 0; run <= restarts; run++) {
+        byte[] noise = new byte[random.nextInt(40_000)];
+        random.nextBytes(noise);
+        text.append(
+                start(
+                    layout, 100 + 100 * run, run == restarts ? done : random.nextInt(total), total))
+            .append(new String(noise, StandardCharsets.ISO_8859_1))
+            .append('\n');
+      }
+      ByteBuffer bytes = ByteBuffer.wrap(text.toString().getBytes(StandardCharsets.UTF_8));
+      BrokerLog log = new BrokerLog();
+      for (int at = 0, length; at < bytes.limit(); at += length) {
+        length = Math.min(bytes.limit() - at, 1 + random.nextInt(500));
+        log.add(bytes.slice(at, length), 0);
+      }
+
+      BrokerRecovery found =
+          LogVerdict.of(3, new LogFeed.Reading(log, Duration.ZERO), Optional.empty());
+
+      assertThat(
+              List.of(
+                  found.state(),
+                  found.logsLeft(),
+                  found.logsTotal(),
+                  found.restarts(),
+                  causes(found),
+                  found.start().loadedEnds().size()))
+          .as("seed %d", seed)
+          .containsExactly(
+              State.RECOVERING,
+              OptionalInt.of(total - done),
+              OptionalInt.of(total),
+              restarts,
+              List.of(),
+              done);
+      assertThat(found.start().loadedEnds())
+          .containsEntry(new TopicPartition("t", done), 10L * done);
+    }
+  }
+
+  @Test
+  void estimate_is_there_at_the_first_reading() {
+    assertThat(read(start(0, 0, 40, 100)).timeLeft().asOptional()).contains(Duration.ofSeconds(60));
+  }
+
+  @Test
+  void disk_weighs_the_estimate_by_bytes() {
+    Map<TopicPartition, NavigableMap<Long, Long>> logs = new HashMap<>();
+    for (int i = 1; i <= 20; i++) {
+      logs.put(new TopicPartition("t", i), new TreeMap<>(Map.of(0L, (i <= 10 ? 97L : 997L) << 20)));
+    }
+    DiskCheck disk =
+        new DiskCheck(List.of(), true, List.of(logs), Map.of(), Map.of(), false, List.of());
+
+    assertThat(read(start(0, 0, 10, 20), 0, Optional.of(disk)).timeLeft().asOptional())
+        .contains(Duration.ofSeconds(100));
+  }
+
+  @Test
+  void log_that_has_stopped_is_not_progress() {
+    String text = start(0, 0, 40, 100);
+
+    assertThat(read(text, 60, Optional.empty()).timeLeft().isKnown()).isFalse();
+    assertThat(read(text, 600, Optional.empty()).comingBack()).isFalse();
+    assertThat(causes(read(text + start(0, 100, 40, 100), 600, Optional.empty())))
+        .containsExactly(Cause.KILLED);
+  }
+
+  @Test
+  void threads_are_advised_only_where_a_restart_ends_sooner() {
+    String threads = "\tnum.recovery.threads.per.data.dir = 1\n";
+
+    assertThat(read(start(0, 0, 100, 5_000) + threads).start().notes()).hasSize(1);
+    assertThat(read(start(0, 0, 4_000, 5_000) + threads).start().notes()).isEmpty();
+  }
+
+  @Test
+  void healed_and_earlier_errors_are_not_the_cause() {
+    String text =
+        line(0, 0, LAUNCH)
+            + line(0, 1, EXIT)
+            + FOREIGN
+            + "\n"
+            + line(0, 50, LAUNCH)
+            + line(0, 51, "java.io.IOException: Too many open files")
+            + line(0, 900, EXIT)
+            + "java.lang.IllegalStateException: odd\n";
+
+    StartFault fault = read(text).start().faults().get(0);
+
+    assertThat(causes(read(text))).containsExactly(Cause.UNKNOWN);
+    assertThat(fault.fact(StartFault.Fact.LOG_LINE)).contains("IllegalStateException: odd");
+  }
+
+  @Test
+  void refused_value_that_may_be_a_secret_is_withheld() {
+    BrokerRecovery found =
+        read(
+            line(0, 0, EXIT)
+                + "org.apache.kafka.common.config.ConfigException: Invalid value hunter2 for configuration ssl.key.password\n");
+
+    assertThat(causes(found)).containsExactly(Cause.CONFIGURATION);
+    assertThat(found.toString()).contains("ssl.key.password").doesNotContain("hunter2");
+  }
+
+  @Test
+  void log_of_another_broker_is_refused() {
+    assertThat(read(start(0, 0, 5, 9) + line(0, 6, "[BrokerServer id=4] Starting")).sourceFailed())
+        .isTrue();
+  }
+
+  @Test
+  void file_is_followed_across_rotation() throws IOException {
+    List<String> lines = start(0, 0, 30, 50).lines().toList();
+    Path file = Files.write(folder.resolve("server.log"), lines.subList(0, 12));
+    LogFile feed = new LogFile(Host.LOCAL, file);
+    List<Integer> ends = new ArrayList<>();
+
+    ends.add(
+        LogVerdict.of(3, feed.read().orElseThrow(), Optional.empty()).start().loadedEnds().size());
+    Files.write(file, lines.subList(12, 22), StandardOpenOption.APPEND);
+    ends.add(
+        LogVerdict.of(3, feed.read().orElseThrow(), Optional.empty()).start().loadedEnds().size());
+    Files.move(file, folder.resolve("server.log.2026-01-02-03"));
+    Files.write(file, lines.subList(22, 32));
+    ends.add(
+        LogVerdict.of(3, feed.read().orElseThrow(), Optional.empty()).start().loadedEnds().size());
+
+    assertThat(ends).containsExactly(10, 20, 30);
+  }
+
+  @Test
+  void old_output_of_a_command_is_not_progress() throws Exception {
+    Path file = Files.writeString(folder.resolve("old"), start(0, 0, 5, 9));
+    try (LogCommand feed = new LogCommand(new ShellCommand(List.of("cat", file.toString())))) {
+      Deadline.after(Duration.ofSeconds(20))
+          .poll(
+              new Backoff(20, 20),
+              () -> {
+                try {
+                  return feed.read().isPresent();
+                } catch (IOException e) {
+                  throw new UncheckedIOException(e);
+                }
+              });
+      LogFeed.Reading reading = feed.read().orElseThrow();
+
+      assertThat(reading.log().runs().get(0).logsLeft()).isEqualTo(4);
+      assertThat(LogVerdict.of(3, reading, Optional.empty()).comingBack()).isFalse();
+    }
+  }
+}
