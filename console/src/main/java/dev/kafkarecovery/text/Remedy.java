@@ -27,6 +27,8 @@ public record Remedy(
   private static final int FILLERS = 10;
 
   /**
+   * The remedy for a fault.
+   *
    * @param suffix for what is set aside, such as {@code set-aside-20261226T0150}
    */
   public static Remedy of(int broker, StartFault fault, String suffix) {

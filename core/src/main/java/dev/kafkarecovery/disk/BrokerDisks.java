@@ -135,7 +135,7 @@ public final class BrokerDisks {
     for (Named named : directories.stream().map(Named::of).toList()) {
       if (!finder.claim(named.broker(), named.directory())) {
         BrokerDisk disk =
-            openInTime(new DiskFile(Host.LOCAL, Path.of(named.directory())), named.broker());
+            openInTime(new DiskFile(Host.local(), Path.of(named.directory())), named.broker());
         boolean accepted =
             running == Running.ACCEPTED
                 || (running == Running.FOR_METADATA
@@ -304,7 +304,7 @@ public final class BrokerDisks {
       return named.broker().get();
     }
     BrokerDisk disk =
-        openInTime(new DiskFile(Host.LOCAL, Path.of(named.directory())), named.broker())
+        openInTime(new DiskFile(Host.local(), Path.of(named.directory())), named.broker())
             .requireStopped();
     if (disk.contents() == BrokerDisk.Contents.METADATA) {
       throw BrokerDisk.refused(

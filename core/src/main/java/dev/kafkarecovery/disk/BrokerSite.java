@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * @param problem why some or all of them are not read; empty if there is none
  */
 public record BrokerSite(Host host, List<Path> directories, String problem) {
-  public static final BrokerSite HERE = new BrokerSite(Host.LOCAL, List.of(), "");
+  public static final BrokerSite HERE = new BrokerSite(Host.local(), List.of(), "");
 
   public BrokerSite {
     directories = List.copyOf(directories);

@@ -13,7 +13,10 @@ import java.util.function.Consumer;
 
 /** The files of a machine, read-only. All methods block while it hangs. */
 public interface Host {
-  Host LOCAL = new LocalHost();
+  /** This machine. */
+  static Host local() {
+    return LocalHost.INSTANCE;
+  }
 
   /**
    * A file or directory, with links followed.

@@ -24,6 +24,10 @@ import java.util.Optional;
 
 /** This machine. */
 final class LocalHost implements Host {
+  static final LocalHost INSTANCE = new LocalHost();
+
+  private LocalHost() {}
+
   @Override
   public Optional<Stat> stat(Path path) throws IOException {
     try {

@@ -107,7 +107,7 @@ final class Shell implements AutoCloseable {
             MAX_REPLY);
     int end = all.limit() - NUMBERS;
     String numbers =
-        end < 0 ? "" : new String(all.array(), end, NUMBERS, StandardCharsets.US_ASCII);
+        end < 0 ? "" : StandardCharsets.US_ASCII.decode(all.slice(end, NUMBERS)).toString();
     int errors =
         numbers.matches("\\d+") ? Integer.parseInt(numbers.substring(0, 9)) : Integer.MAX_VALUE;
     if (errors > end) {
@@ -115,7 +115,7 @@ final class Shell implements AutoCloseable {
     }
     return new Reply(
         all.slice(0, end - errors),
-        new String(all.array(), end - errors, errors, StandardCharsets.UTF_8),
+        StandardCharsets.UTF_8.decode(all.slice(end - errors, errors)).toString(),
         Integer.parseInt(numbers.substring(9)));
   }
 

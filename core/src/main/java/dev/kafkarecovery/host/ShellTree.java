@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -32,7 +33,7 @@ final class ShellTree implements Host {
 
   private final Map<Block, ByteBuffer> blocks =
       new LinkedHashMap<>(BLOCKS_KEPT, 0.75f, /* accessOrder= */ true);
-  private final ThreadLocal<ReadBatch> batch = new ThreadLocal<>();
+  private final Map<Thread, ReadBatch> batches = new ConcurrentHashMap<>();
 
   ShellTree(ShellHost host, Path root) throws IOException {
     this.host = host;
@@ -93,7 +94,7 @@ final class ShellTree implements Host {
         file,
         stat(file),
         (size, position, length) -> {
-          ReadBatch current = batch.get();
+          ReadBatch current = batches.get(Thread.currentThread());
           Optional<ByteBuffer> fetched =
               current == null || !file.startsWith(root)
                   ? Optional.empty()
@@ -138,11 +139,11 @@ final class ShellTree implements Host {
   @Override
   public <T> void batch(List<T> items, Consumer<T> work) {
     ReadBatch current = new ReadBatch(host, root);
-    batch.set(current);
+    batches.put(Thread.currentThread(), current);
     try {
       current.run(items, work);
     } finally {
-      batch.remove();
+      batches.remove(Thread.currentThread());
     }
   }
 

@@ -27,6 +27,8 @@ public record StoppedCluster(
   public static final StoppedCluster NONE = new StoppedCluster(List.of(), Map.of(), List.of());
 
   /**
+   * Asks the bootstrap hosts, and opens the disks.
+   *
    * @param named brokers that have a log or an address
    */
   public static StoppedCluster find(Set<Integer> named, BrokerDisks disks, Duration timeLimit)

@@ -65,7 +65,8 @@ final class ShellHostTest {
     }
     try (ShellHost shell = host(busyBox)) {
       Host tree = shell.tree(folder);
-      assertThat(tree.names(folder)).containsExactlyInAnyOrderElementsOf(Host.LOCAL.names(folder));
+      assertThat(tree.names(folder))
+          .containsExactlyInAnyOrderElementsOf(Host.local().names(folder));
       for (long position : new long[] {0, 262_100, 599_990}) {
         Map<Path, ByteBuffer> batched = new HashMap<>();
         tree.batch(files, file -> batched.put(file, read(tree, file, position, 100)));
@@ -75,7 +76,7 @@ final class ShellHostTest {
                       batched.get(file),
                       read(tree, file, position, 100),
                       read(shell, file, position, 100)))
-              .containsOnly(read(Host.LOCAL, file, position, 100));
+              .containsOnly(read(Host.local(), file, position, 100));
         }
       }
       assertThat(shell.stat(folder.resolve("none"))).isEmpty();
@@ -127,7 +128,7 @@ final class ShellHostTest {
             }
           });
       assertThat(read.get(files.get(1))).isEmpty();
-      assertThat(read.get(files.get(2))).contains(read(Host.LOCAL, files.get(2), 0, 500));
+      assertThat(read.get(files.get(2))).contains(read(Host.local(), files.get(2), 0, 500));
     }
   }
 
@@ -135,7 +136,7 @@ final class ShellHostTest {
   void banner_is_no_content() throws IOException {
     Path file = file("x", 50);
     try (ShellHost shell = host("sh -c 'echo Welcome; echo again >&2; exec \"$0\"'")) {
-      assertThat(read(shell, file, 0, 50)).isEqualTo(read(Host.LOCAL, file, 0, 50));
+      assertThat(read(shell, file, 0, 50)).isEqualTo(read(Host.local(), file, 0, 50));
     }
   }
 

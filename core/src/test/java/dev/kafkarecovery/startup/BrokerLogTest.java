@@ -214,7 +214,7 @@ final class BrokerLogTest {
   void file_is_followed_across_rotation() throws IOException {
     List<String> lines = start(0, 0, 30, 50).lines().toList();
     Path file = Files.write(folder.resolve("server.log"), lines.subList(0, 12));
-    LogFile feed = new LogFile(Host.LOCAL, file);
+    LogFile feed = new LogFile(Host.local(), file);
     List<Integer> ends = new ArrayList<>();
 
     ends.add(
