@@ -8,6 +8,8 @@ import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.Sanitizer;
+import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
@@ -34,13 +36,16 @@ record DownBrokersPane(App app, Session session) {
     List<TextScreen.Line> wrapped = new ArrayList<>();
     for (String line : lines) {
       boolean command = line.startsWith(StartText.COMMAND);
-      String indent = command ? StartText.COMMAND : line.startsWith(" ") ? "  " : "";
+      String indent = line.startsWith(" ") ? "  " : "";
       Role role =
           command
               ? Role.STRONG
               : line.contains(" will not start: ") && indent.isEmpty() ? Role.LOSS : Role.TEXT;
-      Text.wrap(line.strip(), Math.max(1, width - indent.length()))
-          .forEach(part -> wrapped.add(new TextScreen.Line(indent + part, role)));
+      (command
+              ? ShellWord.fold(Sanitizer.clean(line), Math.max(20, width)).stream()
+              : Text.wrap(line.strip(), Math.max(1, width - indent.length())).stream()
+                  .map(part -> indent + part))
+          .forEach(part -> wrapped.add(new TextScreen.Line(part, role)));
     }
     return wrapped;
   }

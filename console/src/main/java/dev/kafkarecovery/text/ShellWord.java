@@ -2,6 +2,8 @@ package dev.kafkarecovery.text;
 
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.regex.Pattern;
 
 /** Writes a word in printable ASCII, so that any POSIX shell in any locale passes it on intact. */
@@ -60,5 +62,30 @@ public final class ShellWord {
                   case "n" -> "\n";
                   default -> marked.group(1);
                 });
+  }
+
+  /**
+   * Breaks a command or a comment into lines that a shell reads as the same, if they are copied.
+   */
+  public static List<String> fold(String command, int width) {
+    List<String> lines = new ArrayList<>();
+    boolean comment = command.stripLeading().startsWith("#");
+    StringBuilder line = new StringBuilder();
+    char quote = 0;
+    boolean escaped = false;
+    for (char letter : command.toCharArray()) {
+      if (line.length() >= width - 3 && !escaped) {
+        String reopen = !comment && quote == '\'' ? "'" : "";
+        lines.add(line + reopen + (comment ? "" : "\\"));
+        line = new StringBuilder(comment ? "#" : reopen);
+      }
+      line.append(letter);
+      if (!escaped && (letter == '\'' || letter == '"')) {
+        quote = quote == 0 ? letter : quote == letter ? 0 : quote;
+      }
+      escaped = !escaped && letter == '\\' && quote != '\'';
+    }
+    lines.add(line.toString());
+    return lines;
   }
 }

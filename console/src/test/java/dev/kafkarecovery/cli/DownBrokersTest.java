@@ -1,0 +1,117 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.text.ShellWord;
+import dev.kafkarecovery.text.StartText;
+import dev.kafkarecovery.text.Words;
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Causes and remedies from disks and logs that the test writes. */
+final class DownBrokersTest {
+  @TempDir private Path folder;
+  private Rig rig;
+  private Path disk;
+
+  @BeforeEach
+  void write() throws IOException {
+    rig = new Rig(folder);
+    rig.fake.put(partition("foo", 0).alive(1, "5:90").dead(3).isr(3));
+    disk = Files.createDirectories(folder.resolve("it's a disk"));
+    Files.writeString(disk.resolve("meta.properties"), "version=1\nnode.id=3\n");
+  }
+
+  private String sh(String script) throws Exception {
+    Process shell =
+        new ProcessBuilder("sh", "-ec", script)
+            .directory(folder.toFile())
+            .redirectErrorStream(true)
+            .start();
+    String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(shell.waitFor()).as(output).isZero();
+    return output;
+  }
+
+  private List<String> commands(String... options) {
+    return rig.recovery(
+            Stream.concat(Stream.of("--show-replica-info"), Stream.of(options))
+                .toArray(String[]::new))
+        .out()
+        .lines()
+        .filter(line -> line.startsWith(StartText.COMMAND) && line.contains("set-aside"))
+        .toList();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", "--broker-shell=3=env"})
+  void all_faults_are_found_at_once_and_their_remedies_can_be_undone(String shell)
+      throws Exception {
+    Path foreign = Files.createDirectory(disk.resolve("$(old) copy"));
+    Path checkpoint = Files.write(disk.resolve("replication-offset-checkpoint"), new byte[80]);
+    String[] options =
+        Stream.of("--log-dirs=3=" + disk, shell)
+            .filter(one -> !one.isEmpty())
+            .toArray(String[]::new);
+
+    List<String> commands = commands(options);
+    sh(String.join("\n", commands));
+
+    assertThat(List.of(Files.exists(foreign), Files.exists(checkpoint)))
+        .containsExactly(false, false);
+    assertThat(commands(options)).isEmpty();
+    sh(
+        commands.stream()
+            .map(String::strip)
+            .filter(line -> line.startsWith("#"))
+            .map(line -> line.substring(1))
+            .collect(Collectors.joining("\n")));
+    assertThat(List.of(Files.exists(foreign), Files.exists(checkpoint)))
+        .containsExactly(true, true);
+  }
+
+  @Test
+  void log_text_stays_text() throws IOException {
+    Path log =
+        Files.writeString(
+            folder.resolve("server.log"),
+            "ERROR Exiting Kafka due to fatal exception\njava.lang.IllegalStateException: \033[2Jodd\n");
+
+    Rig.Run run = rig.recovery("--show-replica-info", "--broker-log=3=" + log);
+
+    assertThat(run.out()).contains("\\u001b[2Jodd").doesNotContain("\033");
+  }
+
+  @Test
+  void failing_shell_hides_no_partition() {
+    Rig.Run run =
+        rig.recovery("--show-replica-info", "--broker-shell=sh -c 'echo no route to it >&2'");
+
+    assertThat(run.status()).isZero();
+    assertThat(run.out()).contains("foo-0");
+    assertThat(run.err()).contains("no route to it");
+  }
+
+  @Test
+  void folded_command_means_the_same_to_a_shell() throws Exception {
+    String word = "it's a $name with \"quotes\", \\ and spaces ".repeat(3);
+    for (int width = 20; width < 40; width++) {
+      List<String> lines = ShellWord.fold("    printf %s " + Words.shell(word), width);
+
+      assertThat(sh(String.join("\n", lines))).isEqualTo(word);
+      assertThat(lines.stream().mapToInt(String::length).max().orElseThrow())
+          .isLessThanOrEqualTo(width);
+    }
+  }
+}
