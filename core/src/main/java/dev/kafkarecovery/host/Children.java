@@ -1,22 +1,27 @@
 package dev.kafkarecovery.host;
 
+import dev.kafkarecovery.time.Backoff;
+import dev.kafkarecovery.time.Deadline;
 import java.io.File;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Starts the user's commands away from the terminal, and ends them with this process. */
 final class Children {
+  private static final Duration GRACE = Duration.ofMillis(500);
   private static final Set<Process> RUNNING = ConcurrentHashMap.newKeySet();
 
   /** In a session of its own a command cannot ask for a password on the operator's screen. */
   static final boolean SETSID = onPath("setsid");
 
   static {
-    Runtime.getRuntime()
-        .addShutdownHook(new Thread(() -> RUNNING.forEach(Children::end), "end-children"));
+    Runtime.getRuntime().addShutdownHook(new Thread(Children::endAll, "end-children"));
   }
 
   private Children() {}
@@ -41,14 +46,43 @@ final class Children {
     }
   }
 
-  /** Kills it with all that it started. Does not wait. */
+  /** Ends it with all that it started, by force if need be. Does not wait. */
   static void end(Process process) {
-    if (RUNNING.remove(process)) {
-      List<ProcessHandle> family = process.descendants().toList();
-      // Process.destroy would close the streams, and lose the command's last words.
-      process.toHandle().destroyForcibly();
-      family.forEach(ProcessHandle::destroyForcibly);
+    List<ProcessHandle> family = terminate(process);
+    CompletableFuture.delayedExecutor(GRACE.toMillis(), TimeUnit.MILLISECONDS)
+        .execute(
+            () -> {
+              family.forEach(ProcessHandle::destroyForcibly);
+              RUNNING.remove(process);
+            });
+  }
+
+  /** SIGTERM lets them remove their lock files and sockets. */
+  private static List<ProcessHandle> terminate(Process process) {
+    if (!process.isAlive()) {
+      return List.of();
     }
+
+    // Process.destroy would close the streams, and lose the command's last words.
+    List<ProcessHandle> family =
+        Stream.concat(Stream.of(process.toHandle()), process.descendants()).toList();
+    family.forEach(ProcessHandle::destroy);
+    return family;
+  }
+
+  private static void endAll() {
+    List<ProcessHandle> all =
+        RUNNING.stream()
+            .filter(Process::isAlive)
+            .flatMap(process -> terminate(process).stream())
+            .toList();
+    try {
+      Deadline.after(GRACE)
+          .poll(new Backoff(5, 20), () -> RUNNING.stream().noneMatch(Process::isAlive));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    all.forEach(ProcessHandle::destroyForcibly);
   }
 
   static Thread background(String name, Runnable task) {
