@@ -250,6 +250,11 @@ public final class Lab implements AutoCloseable {
     return laidOut.node(brokerId).logDirs();
   }
 
+  /** A node's server.log. Nodes that share a JVM all write to the controller's instead. */
+  public Path serverLog(int id) {
+    return NodeFolder.of(dir, id).serverLog();
+  }
+
   /** Whether a node's server.properties gives it the controller role alone. */
   public boolean isControllerOnly(int id) {
     return NodeFolder.of(dir, id).setting("process.roles").equals("controller");
