@@ -196,6 +196,18 @@ public final class Lab implements AutoCloseable {
         .map(servers -> new SecuredAccess(servers, dir.resolve(Secured.FOLDER)));
   }
 
+  /**
+   * Puts the lab behind an OpenSSH server with throw-away keys, which listens on no port, and notes
+   * the commands in {@code lab.properties}. Later calls give the same.
+   *
+   * @throws LabException when OpenSSH is missing or the login fails
+   */
+  public SshAccess ssh() {
+    SshAccess access = SshServer.lay(dir);
+    nodes.note(Map.of("broker.shell", access.brokerShell(), "connect.via", access.connectVia()));
+    return access;
+  }
+
   /** The release of the brokers. */
   public String kafkaVersion() {
     return laidOut.kafkaVersion();

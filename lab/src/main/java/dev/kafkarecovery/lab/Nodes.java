@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -241,6 +242,14 @@ final class Nodes {
     if (!ended) {
       LabFile.load(dir).with(name, process).store(dir);
     }
+  }
+
+  /** Adds lines to lab.properties. */
+  synchronized void note(Map<String, String> more) {
+    checkNotEnded();
+    Map<String, String> lines = new TreeMap<>(LabFile.load(dir).lines());
+    lines.putAll(more);
+    new LabFile(lines).store(dir);
   }
 
   private void awaitGone(int id, ProcessHandle process) {

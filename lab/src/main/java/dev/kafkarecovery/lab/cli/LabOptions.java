@@ -55,6 +55,17 @@ final class LabOptions {
               + " that was done before.")
   private boolean fresh;
 
+  @Option(
+      names = "--ssh",
+      description =
+          "Put the brokers behind an OpenSSH server with throw-away keys, for --broker-shell and"
+              + " --connect-via. It listens on no port.")
+  private boolean ssh;
+
+  boolean ssh() {
+    return ssh;
+  }
+
   boolean fresh() {
     return fresh;
   }

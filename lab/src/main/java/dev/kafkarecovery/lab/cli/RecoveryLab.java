@@ -6,8 +6,10 @@ import dev.kafkarecovery.lab.LabException;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.Secured;
 import dev.kafkarecovery.lab.SecuredAccess;
+import dev.kafkarecovery.lab.SshAccess;
 import dev.kafkarecovery.lab.incident.Scenario;
 import java.io.PrintStream;
+import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -107,9 +109,28 @@ public final class RecoveryLab implements Callable<Integer> {
         access ->
             command.addAll(
                 List.of("--command-config", access.clientProperties(Secured.ONCALL).toString())));
-    addPorts(command, "--jmx", lab, lab::jmxPort);
+    if (options.ssh()) {
+      SshAccess ssh = lab.ssh();
+      command.addAll(
+          List.of("--broker-shell", ssh.brokerShell(), "--connect-via", ssh.connectVia()));
+    } else {
+      addPorts(command, "--jmx", lab, lab::jmxPort);
+    }
+    if (options.ssh()) {
+      addFiles(command, lab);
+    }
     addPorts(command, "--addon", lab, lab::addOnPort);
     return command;
+  }
+
+  /** The disk of each broker, and the log of each that has one. */
+  private static void addFiles(List<String> command, Lab lab) {
+    for (int id : lab.brokerIds()) {
+      if (Files.exists(lab.serverLog(id))) {
+        command.addAll(List.of("--broker-log", id + "=" + lab.serverLog(id)));
+      }
+      lab.logDirs(id).forEach(dir -> command.addAll(List.of("--log-dirs", id + "=" + dir)));
+    }
   }
 
   /** An option with a port of each broker that has one. */

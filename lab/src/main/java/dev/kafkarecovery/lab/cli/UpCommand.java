@@ -4,9 +4,11 @@ import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabException;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.SecuredAccess;
+import dev.kafkarecovery.lab.SshAccess;
 import dev.kafkarecovery.lab.incident.Scenario;
 import java.nio.file.Path;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -48,11 +50,17 @@ final class UpCommand implements Callable<Integer> {
       clearLeftovers(lock.dir());
       try {
         Lab lab = session.start(spec, scenario, options.fresh());
+        Optional<SshAccess> ssh = options.ssh() ? Optional.of(lab.ssh()) : Optional.empty();
         session.keepLab();
         System.out.println("bootstrap.servers=" + lab.bootstrapServers());
         lab.brokerIds()
             .forEach(id -> System.out.println("broker." + id + ".jmx.port=" + lab.jmxPort(id)));
         lab.secured().ifPresent(UpCommand::print);
+        ssh.ifPresent(
+            access -> {
+              System.out.println("broker.shell=" + access.brokerShell());
+              System.out.println("connect.via=" + access.connectVia());
+            });
         lab.brokerIds().stream()
             .filter(id -> lab.addOnPort(id) != 0)
             .forEach(id -> System.out.println("broker." + id + ".addon.port=" + lab.addOnPort(id)));
