@@ -18,11 +18,14 @@ record ConsoleOperator(Shell shell) {
 
   /** Opens the console and elects all offline partitions; returns the words of consent. */
   String electAll(Lab lab, String options) {
+    return electAll(Shell.CONSOLE, lab, options);
+  }
+
+  /** The same with another command for the console. */
+  String electAll(String console, Lab lab, String options) {
     shell
         .resize(160, 80)
-        .start(
-            "%s --bootstrap-server %s %s"
-                .formatted(Shell.CONSOLE, lab.bootstrapServers(), options));
+        .start("%s --bootstrap-server %s %s".formatted(console, lab.bootstrapServers(), options));
     shell.await("DATA LOSS").await(" records");
     shell.type("a").await(lab.expected().partitions().size() + " selected");
     String consent = reviewAndConfirm();

@@ -17,6 +17,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,7 +25,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Recovers the scenario {@code production} with the dead brokers' disks. By default only the tools
- * on 4.4.0 run; {@code -Drecovery.long=true} adds the console and 3.9.2.
+ * on 4.4.0 run; {@code -Drecovery.long=true} adds the console, SSH and 3.9.2.
  */
 final class ProductionIT {
   @TempDir private Path folder;
@@ -106,6 +107,34 @@ final class ProductionIT {
 
       assertReport(truth);
       repair.assertRepaired(folder);
+    }
+  }
+
+  /** The console is told of no directory, and can reach neither ports nor files by itself. */
+  @Test
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
+  void console_does_the_same_over_ssh() throws Exception {
+    CutOff.assumePossible();
+    try (Shell shell = new Shell(folder);
+        Lab lab = start("4.4.0");
+        RepairTruth repair = new RepairTruth(lab);
+        CutOff far = new CutOff(lab, folder)) {
+      ProductionTruth truth = new ProductionTruth(lab);
+      long losing = truth.lost().values().stream().filter(lost -> lost > 0).count();
+      String options =
+          "--lost-brokers 3,4 --salvage-dir %s %s"
+              .formatted(folder.resolve("salvage"), far.options());
+
+      ConsoleOperator operator = new ConsoleOperator(shell);
+      assertThat(operator.electAll(far.prefix() + " " + Shell.CONSOLE, lab, options))
+          .isEqualTo("elect " + losing);
+      truth.assertLeaders();
+      operator.repairUntil(repair::moved);
+      truth.assertRecords();
+      shell.await(FindingText.UNFINISHED).type("q").await("status=0");
+
+      assertReport(truth);
+      RestoredProduction.restoreAndCheck(lab, folder, far::run);
     }
   }
 

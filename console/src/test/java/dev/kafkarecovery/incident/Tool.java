@@ -54,7 +54,14 @@ final class Tool {
    * @param folder takes what it prints, and its state
    */
   static Running start(Path folder, String script, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(List.of(BIN.resolve(script).toString()));
+    return start(folder, List.of(), script, arguments);
+  }
+
+  /** The same behind a command that runs its arguments. */
+  static Running start(Path folder, List<String> wrapper, String script, String... arguments)
+      throws IOException {
+    List<String> command = new ArrayList<>(wrapper);
+    command.add(BIN.resolve(script).toString());
     command.addAll(List.of(arguments));
     Path out = Files.createTempFile(folder, "out", ".txt");
     Path err = Files.createTempFile(folder, "err", ".txt");
