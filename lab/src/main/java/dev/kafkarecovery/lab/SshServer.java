@@ -20,7 +20,10 @@ final class SshServer {
   /** Run by root, sshd confines its unprivileged half here. Its service would create the folder. */
   private static final Path JAIL = Path.of("/run/sshd");
 
-  /** Without strict modes, since the keys lie below a folder that all may write to. */
+  /**
+   * Without strict modes, since the keys lie below a folder that all may write to. Another home
+   * keeps the user's start-up files, which can be slow, out of every login.
+   */
   private static final String SERVER =
       """
       HostKey "%1$s/host_key"
@@ -30,6 +33,7 @@ final class SshServer {
       StrictModes no
       UsePAM no
       PermitUserRC no
+      SetEnv "HOME=%1$s"
       DisableForwarding yes
       MaxSessions 200
       LogLevel ERROR

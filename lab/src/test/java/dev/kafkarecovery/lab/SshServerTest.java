@@ -32,6 +32,7 @@ class SshServerTest {
           .containsEntry("connect.via", access.connectVia());
       String shell = access.brokerShell().replace("{host}", "127.0.0.1");
       assertThat(sh(shell + " printenv SSH_CONNECTION").stdout()).isNotBlank();
+      assertThat(sh(shell + " printenv HOME").stdout()).isEqualTo(dir.resolve("ssh") + "\n");
       assertThat(sh(access.connectVia() + " exit 7").status()).isEqualTo(7);
       assertThat(lab.ssh()).isEqualTo(access);
       assertThat(dir.resolve("ssh/client_key.pub")).hasContent(key);
