@@ -163,6 +163,9 @@ public final class Lab implements AutoCloseable {
   void resume(List<Integer> running) {
     layKeys();
     startBroker(CONTROLLER_ID);
+    if (running.isEmpty()) {
+      return;
+    }
     running.forEach(this::startBroker);
     awaitServing(running);
     new Topics(admin()).awaitSettled(running);

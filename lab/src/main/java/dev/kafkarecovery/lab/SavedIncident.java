@@ -187,7 +187,10 @@ public final class SavedIncident {
   }
 
   private static List<Integer> numbers(Path file) {
-    return Arrays.stream(Folders.textFrom(file, 0).split(",", -1)).map(Integer::valueOf).toList();
+    return Arrays.stream(Folders.textFrom(file, 0).split(",", -1))
+        .filter(text -> !text.isEmpty())
+        .map(Integer::valueOf)
+        .toList();
   }
 
   private static void tar(Path dir, List<String> arguments) {

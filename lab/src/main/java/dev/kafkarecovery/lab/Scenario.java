@@ -13,7 +13,9 @@ public enum Scenario {
   SLOW_RECOVERY,
   DIVERGED,
   PRODUCTION,
-  LOST_QUORUM;
+  LOST_QUORUM,
+  WILL_NOT_START,
+  POWER_CUT;
 
   /** The name on the command line, such as {@code lost-isr}. */
   public String label() {

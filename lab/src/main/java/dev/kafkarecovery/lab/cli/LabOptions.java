@@ -1,5 +1,6 @@
 package dev.kafkarecovery.lab.cli;
 
+import dev.kafkarecovery.lab.Damage;
 import dev.kafkarecovery.lab.LabException;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.incident.Scenario;
@@ -14,10 +15,18 @@ final class LabOptions {
       names = "--scenario",
       paramLabel = "NAME",
       description =
-          "The incident: none, lost-isr, wide, slow-recovery, diverged, production or lost-quorum."
-              + " Default: ${DEFAULT-VALUE}.",
+          "The incident: none, lost-isr, wide, slow-recovery, diverged, production, lost-quorum,"
+              + " will-not-start or power-cut. Default: ${DEFAULT-VALUE}.",
       defaultValue = "lost-isr")
   private String scenario = "lost-isr";
+
+  @Option(
+      names = "--cause",
+      paramLabel = "NAME",
+      description =
+          "For will-not-start: checkpoint (the default), foreign-folder, cluster-id, node-id,"
+              + " meta-properties or partition-metadata.")
+  private @Nullable String cause;
 
   @Option(
       names = "--kafka-version",
@@ -33,7 +42,7 @@ final class LabOptions {
       paramLabel = "N",
       description =
           "How many partitions go offline. Default: 48, for wide 3000, for slow-recovery 100, for"
-              + " diverged 42, for production 34.")
+              + " diverged 42, for production 34, for will-not-start 8, for power-cut 84.")
   private @Nullable Integer partitions;
 
   @Option(
@@ -71,7 +80,7 @@ final class LabOptions {
   }
 
   Scenario scenario() {
-    Scenario wanted = argument("--scenario", () -> Scenario.named(scenario));
+    Scenario wanted = withCause(argument("--scenario", () -> Scenario.named(scenario)));
     Integer count = partitions;
     if (count == null) {
       return wanted;
@@ -86,6 +95,17 @@ final class LabOptions {
               .formatted(wanted.name(), wanted.fewestPartitions()));
     }
     return wanted.with(count);
+  }
+
+  private Scenario withCause(Scenario wanted) {
+    String label = cause;
+    if (label == null) {
+      return wanted;
+    }
+    if (!wanted.equals(Scenario.WILL_NOT_START)) {
+      throw new LabException.Usage("--cause needs --scenario will-not-start.");
+    }
+    return wanted.because(argument("--cause", () -> Damage.named(label)));
   }
 
   LabSpec spec() {

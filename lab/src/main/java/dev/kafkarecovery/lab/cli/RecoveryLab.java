@@ -35,6 +35,9 @@ public final class RecoveryLab implements Callable<Integer> {
   static final int FAILED = 1;
   static final int USAGE = 2;
 
+  private static final List<String> ABOUT_STARTS =
+      List.of(Scenario.WILL_NOT_START.name(), Scenario.POWER_CUT.name());
+
   @Mixin private LabOptions options = new LabOptions();
 
   @Option(
@@ -87,7 +90,7 @@ public final class RecoveryLab implements Callable<Integer> {
     try (LabSession session = new LabSession(RecoveryLab::say, () -> {})) {
       try {
         Lab lab = session.start(spec, scenario, options.fresh());
-        return session.runConsole(command(lab));
+        return session.runConsole(command(lab, scenario));
       } catch (RuntimeException e) {
         return session.statusOf(e);
       }
@@ -95,7 +98,7 @@ public final class RecoveryLab implements Callable<Integer> {
   }
 
   /** With all that tells of log recovery. */
-  private List<String> command(Lab lab) {
+  private List<String> command(Lab lab, Scenario scenario) {
     Optional<SecuredAccess> secured = lab.secured();
     List<String> command =
         new ArrayList<>(
@@ -116,7 +119,7 @@ public final class RecoveryLab implements Callable<Integer> {
     } else {
       addPorts(command, "--jmx", lab, lab::jmxPort);
     }
-    if (options.ssh()) {
+    if (options.ssh() || ABOUT_STARTS.contains(scenario.name())) {
       addFiles(command, lab);
     }
     addPorts(command, "--addon", lab, lab::addOnPort);

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.lab.incident;
 
+import dev.kafkarecovery.lab.Damage;
 import dev.kafkarecovery.lab.Expected;
 import dev.kafkarecovery.lab.Incident;
 import dev.kafkarecovery.lab.Lab;
@@ -15,8 +16,10 @@ import java.util.Set;
  * @param name as it is typed, such as {@code lost-isr}
  * @param partitions how many go offline
  * @param fewestPartitions how many the incident needs at least
+ * @param cause what {@code will-not-start} does to its broker; the others ignore it
  */
-public record Scenario(String name, int partitions, int fewestPartitions) implements Incident {
+public record Scenario(String name, int partitions, int fewestPartitions, Damage cause)
+    implements Incident {
 
   /** A healthy cluster without topics. */
   public static final Scenario NONE = new Scenario("none", 0, 0);
@@ -39,8 +42,28 @@ public record Scenario(String name, int partitions, int fewestPartitions) implem
   /** Two of three combined nodes are dead. The stale metadata shows no offline partition. */
   public static final Scenario LOST_QUORUM = new Scenario("lost-quorum", 0, 0);
 
+  /** Broker 3 was in sync last, and fails to start. */
+  public static final Scenario WILL_NOT_START = new Scenario("will-not-start", 8, 4);
+
+  /** All brokers died at once. Broker 3 is in log recovery, and the others are down. */
+  public static final Scenario POWER_CUT = new Scenario("power-cut", 84, 8);
+
   private static final List<Scenario> ALL =
-      List.of(NONE, LOST_ISR, WIDE, SLOW_RECOVERY, DIVERGED, PRODUCTION, LOST_QUORUM);
+      List.of(
+          NONE,
+          LOST_ISR,
+          WIDE,
+          SLOW_RECOVERY,
+          DIVERGED,
+          PRODUCTION,
+          LOST_QUORUM,
+          WILL_NOT_START,
+          POWER_CUT);
+
+  /** With the default cause. */
+  public Scenario(String name, int partitions, int fewestPartitions) {
+    this(name, partitions, fewestPartitions, Damage.CHECKPOINT);
+  }
 
   /** The scenario of a name in its usual size; throws {@link LabException} that lists the names. */
   public static Scenario named(String name) {
@@ -55,7 +78,12 @@ public record Scenario(String name, int partitions, int fewestPartitions) implem
 
   /** The same with another number of offline partitions. */
   public Scenario with(int count) {
-    return new Scenario(name, count, fewestPartitions);
+    return new Scenario(name, count, fewestPartitions, cause);
+  }
+
+  /** The same with another cause. */
+  public Scenario because(Damage other) {
+    return new Scenario(name, partitions, fewestPartitions, other);
   }
 
   @Override
@@ -70,6 +98,9 @@ public record Scenario(String name, int partitions, int fewestPartitions) implem
       case "diverged" -> Diverged.fit(wanted);
       case "production" -> Production.fit(wanted);
       case "lost-quorum" -> LostQuorum.fit(wanted);
+      // A failed start ends the broker's JVM.
+      case "will-not-start" -> wanted.withOneJvm(false);
+      case "power-cut" -> PowerCut.fit(wanted);
       default -> wanted;
     };
   }
@@ -81,7 +112,11 @@ public record Scenario(String name, int partitions, int fewestPartitions) implem
 
   @Override
   public Set<Integer> ownJvms() {
-    return name.equals(PRODUCTION.name) ? Production.DEAD : Set.of();
+    return switch (name) {
+      case "production" -> Production.DEAD;
+      case "power-cut" -> PowerCut.OWN_JVMS;
+      default -> Set.of();
+    };
   }
 
   /** Produces the incident, checks it, and writes {@code expected.json}. */
@@ -95,6 +130,8 @@ public record Scenario(String name, int partitions, int fewestPartitions) implem
           case "diverged" -> new Diverged(lab, progress, partitions).play();
           case "production" -> new Production(lab, progress, partitions).play();
           case "lost-quorum" -> LostQuorum.play(lab, progress);
+          case "will-not-start" -> new WillNotStart(lab, progress, partitions).play();
+          case "power-cut" -> new PowerCut(lab, progress, partitions).play();
           default -> new Expected(List.of());
         };
     expected.store(lab.dir());
@@ -102,8 +139,10 @@ public record Scenario(String name, int partitions, int fewestPartitions) implem
 
   @Override
   public void goOn(Lab lab, Progress progress) {
-    if (name.equals(SLOW_RECOVERY.name)) {
+    if (name.equals(SLOW_RECOVERY.name) || name.equals(POWER_CUT.name)) {
       SlowRecovery.recover(lab, progress);
+    } else if (name.equals(WILL_NOT_START.name)) {
+      WillNotStart.fail(lab, progress, cause);
     }
   }
 }

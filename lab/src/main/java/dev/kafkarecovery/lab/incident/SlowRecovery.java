@@ -35,10 +35,10 @@ final class SlowRecovery extends IncidentScript {
   private static final int FACTOR = 30;
 
   /** How many segments broker 3 has to recover in all, one for each record that only it has. */
-  private static final int SEGMENTS = 3_200;
+  static final int SEGMENTS = 3_200;
 
   /** A batch fills the index of a segment, and so each batch begins another segment. */
-  private static final Map<String, String> TINY_SEGMENTS =
+  static final Map<String, String> TINY_SEGMENTS =
       Map.of("segment.index.bytes", "12", "index.interval.bytes", "0");
 
   SlowRecovery(Lab lab, Progress progress, int partitions) {
