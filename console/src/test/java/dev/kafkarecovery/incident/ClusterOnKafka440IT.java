@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.cluster.StartFault.Cause;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.lab.Await;
 import dev.kafkarecovery.lab.Topics;
 import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
@@ -204,6 +206,36 @@ final class ClusterOnKafka440IT extends ClusterContract {
     assertThat(topics.openTransactions(id, 1)).containsExactly(10L);
     tools.run(0, "transactions", "--fence=left-open");
     assertThat(clients.read(Map.of(id, 6L)).get(id)).containsOnlyKeys(6L, 7L, 8L, 9L, 11L);
+  }
+
+  @Test
+  @Order(50)
+  void broker_with_a_corrupt_checkpoint_starts_after_the_printed_remedy() throws Exception {
+    if (!lab.isRunning(RETURNING)) { lab.startBroker(RETURNING); lab.awaitServing(RETURNING); }
+var id = new org.apache.kafka.common.TopicPartition("only-copy", 0);
+    new Topics(lab.admin()).create(id.topic(), List.of(List.of(RETURNING)), Map.of());
+    StockClients clients = new StockClients(lab, List.of(1, 2), Duration.ofSeconds(30));
+    clients.write(List.of(id), 3);
+    lab.stopBroker(RETURNING);
+    Path disk = lab.logDirs(RETURNING).get(0);
+    Files.write(disk.resolve("recovery-point-offset-checkpoint"), new byte[40]);
+    lab.startBroker(RETURNING);
+    Await.until("the broker to give up", Duration.ofSeconds(60), () -> !lab.isRunning(RETURNING));
+
+    List<String> host = List.of(PrintedRemedy.ENV);
+    PrintedRemedy byLog =
+        PrintedRemedy.of(
+            folder,
+            host,
+            "--broker-log=%d=%s".formatted(RETURNING, disk.resolveSibling("server.log")));
+    assertThat(byLog.causes()).as(byLog.text()).containsExactly(Cause.CHECKPOINT);
+    PrintedRemedy byDisk = PrintedRemedy.of(folder, host, "--log-dirs=" + disk);
+    assertThat(byDisk.causes()).as(byDisk.text()).containsExactly(Cause.CHECKPOINT);
+
+    byLog.apply();
+    lab.startBroker(RETURNING);
+    lab.awaitServing(RETURNING);
+    assertThat(clients.read(Map.of(id, 0L)).get(id)).containsOnlyKeys(0L, 1L, 2L);
   }
 
   /** A run that has elected what it can, and waits. */

@@ -31,7 +31,8 @@ final class DirectoryCheck {
   /** Kafka writes its checkpoints and indexes before it deletes anything. */
   private static final long LEAST_ROOM = 16L << 20;
 
-  private static final int FILLERS = 20;
+  private static final String TOPIC_FILE = "partition.metadata";
+private static final int FILLERS = 20;
   private static final int MAX_TEXT = 32 << 20;
 
   private final DiskFile directory;
@@ -122,17 +123,10 @@ final class DirectoryCheck {
         .filter(top::containsKey)
         .map(directory::resolve)
         .forEach(files::add);
+    // Kafka also loads the logs that are stray, on the move or marked for deletion.
+    folders.forEach((name, inner) -> Stream.of(DiskLog.EPOCH_FILE, TOPIC_FILE).filter(inner::containsKey).map(directory.resolve(name)::resolve).forEach(files::add));
     Map<DiskFile, TopicPartition> owners = new HashMap<>();
-    logs.forEach(
-        (id, folder) ->
-            Stream.of(DiskLog.EPOCH_FILE, "partition.metadata")
-                .filter(folders.getOrDefault(folder.name(), Map.of())::containsKey)
-                .map(folder::resolve)
-                .forEach(
-                    file -> {
-                      files.add(file);
-                      owners.put(file, id);
-                    }));
+    logs.forEach((id, folder) -> owners.put(folder.resolve(TOPIC_FILE), id));
     directory.host().batch(files, file -> checkFile(file, Optional.ofNullable(owners.get(file))));
     if (hasMetadataLog()) {
       checkMetadataLog(directory.resolve(MetadataLogScan.FOLDER));
@@ -143,22 +137,36 @@ final class DirectoryCheck {
   private void checkFile(DiskFile file, Optional<TopicPartition> owner) {
     try {
       String text = file.text(MAX_TEXT);
-      if (file.name().equals("partition.metadata")) {
-        KafkaFiles.topicId(text)
-            .ifPresentOrElse(
-                id -> topicIds.put(owner.orElseThrow(), id),
-                () -> faults.add(StartFault.of(Cause.PARTITION_METADATA, file.toString())));
-      } else if (!KafkaFiles.checkpoint(text, owner.isPresent())) {
-        faults.add(
-            StartFault.of(
-                owner.isPresent() ? Cause.EPOCH_CHECKPOINT : Cause.CHECKPOINT, file.toString()));
+      boolean ofEpochs = file.name().equals(DiskLog.EPOCH_FILE);
+      if (file.name().equals(TOPIC_FILE)) {
+        KafkaFiles.topicId(text).ifPresentOrElse(id -> owner.ifPresent(log -> topicIds.put(log, id)), () -> corrupt(Cause.PARTITION_METADATA, file));
+      } else if (!KafkaFiles.checkpoint(text, ofEpochs)) {
+        corrupt(ofEpochs ? Cause.EPOCH_CHECKPOINT : Cause.CHECKPOINT, file);
       }
     } catch (IOException e) {
       unread.add(BrokerDisk.reason(e));
     }
   }
 
-  private void checkMetadataLog(DiskFile folder) {
+  private void corrupt(Cause cause, DiskFile file) {
+ Path metadataLog = directory.resolve(MetadataLogScan.FOLDER).path();
+ faults.add(file.path().startsWith(metadataLog)
+   ? StartFault.of(Cause.METADATA_LOG, metadataLog.toString()).with(Fact.FINDING, "On the disk, %s is corrupt.".formatted(file.name()))
+   : StartFault.of(cause, file.toString()));
+}
+
+/** A KRaft broker takes a log without a topic ID for a stray, and begins the partition anew. */
+List<StartFault> logsWithoutTopicId() {
+ return logs.values().stream()
+   .filter(folder -> {
+      Map<String, Host.Stat> files = folders.getOrDefault(folder.name(), Map.of());
+      return !files.containsKey(TOPIC_FILE) && files.entrySet().stream().anyMatch(one -> one.getKey().endsWith(".log") && one.getValue().size() > 0);
+   })
+   .map(folder -> StartFault.of(Cause.PARTITION_METADATA, folder.resolve(TOPIC_FILE).toString()).with(Fact.FINDING, "It is missing. Kafka may start all the same, set the log aside as a stray, and serve the partition empty."))
+   .toList();
+}
+
+private void checkMetadataLog(DiskFile folder) {
     Optional<String> damage = MetadataLogScan.fatalDamage(folder);
     try {
       DiskFile state = folder.resolve("quorum-state");

@@ -20,7 +20,7 @@ final class KafkaFiles {
   private static final Pattern OFFSET = Pattern.compile("\\S+\\s+\\d{1,10}\\s+-?\\d{1,19}\\s*");
   private static final Pattern EPOCH = Pattern.compile("-?\\d{1,10}\\s+-?\\d{1,19}\\s*");
   private static final Pattern PARTITION_METADATA =
-      Pattern.compile("[^\\n]*:\\s+0\\r?\\n[^\\n]*:\\s+([\\w-]{22})\\s*");
+      Pattern.compile("[^\\n]*:\\s+\\d{1,9}\\r?\\n[^\\n]*:\\s+(?!A{22})([\\w-]{22})(?:[\\r\\n](?s:.*))?");
 
   private KafkaFiles() {}
 
@@ -46,7 +46,7 @@ final class KafkaFiles {
                         .allMatch((ofEpochs ? EPOCH : OFFSET).asMatchPredicate()))));
   }
 
-  /** The topic ID in a partition.metadata; empty if it is corrupt. */
+  /** The topic ID in a partition.metadata; empty if it is corrupt. Kafka reads two lines only. */
   static Optional<String> topicId(String text) {
     Matcher parts = PARTITION_METADATA.matcher(text);
     return parts.matches() ? Optional.of(parts.group(1)) : Optional.empty();

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.startup;
 
+import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.startup.BrokerRun.Stage;
 import java.nio.ByteBuffer;
@@ -23,7 +24,8 @@ final class BrokerLog {
       Pattern.compile("topic=([\\w.-]+), partition=(\\d{1,9}),.*?logEndOffset=(\\d{1,18})");
   private static final Pattern DIRECTORY =
       Pattern.compile("(?:Recovering|Skipping recovery of) (\\d{1,9}) logs from (.*?) since ");
-  private static final Pattern EMPTY = Pattern.compile("No logs found to be loaded in (\\S+)");
+  private static final Pattern UNLOADED = Pattern.compile("Error while loading logs in (/.*?) in \\d+ms");
+private static final Pattern EMPTY = Pattern.compile("No logs found to be loaded in (\\S+)");
   private static final Pattern SEGMENT =
       Pattern.compile(
           "partition=([\\w.-]+)-(\\d{1,9}), dir=.*Recovering unflushed segment (\\d{1,18})");
@@ -60,6 +62,11 @@ final class BrokerLog {
 
   /** The last line with a possible time, which is parsed only when it is needed. */
   private String untimed = "";
+
+/** The first two logs that the last start could not load. */
+private final List<MatchResult> unloaded = new ArrayList<>();
+
+private boolean afterNullPointer;
 
   /**
    * Takes the next bytes. A line counts once it has ended.
@@ -140,15 +147,19 @@ final class BrokerLog {
       }
       runs.get(runs.size() - 2).ends().clear();
     }
-    untimed = text;
-    whole = true;
+    untimed = text; unloaded.clear(); whole = true;
     run().reach(stage, now());
   }
 
   private void take(String raw) {
-    if (raw.startsWith("\tat ") || raw.isEmpty()) {
-      return;
-    }
+    if (afterNullPointer) {
+  blameUnloaded(raw);
+}
+if (raw.startsWith("\tat ") || raw.isEmpty()) { return; }
+afterNullPointer = raw.contains("NullPointerException");
+if (afterNullPointer) {
+  blameUnloaded(raw);
+}
     String text =
         raw.indexOf('\\') < 0
             ? raw.stripTrailing()
@@ -176,7 +187,20 @@ final class BrokerLog {
     }
   }
 
-  private static Optional<MatchResult> find(String text, String keyword, Pattern pattern) {
+  /** An empty partition.metadata shows only in the frames of a NullPointerException. */
+private void blameUnloaded(String frames) {
+ if (frames.contains("PartitionMetadataReadBuffer.read")) {
+   // With several, the log does not say which of them the frames are about.
+   if (unloaded.size() == 1) {
+   MatchResult log = unloaded.get(0);
+   run().sign(StartSigns.shortPartitionMetadata(log.group(1), log.group()), now());
+   } else {
+   run().sign(StartFault.of(StartFault.Cause.PARTITION_METADATA, ""), now());
+   }
+ }
+}
+
+private static Optional<MatchResult> find(String text, String keyword, Pattern pattern) {
     return text.contains(keyword) ? pattern.matcher(text).results().findFirst() : Optional.empty();
   }
 
@@ -186,7 +210,8 @@ final class BrokerLog {
 
   private boolean progress(String text) {
     if (text.contains("Completed load of") || text.contains("Error while loading logs in")) {
-      Optional<MatchResult> log = find(text, "topic=", LOG);
+      find(text, "Error while", UNLOADED).filter(any -> unloaded.size() < 2).ifPresent(unloaded::add);
+Optional<MatchResult> log = find(text, "topic=", LOG);
       find(text, " in ", COMPLETED)
           .ifPresent(
               count -> {

@@ -67,7 +67,7 @@ record FaultFacts(int broker, String clusterId, Optional<DiskCheck> disk, Lookup
 
   private static boolean same(StartFault one, StartFault other) {
     return one.cause() == other.cause()
-        && (!PER_FILE.contains(one.cause()) || name(one).equals(name(other)));
+        && (!PER_FILE.contains(one.cause()) || other.path().isEmpty() || name(one).equals(name(other)));
   }
 
   /** The part of the path that does not depend on where the disk is mounted. */
@@ -97,7 +97,7 @@ record FaultFacts(int broker, String clusterId, Optional<DiskCheck> disk, Lookup
     return switch (fault.cause()) {
       case FULL_VOLUME -> withFillers(fault);
       case CLUSTER_ID, META_PROPERTIES ->
-          fault.with(Fact.CLUSTER_ID, clusterId).with(Fact.OWN_DATA, ownData());
+          fault.with(Fact.CLUSTER_ID, clusterId).with(Fact.OWN_DATA, ownData(fault.path()));
       case PARTITION_METADATA -> fault.with(Fact.TOPIC_ID, topicId(fault.path()));
       default -> fault;
     };
@@ -133,11 +133,15 @@ record FaultFacts(int broker, String clusterId, Optional<DiskCheck> disk, Lookup
         && partition.log(partition.leader().getAsInt()).isPresent();
   }
 
-  /** Whether the logs are those of this cluster's topics; empty if that cannot be told. */
-  private String ownData() {
+  /**
+ * Whether a directory's logs are those of this cluster's topics; empty if that cannot be told. One
+ * of a broker's volumes can be another cluster's, so the others count only if it has no logs.
+ */
+private String ownData(String directory) {
     Map<TopicPartition, String> ids = disk.map(DiskCheck::topicIds).orElse(Map.of());
-    Set<TopicPartition> sample =
-        ids.keySet().stream().sorted().limit(SAMPLE).collect(Collectors.toSet());
+    Set<TopicPartition> largest = disk.map(one -> one.fillers().get(directory)).orElse(List.of()).stream().flatMap(one -> one.partition().stream()).collect(Collectors.toSet());
+Set<TopicPartition> sample = ids.keySet().stream().filter(id -> largest.isEmpty() || largest.contains(id)).sorted().limit(SAMPLE).collect(Collectors.toSet());
+if (sample.isEmpty()) { return ""; }
     return cluster
         .read(sample)
         .map(

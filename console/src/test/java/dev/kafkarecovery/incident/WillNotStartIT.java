@@ -1,0 +1,339 @@
+package dev.kafkarecovery.incident;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import dev.kafkarecovery.cluster.StartFault.Cause;
+import dev.kafkarecovery.lab.Await;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * Breaks a real broker in one way after another, asks its log and its disk for the cause, and runs
+ * the remedy as printed. The property {@code recovery.cases} picks cases by a regular expression,
+ * such as {@code 3.9.2 lock}.
+ */
+@EnabledIfSystemProperty(named = "recovery.long", matches = "true")
+final class WillNotStartIT {
+  private static final String OTHER_CLUSTER = "s/^cluster.id=.*/cluster.id=b3RoZXItY2x1c3Rlci1pZA/";
+  private static final String IMPATIENT =
+      "echo initial.broker.registration.timeout.ms=4000 >> server.properties";
+  private static final String PATIENT = "sed -i /^initial.broker.reg/d server.properties";
+
+  /** A partition in the first directory, of which the broker has the only copy. */
+  private static final String ONLY = "p=$(ls -d logs-1/only-? | head -n 1); ";
+
+  @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+  private Path folder;
+
+  private BreakableBroker broker;
+  private SoftAssertions softly;
+  private String running = "";
+
+  @TestFactory
+  Stream<DynamicTest> on_kafka_4_4_0() throws Exception {
+    return on("4.4.0");
+  }
+
+  @TestFactory
+  Stream<DynamicTest> on_kafka_3_9_2() throws Exception {
+    return on("3.9.2");
+  }
+
+  private Map<String, Executable> cases() {
+    Map<String, Executable> cases = new LinkedHashMap<>();
+    cases.put("sound disk", () -> expect(Set.of(), broker.log(), broker.disk(), broker.cluster()));
+    for (String name : List.of("recovery-point", "replication", "log-start", "cleaner")) {
+      cases.put(
+          name + " checkpoint",
+          () -> repair(Cause.CHECKPOINT, zeros("logs-1/" + name + "-offset-checkpoint")));
+    }
+    cases.put("leader epoch checkpoint", this::epochs);
+    cases.put(
+        "corrupt partition.metadata",
+        () -> repair(Cause.PARTITION_METADATA, ONLY + zeros("$p/partition.metadata")));
+    cases.put(
+        "empty partition.metadata",
+        () -> repair(Cause.PARTITION_METADATA, ONLY + ": > $p/partition.metadata"));
+    cases.put("missing partition.metadata", this::withoutTopicId);
+    cases.put(
+        "cluster ID of one directory",
+        this::mixedClusters);
+    cases.put("cluster ID of all directories", this::otherCluster);
+    cases.put("node ID", this::nodeId);
+    cases.put(
+        "directory ID", () -> repairWithNewId(Cause.DIRECTORY_ID, "cp logs-1/meta.properties logs-2/"));
+    cases.put(
+        "missing meta.properties",
+        () -> repairWithNewId(Cause.META_PROPERTIES, "rm logs-1/meta.properties"));
+    cases.put("foreign folder", () -> repair(Cause.FOREIGN_FOLDER, "mkdir logs-2/lost+found"));
+    cases.put("duplicate partition", this::duplicate);
+    cases.put("lock", this::lock);
+    cases.put(
+        "metadata log without its start",
+        () ->
+            repair(
+                Cause.METADATA_LOG,
+                "cd logs-1/__cluster_metadata-0; rm -f 0*; : > 00000000000000000050.log"));
+    cases.put(
+        "quorum-state",
+        () -> repair(Cause.METADATA_LOG, zeros("logs-1/__cluster_metadata-0/quorum-state")));
+    cases.put(
+        "epochs of the metadata log",
+        () ->
+            repair(
+                Cause.METADATA_LOG, zeros("logs-1/__cluster_metadata-0/leader-epoch-checkpoint")));
+    
+    cases.put("files that Kafka heals", this::healed);
+    cases.put("no quorum", this::noQuorum);
+    cases.put("port", this::port);
+    cases.put("configuration", this::configuration);
+    cases.put("permissions", this::permissions);
+    cases.put("full volume", this::fullVolume);
+    return cases;
+  }
+
+  private Stream<DynamicTest> on(String release) throws Exception {
+    String wanted = ".*(?:" + System.getProperty("recovery.cases", "") + ").*";
+    Map<String, Executable> cases = cases();
+    cases.keySet().removeIf(name -> !(release + " " + name).matches(wanted));
+    if (cases.isEmpty()) {
+      return Stream.empty();
+    }
+    broker = new BreakableBroker(release, folder);
+    return cases.entrySet().stream()
+        .map(
+            one ->
+                DynamicTest.dynamicTest(
+                    one.getKey(), () -> run(release + " " + one.getKey(), one.getValue())))
+        .onClose(broker::close);
+  }
+
+  /** A case finds the broker stopped and sound, and leaves it ready to start. */
+  private void run(String name, Executable steps) throws Throwable {
+    running = name;
+    softly = new SoftAssertions();
+    broker.stop();
+    broker.sh("rm -rf sound; mkdir sound; cp -a logs-1 logs-2 server.properties sound");
+    try {
+      steps.execute();
+      broker.start();
+      broker.assertAllRecordsAreRead();
+    } catch (Exception | AssertionError e) {
+      // The cases that follow need a broker.
+      broker.stop();
+      Files.copy(broker.home().resolve("server.log"), folder.resolve(name + ".failed.log"));
+      broker.sh("rm -rf logs-1 logs-2; cp -a sound/* .");
+      softly.fail(name + ": " + e, e);
+      broker.start();
+    }
+    broker.write();
+    softly.assertAll();
+  }
+
+  /** As a file can be after a power cut. */
+  private static String zeros(String file) {
+    return "head -c 40 /dev/zero > " + file;
+  }
+
+  private PrintedRemedy expect(Set<Cause> causes, String... sources) throws Exception {
+    PrintedRemedy told = broker.ask(sources);
+    softly
+        .assertThat(told.causes())
+        .as("%s, with %s:%n%s", running, List.of(sources), told.text())
+        .isEqualTo(causes);
+    return told;
+  }
+
+  /** For a cause that only the log shows. */
+  private PrintedRemedy byLog(Cause cause) throws Exception {
+    broker.failToStart();
+    Files.copy(broker.home().resolve("server.log"), folder.resolve(running + ".log"));
+    return expect(Set.of(cause), broker.log());
+  }
+
+  private PrintedRemedy byAll(Cause cause) throws Exception {
+    return expect(Set.of(cause), broker.log(), broker.disk(), broker.cluster());
+  }
+
+  private void repair(Cause cause, String damage) throws Exception {
+    broker.sh(damage);
+    byLog(cause);
+    expect(Set.of(cause), broker.disk());
+    apply(byAll(cause));
+  }
+
+  /** The remedy asks for a second start. */
+private void repairWithNewId(Cause cause, String damage) throws Exception {
+ repair(cause, damage);
+ broker.startAsFollower();
+ broker.stop();
+}
+
+private void apply(PrintedRemedy remedy) throws Exception {
+    assertThat(remedy.commands()).as(remedy.text()).isNotEmpty();
+    remedy.apply(
+        "SERVER_PROPERTIES=" + broker.home().resolve("server.properties"),
+        "LOG_DIRS=%1$s/logs-1 %1$s/logs-2".formatted(broker.home()), "SPARE=" + folder,
+        "TMPDIR=" + folder);
+    expect(Set.of(), broker.disk());
+  }
+
+  private void epochs() throws Exception {
+    String entries = ONLY + "tail -n +3 $p/leader-epoch-checkpoint";
+    List<String> before = broker.sh(entries).lines().toList();
+    repair(Cause.EPOCH_CHECKPOINT, ONLY + zeros("$p/leader-epoch-checkpoint"));
+    broker.start();
+    broker.stop();
+    assertThat(broker.sh(entries).lines()).hasSizeGreaterThan(1).containsAll(before);
+  }
+
+  /** A start would succeed, and lose the records. */
+  private void withoutTopicId() throws Exception {
+    broker.sh(ONLY + "rm $p/partition.metadata");
+    expect(Set.of(Cause.PARTITION_METADATA), broker.disk());
+    apply(byAll(Cause.PARTITION_METADATA));
+  }
+
+private void mixedClusters() throws Exception {
+ broker.sh("sed -i '" + OTHER_CLUSTER + "' logs-1/meta.properties");
+ byLog(Cause.CLUSTER_ID);
+ expect(Set.of(Cause.CLUSTER_ID), broker.disk());
+ apply(expect(Set.of(Cause.CLUSTER_ID), broker.log(), broker.cluster()));
+}
+
+/** The directories agree with each other, so the disk alone does not show the fault. */
+private void otherCluster() throws Exception {
+ broker.sh("sed -i '" + OTHER_CLUSTER + "' logs-?/meta.properties; " + IMPATIENT);
+ byLog(Cause.CLUSTER_ID);
+ broker.sh(PATIENT);
+ apply(expect(Set.of(Cause.CLUSTER_ID), broker.log(), broker.cluster()));
+}
+
+  private void nodeId() throws Exception {
+    broker.sh("sed -i s/^node.id=.*/node.id=7/ server.properties");
+    apply(byLog(Cause.NODE_ID));
+  }
+
+  /** The copy lacks the last records. */
+  private void duplicate() throws Exception {
+    broker.sh(ONLY + "mkdir older; cp -a $p older");
+    broker.start();
+    broker.write();
+    broker.stop();
+    repair(Cause.DUPLICATE_PARTITION, "mv older/* logs-2");
+  }
+
+  private void lock() throws Exception {
+    Path file = broker.home().resolve("logs-1/.lock");
+    try (FileChannel channel =
+            FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        var unused = channel.lock()) {
+      PrintedRemedy remedy = byLog(Cause.LOCK);
+      byAll(Cause.LOCK);
+      assumeTrue(!broker.sh("command -v fuser || true").isEmpty(), "fuser is not installed");
+      assertThat(remedy.apply()).contains(Long.toString(ProcessHandle.current().pid()));
+    }
+  }
+
+  private void healed() throws Exception {
+    broker.sh(
+        ONLY
+            + "for f in $p/*.index $p/*.timeindex $p/*.snapshot; do %s; done; "
+                .formatted(zeros("$f"))
+            + "head -c 40 /dev/zero >> $(ls $p/*.log | tail -n 1); "
+            + "head -c 40 /dev/zero >> $(ls logs-1/__cluster_metadata-0/*.log | tail -n 1); "
+            + "rm logs-1/.kafka_cleanshutdown; : > logs-1/recovery-point-offset-checkpoint; "
+            + ": > logs-2/replication-offset-checkpoint; echo > logs-1/notes.txt; "
+            + "cp -a $p logs-2/gone-0.0123456789abcdef0123456789abcdef-stray");
+    expect(Set.of(), broker.log(), broker.disk(), broker.cluster());
+  }
+
+  private void noQuorum() throws Exception {
+    broker.sh(IMPATIENT);
+    broker.lab().suspendController();
+    try {
+      assertThat(byLog(Cause.NO_QUORUM).commands()).isEmpty();
+      expect(Set.of(), broker.disk());
+    } finally {
+      broker.lab().resumeController();
+    }
+    broker.sh(PATIENT);
+  }
+
+  private void port() throws Exception {
+    int port = Integer.parseInt(broker.lab().address(BreakableBroker.ID).replaceFirst(".*:", ""));
+    try (var unused = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      byLog(Cause.PORT);
+      byAll(Cause.PORT);
+    }
+  }
+
+  private void configuration() throws Exception {
+    broker.sh("echo num.io.threads=many >> server.properties");
+    assertThat(byLog(Cause.CONFIGURATION).text()).contains("num.io.threads");
+    broker.sh("sed -i /=many/d server.properties");
+  }
+
+  /** One partition was copied by root. */
+  private void permissions() throws Exception {
+    String nobody = "setpriv --reuid=65534 --regid=65534 --clear-groups";
+    broker.sh("chmod a+x ..");
+    assumeTrue(
+        broker.sh(nobody + " ls . " + Tool.BIN + " >/dev/null && echo yes || true").equals("yes"),
+        "needs root, and a project that other users can read");
+    broker.sh("chown -R 65534 .");
+    broker.user(nobody.split(" ", -1));
+    try {
+      repair(Cause.PERMISSIONS, ONLY + "chown -R 0 $p");
+      broker.start();
+      broker.assertAllRecordsAreRead();
+    } finally {
+      broker.stop();
+      broker.user();
+      broker.sh("chown -R 0 .");
+    }
+  }
+
+  /** A heap dump fills a volume that only a mount namespace of the test has. */
+  private void fullVolume() throws Exception {
+    assumeTrue(broker.sh("unshare -m true && echo yes || true").equals("yes"), "needs root");
+    Process namespace = new ProcessBuilder("unshare", "-m", "cat").start();
+    try {
+      Await.until(
+          "the namespace",
+          Duration.ofSeconds(10),
+          () -> namespace.info().command().orElse("").endsWith("/cat"));
+      broker.host("nsenter", "-m", "-t", Long.toString(namespace.pid()));
+      broker.sh("mount -t tmpfs -o size=40m tmpfs logs-1; cp -a sound/logs-1/. logs-1");
+      repair(Cause.FULL_VOLUME, "cat /dev/zero > logs-1/java_pid1.hprof || true");
+      assertThat(broker.sh("ls logs-1")).contains("only-").doesNotContain("shared-", "hprof");
+      broker.start();
+      broker.assertAllRecordsAreRead();
+      broker.stop();
+      broker.sh("cp -a logs-1 from-volume");
+    } finally {
+      broker.stop();
+      broker.host();
+      namespace.destroyForcibly().waitFor();
+    }
+    broker.sh("rm -r logs-1; mv from-volume logs-1");
+  }
+}

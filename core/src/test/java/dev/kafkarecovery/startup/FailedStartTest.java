@@ -1,0 +1,66 @@
+package dev.kafkarecovery.startup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.tuple;
+
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartFault.Cause;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Lines that accompany a failed start on real brokers, and are not its cause. */
+final class FailedStartTest {
+  private static final String REFUSED =
+      "INFO Unable to register broker 2 because the controller returned error DUPLICATE_BROKER_REGISTRATION";
+  private static final String DIRECTORY_FAILED =
+      "ERROR Shutdown broker because the metadata log dir /data has failed";
+
+  private static List<StartFault> faults(String... lines) {
+    BrokerLog log = new BrokerLog();
+    log.add(ByteBuffer.wrap((String.join("\n", lines) + "\n").getBytes(StandardCharsets.UTF_8)), 0);
+    return log.runs().get(log.runs().size() - 1).faults();
+  }
+
+  @Test
+  void bad_file_beside_the_metadata_log_is_the_only_cause() {
+    assertThat(
+            faults(
+                REFUSED,
+                "ERROR Error while reading checkpoint file /data/replication-offset-checkpoint",
+                DIRECTORY_FAILED))
+        .extracting(StartFault::cause)
+        .containsExactly(Cause.CHECKPOINT);
+  }
+
+  @Test
+  void directory_that_fails_for_no_known_reason_is_not_guessed_at() {
+    assertThat(faults(REFUSED, DIRECTORY_FAILED))
+        .extracting(StartFault::cause)
+        .containsExactly(Cause.UNKNOWN);
+  }
+
+  @Test
+  void refused_registration_counts_once_the_broker_gives_up_on_it() {
+    assertThat(
+            faults(
+                REFUSED,
+                "ERROR Shutting down because we were unable to register with the controller quorum."))
+        .extracting(StartFault::cause)
+        .containsExactly(Cause.ALREADY_REGISTERED);
+  }
+
+  @Test
+  void empty_partition_metadata_is_told_from_the_frames() {
+    assertThat(
+            faults(
+                "INFO Error while loading logs in /data/orders-0 in 3ms (1/2 completed in /data)",
+                "ERROR Encountered fatal fault: Error starting LogManager",
+                "java.lang.NullPointerException: Cannot invoke \"java.lang.CharSequence.length()\"",
+                "\tat java.base/java.util.regex.Pattern.split(Pattern.java:1265)",
+                "\tat org.apache.kafka.storage.internals.checkpoint.PartitionMetadataReadBuffer.read(PartitionMetadataReadBuffer.java:47)"))
+        .extracting(StartFault::cause, StartFault::path)
+        .containsExactly(tuple(Cause.PARTITION_METADATA, "/data/orders-0/partition.metadata"));
+  }
+}
