@@ -99,7 +99,9 @@ final class BreakableBroker implements AutoCloseable {
   }
 
   String disk() {
-    return lab.logDirs(ID).stream().map(path -> ID + "=" + path).collect(Collectors.joining(",", "--log-dirs=", ""));
+    return lab.logDirs(ID).stream()
+        .map(path -> ID + "=" + path)
+        .collect(Collectors.joining(",", "--log-dirs=", ""));
   }
 
   String cluster() {
@@ -119,7 +121,7 @@ final class BreakableBroker implements AutoCloseable {
             .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("output").toFile()))
             .start();
     process = Optional.of(started);
-Runtime.getRuntime().addShutdownHook(new Thread(started::destroyForcibly));
+    Runtime.getRuntime().addShutdownHook(new Thread(started::destroyForcibly));
     return started;
   }
 
@@ -131,12 +133,16 @@ Runtime.getRuntime().addShutdownHook(new Thread(started::destroyForcibly));
   }
 
   /** Starts it, and waits until it is in sync everywhere. */
-void start() throws Exception { start(PARTITIONS); }
+  void start() throws Exception {
+    start(PARTITIONS);
+  }
 
-/** Starts it, and waits only for the partitions that broker 1 leads. */
-void startAsFollower() throws Exception { start(PARTITIONS.stream().filter(id -> id.topic().equals("shared")).toList()); }
+  /** Starts it, and waits only for the partitions that broker 1 leads. */
+  void startAsFollower() throws Exception {
+    start(PARTITIONS.stream().filter(id -> id.topic().equals("shared")).toList());
+  }
 
-private void start(List<TopicPartition> awaited) throws Exception {
+  private void start(List<TopicPartition> awaited) throws Exception {
     Path log = home().resolve("server.log");
     int before = Tool.text(log).length();
     Process started = launch();
@@ -147,7 +153,8 @@ private void start(List<TopicPartition> awaited) throws Exception {
     assertThat(started.isAlive()).as("it runs").isTrue();
     new Topics(lab.admin())
         .await(
-            "the broker to be in sync", awaited,
+            "the broker to be in sync",
+            awaited,
             info -> info.leader() != null && Topics.inSync(info).contains(ID));
   }
 

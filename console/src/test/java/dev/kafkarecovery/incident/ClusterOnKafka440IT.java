@@ -211,8 +211,11 @@ final class ClusterOnKafka440IT extends ClusterContract {
   @Test
   @Order(50)
   void broker_with_a_corrupt_checkpoint_starts_after_the_printed_remedy() throws Exception {
-    if (!lab.isRunning(RETURNING)) { lab.startBroker(RETURNING); lab.awaitServing(RETURNING); }
-var id = new org.apache.kafka.common.TopicPartition("only-copy", 0);
+    if (!lab.isRunning(RETURNING)) {
+      lab.startBroker(RETURNING);
+      lab.awaitServing(RETURNING);
+    }
+    var id = new org.apache.kafka.common.TopicPartition("only-copy", 0);
     new Topics(lab.admin()).create(id.topic(), List.of(List.of(RETURNING)), Map.of());
     StockClients clients = new StockClients(lab, List.of(1, 2), Duration.ofSeconds(30));
     clients.write(List.of(id), 3);

@@ -73,13 +73,12 @@ final class WillNotStartIT {
         "empty partition.metadata",
         () -> repair(Cause.PARTITION_METADATA, ONLY + ": > $p/partition.metadata"));
     cases.put("missing partition.metadata", this::withoutTopicId);
-    cases.put(
-        "cluster ID of one directory",
-        this::mixedClusters);
+    cases.put("cluster ID of one directory", this::mixedClusters);
     cases.put("cluster ID of all directories", this::otherCluster);
     cases.put("node ID", this::nodeId);
     cases.put(
-        "directory ID", () -> repairWithNewId(Cause.DIRECTORY_ID, "cp logs-1/meta.properties logs-2/"));
+        "directory ID",
+        () -> repairWithNewId(Cause.DIRECTORY_ID, "cp logs-1/meta.properties logs-2/"));
     cases.put(
         "missing meta.properties",
         () -> repairWithNewId(Cause.META_PROPERTIES, "rm logs-1/meta.properties"));
@@ -100,7 +99,7 @@ final class WillNotStartIT {
         () ->
             repair(
                 Cause.METADATA_LOG, zeros("logs-1/__cluster_metadata-0/leader-epoch-checkpoint")));
-    
+
     cases.put("files that Kafka heals", this::healed);
     cases.put("no quorum", this::noQuorum);
     cases.put("port", this::port);
@@ -181,17 +180,18 @@ final class WillNotStartIT {
   }
 
   /** The remedy asks for a second start. */
-private void repairWithNewId(Cause cause, String damage) throws Exception {
- repair(cause, damage);
- broker.startAsFollower();
- broker.stop();
-}
+  private void repairWithNewId(Cause cause, String damage) throws Exception {
+    repair(cause, damage);
+    broker.startAsFollower();
+    broker.stop();
+  }
 
-private void apply(PrintedRemedy remedy) throws Exception {
+  private void apply(PrintedRemedy remedy) throws Exception {
     assertThat(remedy.commands()).as(remedy.text()).isNotEmpty();
     remedy.apply(
         "SERVER_PROPERTIES=" + broker.home().resolve("server.properties"),
-        "LOG_DIRS=%1$s/logs-1 %1$s/logs-2".formatted(broker.home()), "SPARE=" + folder,
+        "LOG_DIRS=%1$s/logs-1 %1$s/logs-2".formatted(broker.home()),
+        "SPARE=" + folder,
         "TMPDIR=" + folder);
     expect(Set.of(), broker.disk());
   }
@@ -212,20 +212,20 @@ private void apply(PrintedRemedy remedy) throws Exception {
     apply(byAll(Cause.PARTITION_METADATA));
   }
 
-private void mixedClusters() throws Exception {
- broker.sh("sed -i '" + OTHER_CLUSTER + "' logs-1/meta.properties");
- byLog(Cause.CLUSTER_ID);
- expect(Set.of(Cause.CLUSTER_ID), broker.disk());
- apply(expect(Set.of(Cause.CLUSTER_ID), broker.log(), broker.cluster()));
-}
+  private void mixedClusters() throws Exception {
+    broker.sh("sed -i '" + OTHER_CLUSTER + "' logs-1/meta.properties");
+    byLog(Cause.CLUSTER_ID);
+    expect(Set.of(Cause.CLUSTER_ID), broker.disk());
+    apply(expect(Set.of(Cause.CLUSTER_ID), broker.log(), broker.cluster()));
+  }
 
-/** The directories agree with each other, so the disk alone does not show the fault. */
-private void otherCluster() throws Exception {
- broker.sh("sed -i '" + OTHER_CLUSTER + "' logs-?/meta.properties; " + IMPATIENT);
- byLog(Cause.CLUSTER_ID);
- broker.sh(PATIENT);
- apply(expect(Set.of(Cause.CLUSTER_ID), broker.log(), broker.cluster()));
-}
+  /** The directories agree with each other, so the disk alone does not show the fault. */
+  private void otherCluster() throws Exception {
+    broker.sh("sed -i '" + OTHER_CLUSTER + "' logs-?/meta.properties; " + IMPATIENT);
+    byLog(Cause.CLUSTER_ID);
+    broker.sh(PATIENT);
+    apply(expect(Set.of(Cause.CLUSTER_ID), broker.log(), broker.cluster()));
+  }
 
   private void nodeId() throws Exception {
     broker.sh("sed -i s/^node.id=.*/node.id=7/ server.properties");

@@ -32,7 +32,7 @@ final class DirectoryCheck {
   private static final long LEAST_ROOM = 16L << 20;
 
   private static final String TOPIC_FILE = "partition.metadata";
-private static final int FILLERS = 20;
+  private static final int FILLERS = 20;
   private static final int MAX_TEXT = 32 << 20;
 
   private final DiskFile directory;
@@ -124,7 +124,12 @@ private static final int FILLERS = 20;
         .map(directory::resolve)
         .forEach(files::add);
     // Kafka also loads the logs that are stray, on the move or marked for deletion.
-    folders.forEach((name, inner) -> Stream.of(DiskLog.EPOCH_FILE, TOPIC_FILE).filter(inner::containsKey).map(directory.resolve(name)::resolve).forEach(files::add));
+    folders.forEach(
+        (name, inner) ->
+            Stream.of(DiskLog.EPOCH_FILE, TOPIC_FILE)
+                .filter(inner::containsKey)
+                .map(directory.resolve(name)::resolve)
+                .forEach(files::add));
     Map<DiskFile, TopicPartition> owners = new HashMap<>();
     logs.forEach((id, folder) -> owners.put(folder.resolve(TOPIC_FILE), id));
     directory.host().batch(files, file -> checkFile(file, Optional.ofNullable(owners.get(file))));
@@ -139,7 +144,10 @@ private static final int FILLERS = 20;
       String text = file.text(MAX_TEXT);
       boolean ofEpochs = file.name().equals(DiskLog.EPOCH_FILE);
       if (file.name().equals(TOPIC_FILE)) {
-        KafkaFiles.topicId(text).ifPresentOrElse(id -> owner.ifPresent(log -> topicIds.put(log, id)), () -> corrupt(Cause.PARTITION_METADATA, file));
+        KafkaFiles.topicId(text)
+            .ifPresentOrElse(
+                id -> owner.ifPresent(log -> topicIds.put(log, id)),
+                () -> corrupt(Cause.PARTITION_METADATA, file));
       } else if (!KafkaFiles.checkpoint(text, ofEpochs)) {
         corrupt(ofEpochs ? Cause.EPOCH_CHECKPOINT : Cause.CHECKPOINT, file);
       }
@@ -149,24 +157,34 @@ private static final int FILLERS = 20;
   }
 
   private void corrupt(Cause cause, DiskFile file) {
- Path metadataLog = directory.resolve(MetadataLogScan.FOLDER).path();
- faults.add(file.path().startsWith(metadataLog)
-   ? StartFault.of(Cause.METADATA_LOG, metadataLog.toString()).with(Fact.FINDING, "On the disk, %s is corrupt.".formatted(file.name()))
-   : StartFault.of(cause, file.toString()));
-}
+    Path metadataLog = directory.resolve(MetadataLogScan.FOLDER).path();
+    faults.add(
+        file.path().startsWith(metadataLog)
+            ? StartFault.of(Cause.METADATA_LOG, metadataLog.toString())
+                .with(Fact.FINDING, "On the disk, %s is corrupt.".formatted(file.name()))
+            : StartFault.of(cause, file.toString()));
+  }
 
-/** A KRaft broker takes a log without a topic ID for a stray, and begins the partition anew. */
-List<StartFault> logsWithoutTopicId() {
- return logs.values().stream()
-   .filter(folder -> {
-      Map<String, Host.Stat> files = folders.getOrDefault(folder.name(), Map.of());
-      return !files.containsKey(TOPIC_FILE) && files.entrySet().stream().anyMatch(one -> one.getKey().endsWith(".log") && one.getValue().size() > 0);
-   })
-   .map(folder -> StartFault.of(Cause.PARTITION_METADATA, folder.resolve(TOPIC_FILE).toString()).with(Fact.FINDING, "It is missing. Kafka may start all the same, set the log aside as a stray, and serve the partition empty."))
-   .toList();
-}
+  /** A KRaft broker takes a log without a topic ID for a stray, and begins the partition anew. */
+  List<StartFault> logsWithoutTopicId() {
+    return logs.values().stream()
+        .filter(
+            folder -> {
+              Map<String, Host.Stat> files = folders.getOrDefault(folder.name(), Map.of());
+              return !files.containsKey(TOPIC_FILE)
+                  && files.entrySet().stream()
+                      .anyMatch(one -> one.getKey().endsWith(".log") && one.getValue().size() > 0);
+            })
+        .map(
+            folder ->
+                StartFault.of(Cause.PARTITION_METADATA, folder.resolve(TOPIC_FILE).toString())
+                    .with(
+                        Fact.FINDING,
+                        "It is missing. Kafka may start all the same, set the log aside as a stray, and serve the partition empty."))
+        .toList();
+  }
 
-private void checkMetadataLog(DiskFile folder) {
+  private void checkMetadataLog(DiskFile folder) {
     Optional<String> damage = MetadataLogScan.fatalDamage(folder);
     try {
       DiskFile state = folder.resolve("quorum-state");

@@ -123,8 +123,10 @@ public record DiskCheck(
                 .with(Fact.STORED_ID, cluster)
                 .with(Fact.CLUSTER_ID, right));
       }
-      if (meta.getProperty("version", "").equals("1")) { faults.addAll(one.logsWithoutTopicId()); }
-Optional.ofNullable(meta.getProperty("directory.id"))
+      if (meta.getProperty("version", "").equals("1")) {
+        faults.addAll(one.logsWithoutTopicId());
+      }
+      Optional.ofNullable(meta.getProperty("directory.id"))
           .map(id -> byId.putIfAbsent(id, one))
           .ifPresent(
               first ->

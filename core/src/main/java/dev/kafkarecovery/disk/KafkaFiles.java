@@ -20,7 +20,8 @@ final class KafkaFiles {
   private static final Pattern OFFSET = Pattern.compile("\\S+\\s+\\d{1,10}\\s+-?\\d{1,19}\\s*");
   private static final Pattern EPOCH = Pattern.compile("-?\\d{1,10}\\s+-?\\d{1,19}\\s*");
   private static final Pattern PARTITION_METADATA =
-      Pattern.compile("[^\\n]*:\\s+\\d{1,9}\\r?\\n[^\\n]*:\\s+(?!A{22})([\\w-]{22})(?:[\\r\\n](?s:.*))?");
+      Pattern.compile(
+          "[^\\n]*:\\s+\\d{1,9}\\r?\\n[^\\n]*:\\s+(?!A{22})([\\w-]{22})(?:[\\r\\n](?s:.*))?");
 
   private KafkaFiles() {}
 

@@ -24,8 +24,9 @@ final class BrokerLog {
       Pattern.compile("topic=([\\w.-]+), partition=(\\d{1,9}),.*?logEndOffset=(\\d{1,18})");
   private static final Pattern DIRECTORY =
       Pattern.compile("(?:Recovering|Skipping recovery of) (\\d{1,9}) logs from (.*?) since ");
-  private static final Pattern UNLOADED = Pattern.compile("Error while loading logs in (/.*?) in \\d+ms");
-private static final Pattern EMPTY = Pattern.compile("No logs found to be loaded in (\\S+)");
+  private static final Pattern UNLOADED =
+      Pattern.compile("Error while loading logs in (/.*?) in \\d+ms");
+  private static final Pattern EMPTY = Pattern.compile("No logs found to be loaded in (\\S+)");
   private static final Pattern SEGMENT =
       Pattern.compile(
           "partition=([\\w.-]+)-(\\d{1,9}), dir=.*Recovering unflushed segment (\\d{1,18})");
@@ -63,10 +64,10 @@ private static final Pattern EMPTY = Pattern.compile("No logs found to be loaded
   /** The last line with a possible time, which is parsed only when it is needed. */
   private String untimed = "";
 
-/** The first two logs that the last start could not load. */
-private final List<MatchResult> unloaded = new ArrayList<>();
+  /** The first two logs that the last start could not load. */
+  private final List<MatchResult> unloaded = new ArrayList<>();
 
-private boolean afterNullPointer;
+  private boolean afterNullPointer;
 
   /**
    * Takes the next bytes. A line counts once it has ended.
@@ -147,19 +148,23 @@ private boolean afterNullPointer;
       }
       runs.get(runs.size() - 2).ends().clear();
     }
-    untimed = text; unloaded.clear(); whole = true;
+    untimed = text;
+    unloaded.clear();
+    whole = true;
     run().reach(stage, now());
   }
 
   private void take(String raw) {
     if (afterNullPointer) {
-  blameUnloaded(raw);
-}
-if (raw.startsWith("\tat ") || raw.isEmpty()) { return; }
-afterNullPointer = raw.contains("NullPointerException");
-if (afterNullPointer) {
-  blameUnloaded(raw);
-}
+      blameUnloaded(raw);
+    }
+    if (raw.startsWith("\tat ") || raw.isEmpty()) {
+      return;
+    }
+    afterNullPointer = raw.contains("NullPointerException");
+    if (afterNullPointer) {
+      blameUnloaded(raw);
+    }
     String text =
         raw.indexOf('\\') < 0
             ? raw.stripTrailing()
@@ -188,19 +193,19 @@ if (afterNullPointer) {
   }
 
   /** An empty partition.metadata shows only in the frames of a NullPointerException. */
-private void blameUnloaded(String frames) {
- if (frames.contains("PartitionMetadataReadBuffer.read")) {
-   // With several, the log does not say which of them the frames are about.
-   if (unloaded.size() == 1) {
-   MatchResult log = unloaded.get(0);
-   run().sign(StartSigns.shortPartitionMetadata(log.group(1), log.group()), now());
-   } else {
-   run().sign(StartFault.of(StartFault.Cause.PARTITION_METADATA, ""), now());
-   }
- }
-}
+  private void blameUnloaded(String frames) {
+    if (frames.contains("PartitionMetadataReadBuffer.read")) {
+      // With several, the log does not say which of them the frames are about.
+      if (unloaded.size() == 1) {
+        MatchResult log = unloaded.get(0);
+        run().sign(StartSigns.shortPartitionMetadata(log.group(1), log.group()), now());
+      } else {
+        run().sign(StartFault.of(StartFault.Cause.PARTITION_METADATA, ""), now());
+      }
+    }
+  }
 
-private static Optional<MatchResult> find(String text, String keyword, Pattern pattern) {
+  private static Optional<MatchResult> find(String text, String keyword, Pattern pattern) {
     return text.contains(keyword) ? pattern.matcher(text).results().findFirst() : Optional.empty();
   }
 
@@ -210,8 +215,10 @@ private static Optional<MatchResult> find(String text, String keyword, Pattern p
 
   private boolean progress(String text) {
     if (text.contains("Completed load of") || text.contains("Error while loading logs in")) {
-      find(text, "Error while", UNLOADED).filter(any -> unloaded.size() < 2).ifPresent(unloaded::add);
-Optional<MatchResult> log = find(text, "topic=", LOG);
+      find(text, "Error while", UNLOADED)
+          .filter(any -> unloaded.size() < 2)
+          .ifPresent(unloaded::add);
+      Optional<MatchResult> log = find(text, "topic=", LOG);
       find(text, " in ", COMPLETED)
           .ifPresent(
               count -> {

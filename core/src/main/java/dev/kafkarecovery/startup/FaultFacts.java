@@ -67,7 +67,9 @@ record FaultFacts(int broker, String clusterId, Optional<DiskCheck> disk, Lookup
 
   private static boolean same(StartFault one, StartFault other) {
     return one.cause() == other.cause()
-        && (!PER_FILE.contains(one.cause()) || other.path().isEmpty() || name(one).equals(name(other)));
+        && (!PER_FILE.contains(one.cause())
+            || other.path().isEmpty()
+            || name(one).equals(name(other)));
   }
 
   /** The part of the path that does not depend on where the disk is mounted. */
@@ -134,14 +136,24 @@ record FaultFacts(int broker, String clusterId, Optional<DiskCheck> disk, Lookup
   }
 
   /**
- * Whether a directory's logs are those of this cluster's topics; empty if that cannot be told. One
- * of a broker's volumes can be another cluster's, so the others count only if it has no logs.
- */
-private String ownData(String directory) {
+   * Whether a directory's logs are those of this cluster's topics; empty if that cannot be told.
+   * One of a broker's volumes can be another cluster's, so the others count only if it has no logs.
+   */
+  private String ownData(String directory) {
     Map<TopicPartition, String> ids = disk.map(DiskCheck::topicIds).orElse(Map.of());
-    Set<TopicPartition> largest = disk.map(one -> one.fillers().get(directory)).orElse(List.of()).stream().flatMap(one -> one.partition().stream()).collect(Collectors.toSet());
-Set<TopicPartition> sample = ids.keySet().stream().filter(id -> largest.isEmpty() || largest.contains(id)).sorted().limit(SAMPLE).collect(Collectors.toSet());
-if (sample.isEmpty()) { return ""; }
+    Set<TopicPartition> largest =
+        disk.map(one -> one.fillers().get(directory)).orElse(List.of()).stream()
+            .flatMap(one -> one.partition().stream())
+            .collect(Collectors.toSet());
+    Set<TopicPartition> sample =
+        ids.keySet().stream()
+            .filter(id -> largest.isEmpty() || largest.contains(id))
+            .sorted()
+            .limit(SAMPLE)
+            .collect(Collectors.toSet());
+    if (sample.isEmpty()) {
+      return "";
+    }
     return cluster
         .read(sample)
         .map(

@@ -105,13 +105,13 @@ final class StartSigns {
               "Duplicate log directories for",
               "found in both (/.*?) and (/.*?)\\. It is likely",
               Fact.OTHER_PATH),
-          // "The metadata log dir has failed" is no sign: any bad file in that directory leads to it.
-sign(Cause.METADATA_LOG, "Inconsistent snapshot state", NONE),
+          // "The metadata log dir has failed" is no sign: any bad file in that directory leads to
+          // it.
+          sign(Cause.METADATA_LOG, "Inconsistent snapshot state", NONE),
           sign(
               Cause.METADATA_LOG,
               "Error while reading the Quorum status",
               "file (/.*?__cluster_metadata-0)"),
-          
           sign(Cause.METADATA_LOG, "CorruptRecordException", "(/[^ ]*__cluster_metadata-0)"),
           sign(Cause.METADATA_LOG, "Error loading metadata log record", NONE),
           sign(Cause.METADATA_LOG, "Error loading metadata snapshot", NONE),
@@ -200,14 +200,15 @@ sign(Cause.METADATA_LOG, "Inconsistent snapshot state", NONE),
   static List<StartFault> causes(Collection<StartFault> signs) {
     boolean underlying = signs.stream().anyMatch(one -> UNDERLYING.contains(one.cause()));
     boolean unregistered = signs.stream().anyMatch(one -> one.cause() == Cause.NO_QUORUM);
-List<StartFault> lasting = signs.stream().filter(one -> unregistered || !retried(one)).toList();
-Set<Cause> all = lasting.stream().map(StartFault::cause).collect(Collectors.toSet());
+    List<StartFault> lasting = signs.stream().filter(one -> unregistered || !retried(one)).toList();
+    Set<Cause> all = lasting.stream().map(StartFault::cause).collect(Collectors.toSet());
     Set<Cause> withPath =
         signs.stream()
             .filter(one -> !one.path().isEmpty())
             .map(StartFault::cause)
             .collect(Collectors.toSet());
-    return lasting.stream().filter(one -> !(underlying && OF_READING.contains(one.cause())))
+    return lasting.stream()
+        .filter(one -> !(underlying && OF_READING.contains(one.cause())))
         .filter(one -> !one.path().isEmpty() || !withPath.contains(one.cause()))
         .filter(
             one ->
@@ -218,16 +219,16 @@ Set<Cause> all = lasting.stream().map(StartFault::cause).collect(Collectors.toSe
   }
 
   /** After a quick restart a broker is refused until its last session expires, and tries again. */
-private static boolean retried(StartFault sign) {
- return sign.fact(Fact.LOG_LINE).contains("DUPLICATE_BROKER_REGISTRATION");
-}
+  private static boolean retried(StartFault sign) {
+    return sign.fact(Fact.LOG_LINE).contains("DUPLICATE_BROKER_REGISTRATION");
+  }
 
-/** For a log that could not be loaded because its partition.metadata ends too early. */
-static StartFault shortPartitionMetadata(String folder, String line) {
- return named(Cause.PARTITION_METADATA, folder).with(Fact.LOG_LINE, shown(line));
-}
+  /** For a log that could not be loaded because its partition.metadata ends too early. */
+  static StartFault shortPartitionMetadata(String folder, String line) {
+    return named(Cause.PARTITION_METADATA, folder).with(Fact.LOG_LINE, shown(line));
+  }
 
-/** The start of a line. Of one that may hold a secret, only the kind of error and the setting. */
+  /** The start of a line. Of one that may hold a secret, only the kind of error and the setting. */
   static String shown(String line) {
     String text = line.strip();
     if (SECRET.matcher(text).find()) {
