@@ -24,10 +24,12 @@ public record Remedy(
       "Do not delete meta.properties, format the directory or replace the volume: Kafka can then set all logs aside or delete them.";
   private static final String KEEP_LOGS =
       "Do not delete segment files or the volume: they may hold the only copy of records.";
-  /** The controller elects when a broker is unfenced, and learns of the new ID only afterwards. */
-private static final String RESTART_AGAIN = "Once it serves, restart it once more: until then, partitions of this directory that no other broker can lead may stay offline.";
 
-private static final int FILLERS = 10;
+  /** The controller elects when a broker is unfenced, and learns of the new ID only afterwards. */
+  private static final String RESTART_AGAIN =
+      "Once it serves, restart it once more: until then, partitions of this directory that no other broker can lead may stay offline.";
+
+  private static final int FILLERS = 10;
 
   /**
    * The remedy for a fault.
@@ -72,7 +74,10 @@ private static final int FILLERS = 10;
               "grep -v '^directory.id=' " + word(path + "/meta.properties." + suffix),
               List.of(
                   "Its meta.properties is a copy of the one in %s. Remove only the directory ID: Kafka makes a new one."
-                      .formatted(fault.fact(Fact.OTHER_PATH)), RESTART_AGAIN), "Kafka gives the directory a new ID. A voter of a dynamic quorum needs its old directory.id.", KEEP_META);
+                      .formatted(fault.fact(Fact.OTHER_PATH)),
+                  RESTART_AGAIN),
+              "Kafka gives the directory a new ID. A voter of a dynamic quorum needs its old directory.id.",
+              KEEP_META);
       case METADATA_LOG -> metadataLog(path, suffix);
       case PERMISSIONS -> permissions(fault, suffix);
       case LOCK ->
@@ -332,7 +337,9 @@ private static final int FILLERS = 10;
                         "CLUSTER_ID",
                         "the ID that kafka-cluster.sh cluster-id prints")),
             List.of(
-                "If the directory is empty, its volume is not mounted: mount it. If it holds the logs of KRaft broker %d, write the file anew.".formatted(broker), RESTART_AGAIN),
+                "If the directory is empty, its volume is not mounted: mount it. If it holds the logs of KRaft broker %d, write the file anew."
+                    .formatted(broker),
+                RESTART_AGAIN),
             "Kafka gives the directory a new ID. A voter of a dynamic quorum needs its old directory.id.",
             "Do not format an empty directory and start on it: the broker could lead with empty logs.");
     return new Remedy(

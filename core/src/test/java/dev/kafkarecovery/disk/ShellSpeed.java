@@ -1,6 +1,5 @@
 package dev.kafkarecovery.disk;
 
-
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
