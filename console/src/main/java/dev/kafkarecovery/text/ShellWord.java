@@ -73,7 +73,8 @@ public final class ShellWord {
     StringBuilder line = new StringBuilder();
     char quote = 0;
     boolean escaped = false;
-    for (char letter : command.toCharArray()) {
+    for (int i = 0; i < command.length(); i++) {
+      char letter = command.charAt(i);
       if (line.length() >= width - 3 && !escaped) {
         String reopen = !comment && quote == '\'' ? "'" : "";
         lines.add(line + reopen + (comment ? "" : "\\"));

@@ -189,7 +189,7 @@ final class ReplicaCollector {
               id ->
                   broker ->
                       new ReplicaLogReader(broker, deadline)
-                          .epochs(byBroker.getOrDefault(id, Map.of())),
+                          .checkedEpochs(byBroker.getOrDefault(id, Map.of())),
               deadline);
       byBroker.forEach(
           (broker, lookups) ->

@@ -296,6 +296,76 @@ final class ReplicaLogReader {
     return found;
   }
 
+  /**
+   * As {@link #epochs}, but what is said of offline partitions is checked against their batches
+   * wherever the broker may know no epoch so old.
+   */
+  Map<TopicPartition, Optional<EpochEnd>> checkedEpochs(Map<PartitionState, Integer> lookups)
+      throws BrokerException, InterruptedException {
+    Map<TopicPartition, Optional<EpochEnd>> found = epochs(lookups);
+    Map<TopicPartition, EpochBisection> checks = new HashMap<>();
+    Map<PartitionState, Integer> older = new HashMap<>();
+    lookups.forEach(
+        (partition, epoch) ->
+            found
+                .getOrDefault(partition.id(), Optional.empty())
+                .filter(end -> partition.offline() && end.epoch() == epoch && end.endOffset() > 0)
+                .ifPresent(
+                    end -> {
+                      checks.put(partition.id(), new EpochBisection(end));
+                      if (epoch > 0) {
+                        older.put(partition, epoch - 1);
+                      }
+                    }));
+    // An epoch that began after an older one is known to the broker, and costs no records to check.
+    epochs(older)
+        .forEach(
+            (id, end) -> {
+              if (!end.map(EpochEnd::endOffset)
+                  .equals(found.getOrDefault(id, end).map(EpochEnd::endOffset))) {
+                checks.remove(id);
+              }
+            });
+    Map<TopicPartition, EpochBisection> open = new HashMap<>(checks);
+    while (!open.isEmpty()) {
+      List<Position> positions = new ArrayList<>();
+      for (PartitionState partition : lookups.keySet()) {
+        EpochBisection check = open.get(partition.id());
+        if (check != null) {
+          positions.add(new Position(partition, check.next(), NO_EPOCH));
+        }
+      }
+      open.clear();
+      fetch(
+          positions,
+          MAX_RESPONSE_BYTES / MAX_PARTITION_BYTES,
+          (id, data) -> {
+            EpochBisection check = checks.get(id);
+            if (check != null && tellFirstBatch(data, check) && !check.done()) {
+              open.put(id, check);
+            }
+          });
+    }
+    checks.forEach((id, check) -> found.put(id, Optional.of(check.result())));
+    return found;
+  }
+
+  private static boolean tellFirstBatch(PartitionData data, EpochBisection check) {
+    try {
+      for (RecordBatch batch : FetchResponse.recordsOrFail(data).batches()) {
+        check.answer(
+            Math.max(0, data.logStartOffset()),
+            batch.baseOffset(),
+            batch.lastOffset(),
+            batch.partitionLeaderEpoch());
+        return true;
+      }
+      return false;
+    } catch (KafkaException e) {
+      return false;
+    }
+  }
+
   private void fetch(
       List<Position> positions, int perRequest, BiConsumer<TopicPartition, PartitionData> receiver)
       throws BrokerException, InterruptedException {

@@ -66,6 +66,10 @@ public final class FakeRepairs implements ClusterRepairs {
   public final Set<Integer> silent = new TreeSet<>();
 
   public final Set<String> shares = new TreeSet<>();
+
+  /** Transactional IDs whose commit markers do not arrive. */
+  public final Set<String> lateCommits = new TreeSet<>();
+
   public final List<ProducerEpochs> epochs = new ArrayList<>();
   public final List<MissingTopic> missing = new ArrayList<>();
 
@@ -340,7 +344,7 @@ public final class FakeRepairs implements ClusterRepairs {
         Map.of(),
         open.stream()
             .flatMap(one -> one.coordinated().stream())
-            .filter(Coordinated::stuck)
+            .filter(one -> one.stuck() || lateCommits.contains(one.transactionalId()))
             .map(Coordinated::transactionalId)
             .collect(Collectors.toSet()),
         List.copyOf(epochs),

@@ -3,6 +3,7 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Reassignment;
@@ -21,6 +22,7 @@ import dev.kafkarecovery.lab.Progress;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.ResultCode;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +61,7 @@ final class OddLogsIT {
   private static final TopicPartition HANDED_OVER = new TopicPartition("handed.over", 0);
   private static final TopicPartition RESTRICTED = new TopicPartition("restricted", 0);
 
+  private static final TopicPartition FORGETFUL = new TopicPartition("forgetful", 0);
   private Lab lab;
   private KafkaCluster cluster;
 
@@ -81,7 +84,8 @@ final class OddLogsIT {
               WAITING,
               FROZEN,
               HANDED_OVER,
-              RESTRICTED);
+              RESTRICTED,
+              FORGETFUL);
       lab.admin()
           .createTopics(
               topics.stream()
@@ -89,7 +93,7 @@ final class OddLogsIT {
                   .toList())
           .all()
           .get();
-      for (TopicPartition id : List.of(PLAIN, EMPTIED, MOVING, WAITING, FROZEN)) {
+      for (TopicPartition id : List.of(PLAIN, EMPTIED, MOVING, WAITING, FROZEN, FORGETFUL)) {
         LabCluster.write(lab, id, 10, 10);
       }
       LabCluster.write(lab, LARGE, 1, 900_000);
@@ -103,7 +107,26 @@ final class OddLogsIT {
           .all()
           .get();
       LabCluster.write(lab, HANDED_OVER, 7, 10);
+      // A new order raises the leader epoch.
+      lab.admin()
+          .alterPartitionReassignments(
+              Map.of(
+                  new org.apache.kafka.common.TopicPartition("forgetful", 0),
+                  Optional.of(new NewPartitionReassignment(List.of(3, 2, 1)))))
+          .all()
+          .get();
+      for (int i = 0;
+          i < 100 && lab.replicaLog(1, "forgetful", 0).orElseThrow().lastWrittenEpoch() == 0;
+          i++) {
+        LabCluster.write(lab, FORGETFUL, 1, 10);
+      }
+      LabCluster.write(lab, FORGETFUL, 5, 10);
       lab.stopBroker(1);
+      // As after a crash that brought deleted records back.
+      var log = lab.replicaLog(1, "forgetful", 0).orElseThrow();
+      Files.writeString(
+          lab.logDirs(1).get(0).resolve("forgetful-0/leader-epoch-checkpoint"),
+          "0\n1\n%d %d\n".formatted(log.lastWrittenEpoch(), log.logEndOffset() - 1));
       LabCluster.write(lab, PLAIN, 5, 10);
       lab.killBroker(3);
       lab.startBroker(1);
@@ -172,6 +195,20 @@ final class OddLogsIT {
 
   @Test
   @Order(1)
+  void epoch_that_a_broker_forgot_ends_where_its_batches_end() throws Exception {
+    long end =
+        lab.replicaBatches(1, "forgetful", 0).stream()
+            .filter(batch -> batch.leaderEpoch() == 0)
+            .mapToLong(batch -> batch.lastOffset() + 1)
+            .max()
+            .orElseThrow();
+    assertThat(look(FORGETFUL).log(1).orElseThrow().epochs())
+        .last()
+        .isEqualTo(new EpochEnd(0, end));
+  }
+
+  @Test
+  @Order(1)
   void what_does_not_exist_is_missing_and_nothing_is_created() throws Exception {
     Set<TopicPartition> ghost = Set.of(new TopicPartition("ghost", 0));
     assertThat(cluster.snapshot(Targets.of(ghost), LIMIT).partitions()).isEmpty();
@@ -185,7 +222,7 @@ final class OddLogsIT {
     lab.killBroker(2);
     lab.startBroker(2);
     ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, LIMIT.multipliedBy(2));
-    assertThat(snapshot.partitions()).hasSize(9).allMatch(one -> one.log(2).isPresent());
+    assertThat(snapshot.partitions()).hasSize(10).allMatch(one -> one.log(2).isPresent());
     assertThat(snapshot.has(Gap.Kind.BROKER_LOGS)).isFalse();
     lab.awaitServing(2);
   }

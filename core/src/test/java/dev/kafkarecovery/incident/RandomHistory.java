@@ -413,7 +413,9 @@ final class RandomHistory implements AutoCloseable {
         ClusterSnapshot now = cluster.snapshot(targets, Duration.ofSeconds(2));
         live.clear();
         now.brokers().stream().filter(Broker::live).forEach(broker -> live.add(broker.id()));
-        var open = now.partitions().stream().filter(one -> !settled(one)).toList();
+        // A follower can keep an earlier log start for good, so that is waited for only a while.
+        boolean starts = System.nanoTime() - changed < STUCK.toNanos();
+        var open = now.partitions().stream().filter(one -> !settled(one, starts)).toList();
         boolean same = now.partitions().equals(before) && before.size() == partitions.size();
         if (!same) {
           changed = System.nanoTime();
@@ -446,7 +448,7 @@ final class RandomHistory implements AutoCloseable {
     throw new IllegalStateException("the cluster does not settle: " + wrong);
   }
 
-  private boolean settled(PartitionState partition) {
+  private boolean settled(PartitionState partition, boolean starts) {
     Set<Integer> inSync = new TreeSet<>(partition.assignment());
     inSync.retainAll(up);
     int leader = partition.leader().orElse(-1);
@@ -458,7 +460,7 @@ final class RandomHistory implements AutoCloseable {
             && partition.isr().containsAll(inSync)
             && partition.replicas().stream()
                 .flatMap(one -> one.log().asOptional().stream())
-                .allMatch(log -> log.startOffset() >= start));
+                .allMatch(log -> !starts || log.startOffset() >= start));
   }
 
   static org.apache.kafka.common.TopicPartition kafka(TopicPartition id) {

@@ -88,7 +88,7 @@ public final class OffsetsWorkflow implements Repair {
 
   /** Why the coordinator would refuse this rewind. */
   private static Optional<String> obstacle(Rewind rewind, ClusterHealth health) {
-    if (rewind.distance() == 0) {
+    if (rewind.distance() == 0 && rewind.cause() != Rewind.Cause.DIVERGED) {
       return Optional.of(
           "the damage hides where the batch ends: choose an offset with kafka-consumer-groups.sh --reset-offsets");
     }
@@ -219,7 +219,10 @@ public final class OffsetsWorkflow implements Repair {
    * @param offset what the group has committed now; null if that could not be read
    */
   private static RepairResult result(Rewind one, Answer answer, @Nullable Long offset) {
-    if (offset != null && offset == one.to()) {
+    // A reset to the same offset cannot be seen, so only the answer shows it.
+    if (offset != null
+        && offset == one.to()
+        && (one.distance() != 0 || answer.status() == Answer.Status.DONE)) {
       return one.planned().done();
     }
     if (offset != null && answer.status() == Answer.Status.DONE) {

@@ -240,4 +240,18 @@ final class OffsetsWorkflowTest {
     assertThat(rig.kafka.sent).containsExactly("start g");
     assertThat(committed()).isEqualTo(100);
   }
+
+  @Test
+  void a_share_group_before_the_divergence_may_have_acknowledged_records_beyond_it()
+      throws InterruptedException {
+    committedBefore(90, OptionalInt.empty());
+    rig.kafka.shares.add("g");
+    rig.elect();
+    apply(rig.offsets(Uncertain.SKIP));
+    assertThat(rig.kafka.sent).isEmpty();
+    apply(rig.offsets(Uncertain.REWIND));
+    assertThat(rig.kafka.sent).containsExactly("start g");
+    assertThat(committed()).isEqualTo(90);
+    assertThat(rig.check().rewinds()).isEmpty();
+  }
 }

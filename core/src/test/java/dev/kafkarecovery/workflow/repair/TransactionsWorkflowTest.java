@@ -123,4 +123,25 @@ final class TransactionsWorkflowTest {
     apply(new AbandonWorkflow(rig.context(), rig.check().stuck()));
     assertThat(rig.kinds()).containsExactly(Finding.Kind.HANGING_TRANSACTIONS);
   }
+
+  @Test
+  void a_committed_transaction_is_not_aborted_unless_its_coordinator_was_set_back()
+      throws InterruptedException {
+    rig.kafka.open.add(
+        new OpenTransaction(
+            ORDERS,
+            7,
+            3,
+            0,
+            17,
+            1,
+            Observed.known(
+                Optional.of(
+                    new OpenTransaction.Coordinated(
+                        "t", "PrepareCommit", 3, 1, 1, Set.of(ORDERS), /* stuck= */ false)))));
+    rig.kafka.lateCommits.add("t");
+    apply(rig.transactions("t"));
+    assertThat(rig.kafka.sent).isEmpty();
+    assertThat(rig.kafka.open).hasSize(1);
+  }
 }

@@ -1,0 +1,40 @@
+package dev.kafkarecovery.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.EpochEnd;
+import org.junit.jupiter.api.Test;
+
+final class EpochBisectionTest {
+  /** Batches of three records from offset 6, one for each of these epochs. */
+  private static EpochEnd checked(EpochEnd claimed, int... epochs) {
+    EpochBisection check = new EpochBisection(claimed);
+    while (!check.done()) {
+      long base = check.next() / 3 * 3;
+      check.answer(6, base, base + 2, epochs[(int) base / 3 - 2]);
+    }
+    return check.result();
+  }
+
+  @Test
+  void true_end_stays() {
+    assertThat(checked(new EpochEnd(1, 12), 0, 1, 2)).isEqualTo(new EpochEnd(1, 12));
+  }
+
+  @Test
+  void false_end_gives_way_to_the_last_epoch_that_is_not_newer() {
+    assertThat(checked(new EpochEnd(3, 26), 0, 1, 1, 4, 4, 5, 5)).isEqualTo(new EpochEnd(1, 15));
+  }
+
+  @Test
+  void epoch_that_the_log_never_had_ends_at_its_start() {
+    assertThat(checked(new EpochEnd(1, 14), 2, 2, 2)).isEqualTo(new EpochEnd(1, 6));
+  }
+
+  @Test
+  void batch_beyond_a_compacted_end_proves_nothing() {
+    EpochBisection check = new EpochBisection(new EpochEnd(1, 12));
+    check.answer(0, 15, 17, 2);
+    assertThat(check.result()).isEqualTo(new EpochEnd(1, 12));
+  }
+}
