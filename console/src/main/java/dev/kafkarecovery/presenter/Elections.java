@@ -1,5 +1,6 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionListener;
@@ -28,8 +29,10 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -92,12 +95,13 @@ public final class Elections {
       }
       return;
     }
+    Map<Integer, BrokerRecovery> recovery = new TreeMap<>(incident.recovery());
     ElectionPage page =
         new ElectionPage(
             app,
             desk.connection().name(),
             proposal,
-            one -> new ProposalText(one, incident.recovery()),
+            one -> new ProposalText(one, recovery),
             notices,
             draft.workflow().isPresent());
     app.open(
@@ -108,7 +112,11 @@ public final class Elections {
             Optional::empty,
             options(proposal),
             () -> apply(draft.workflow().orElseThrow())));
-    draft.workflow().ifPresent(workflow -> desk.jobs().start(workflow::withClients, page::show));
+    draft
+        .workflow()
+        .ifPresent(
+            workflow ->
+                desk.jobs().start(() -> page.worded(workflow.withClients()), Runnable::run));
   }
 
   private List<Binding> options(Proposal proposal) {

@@ -43,7 +43,7 @@ public final class ElectionPage implements Page {
 
   private Proposal proposal;
   private ProposalText text;
-  private List<Item> items = List.of();
+  private List<Item> items;
 
   /** On a notice; beyond the last one, it scrolls the table. */
   private int cursor;
@@ -79,25 +79,37 @@ public final class ElectionPage implements Page {
                     .thenComparingLong(one -> -one.loss().lost().orElse(Long.MAX_VALUE))
                     .thenComparingLong(one -> -one.loss().abandoned()))
             .toList();
-    show(proposal);
+    this.proposal = proposal;
+    text = words.apply(proposal);
+    items = items(text);
     decision = text.decision();
     harmless = proposal.newReplicas().isEmpty() && proposal.lossy() == 0;
     prompt = text.prompt();
   }
 
-  /** Shows the proposal, and again once its consumer groups and transactions are known. */
-  public void show(Proposal latest) {
-    proposal = latest;
-    text = words.apply(latest);
-    items =
-        Stream.of(
-                text.salvage().filter(any -> salvages).stream()
-                    .map(one -> new Item("•", Role.TEXT, one)),
-                Stream.concat(text.notices().stream(), leading.stream())
-                    .map(one -> new Item("▲", Role.WAITING, one)),
-                text.remarkNotices().stream().map(one -> new Item("•", Role.TEXT, one)))
-            .flatMap(some -> some)
-            .toList();
+  /**
+   * Words the proposal, which takes long for a large one and may be done on any thread. The result
+   * shows it. It is used again once the consumer groups and transactions are known.
+   */
+  public Runnable worded(Proposal latest) {
+    ProposalText said = words.apply(latest);
+    List<Item> listed = items(said);
+    return () -> {
+      proposal = latest;
+      text = said;
+      items = listed;
+    };
+  }
+
+  private List<Item> items(ProposalText said) {
+    return Stream.of(
+            said.salvage().filter(any -> salvages).stream()
+                .map(one -> new Item("•", Role.TEXT, one)),
+            Stream.concat(said.notices().stream(), leading.stream())
+                .map(one -> new Item("▲", Role.WAITING, one)),
+            said.remarkNotices().stream().map(one -> new Item("•", Role.TEXT, one)))
+        .flatMap(some -> some)
+        .toList();
   }
 
   @Override

@@ -245,8 +245,9 @@ final class WillNotStartIT {
     Path file = broker.home().resolve("logs-1/.lock");
     try (FileChannel channel =
             FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
-        var unused = channel.lock()) {
+        var held = channel.lock()) {
       PrintedRemedy remedy = byLog(Cause.LOCK);
+      assertThat(held.isValid()).isTrue();
       byAll(Cause.LOCK);
       assumeTrue(!broker.sh("command -v fuser || true").isEmpty(), "fuser is not installed");
       assertThat(remedy.apply()).contains(Long.toString(ProcessHandle.current().pid()));
@@ -280,7 +281,8 @@ final class WillNotStartIT {
 
   private void port() throws Exception {
     int port = Integer.parseInt(broker.lab().address(BreakableBroker.ID).replaceFirst(".*:", ""));
-    try (var unused = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+    try (var taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+      assertThat(taken.getLocalPort()).isEqualTo(port);
       byLog(Cause.PORT);
       byAll(Cause.PORT);
     }
