@@ -90,7 +90,9 @@ final class RandomGroups {
         for (RepairChange.Reset reset : resets) {
           if (reset.group().equals(name) && RandomHistory.kafka(reset.id()).equals(id)) {
             assertThat(commit)
-                .as("the commit after %s", reset)
+                .as(
+                    "the commit after %s, of all %s",
+                    reset, resets.stream().filter(one -> one.id().equals(reset.id())).toList())
                 .isGreaterThanOrEqualTo(Math.min(reset.from(), Math.min(next, firstFork(id))));
           }
         }
