@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What the operator has decided: lost brokers, leaders and notes. A leader from an override, a plan
@@ -31,6 +32,7 @@ public final class Choices {
   private final Runnable redecide;
   private Runnable recorder = () -> {};
   private final LeaderChoices leaders = new LeaderChoices();
+  private final Map<TopicPartition, PlannedElection> planned = new HashMap<>();
   private final Set<Integer> lost = new TreeSet<>();
 
   /** Those of them that were seen not to serve since they were declared lost. */
@@ -125,6 +127,9 @@ public final class Choices {
   List<TopicPartition> agree(RecoveryPlan plan, LeaderChoice.Source source) {
     List<TopicPartition> taken = new ArrayList<>();
     for (PlannedElection election : plan.elections()) {
+      if (source == LeaderChoice.Source.PLAN) {
+        planned.put(election.id(), election);
+      }
       offline
           .apply(election.id())
           .ifPresent(
@@ -198,5 +203,21 @@ public final class Choices {
 
   List<LeaderChoice> takeLeaders() {
     return leaders.takeUnrecorded();
+  }
+
+  /** The same elections in the plan, where its author had read logs that are unread now. */
+  List<PlannedElection> betterKnown(List<PlannedElection> now) {
+    return now.stream()
+        .flatMap(
+            one ->
+                Stream.ofNullable(planned.get(one.id()))
+                    .filter(
+                        then ->
+                            then.leader() == one.leader()
+                                && then.loss().lost().isPresent()
+                                && !then.loss()
+                                    .unreadBrokers()
+                                    .containsAll(one.loss().unreadBrokers())))
+        .toList();
   }
 }

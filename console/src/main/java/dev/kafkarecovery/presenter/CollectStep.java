@@ -52,9 +52,11 @@ public final class CollectStep {
   private record Compared(
       Basis basis,
       CollectProposal proposal,
-      Map<Integer, String> notes,
+      Map<Integer, Note> notes,
       List<String> verdicts,
       boolean releasable) {}
+
+  private record Note(CollectProposal.Volume volume, long saved) {}
 
   private final Desk desk;
   private final Checks checks;
@@ -137,14 +139,14 @@ public final class CollectStep {
     CollectProposal proposal =
         new DiskComparison(context).compare(partitions, wanted.disks().keySet());
     SalvageLedger ledger = context.log().history().salvage();
-    Map<Integer, String> notes = new HashMap<>();
+    Map<Integer, Note> notes = new HashMap<>();
     List<String> verdicts = new ArrayList<>();
     boolean releasable = true;
     for (var disk : wanted.disks().entrySet()) {
       int broker = disk.getKey();
       CollectProposal.Volume volume = proposal.volume(broker, disk.getValue());
       releasable &= volume == CollectProposal.Volume.RELEASABLE;
-      notes.put(broker, CollectText.note(volume, ledger.savedFrom(broker)));
+      notes.put(broker, new Note(volume, ledger.savedFrom(broker)));
       verdicts.add(CollectText.verdict(proposal, broker, disk.getValue()));
     }
     verdicts.addAll(CollectText.doubts(proposal));
@@ -153,7 +155,12 @@ public final class CollectStep {
 
   /** What a broker's row says about its disk. */
   public Optional<String> note(int broker) {
-    return current().map(one -> one.notes().get(broker));
+    return current()
+        .map(one -> one.notes().get(broker))
+        .map(
+            note ->
+                CollectText.note(
+                    note.volume(), note.saved(), desk.incident().lostBrokers().contains(broker)));
   }
 
   /** Whether the disks may hold records that a restore should include. */
@@ -174,7 +181,7 @@ public final class CollectStep {
       return List.of(
           row(
               subject,
-              "may hold lost records",
+              "not compared yet",
               "comparing ...",
               Role.WAITING,
               trouble,

@@ -2,7 +2,6 @@ package dev.kafkarecovery.presenter;
 
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.disk.BrokerDisks;
-import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.PromptScreen;
@@ -30,7 +29,8 @@ public record DiskPrompt(Desk desk, BrokerDisks disks, Memory memory) {
         .unless(
             () ->
                 desk.incident().snapshot().isEmpty()
-                    ? Optional.of(StatusText.NO_METADATA)
+                    ? Optional.of(
+                        "No broker has answered yet. To read a disk now, start with --log-dirs ID=DIR, or press p for a shell.")
                     : desk.connection().live().isEmpty()
                         ? Optional.of("Disks cannot be added to a saved snapshot.")
                         : Optional.empty());
@@ -61,11 +61,15 @@ public record DiskPrompt(Desk desk, BrokerDisks disks, Memory memory) {
             ? List.of(typed)
             : List.of(typed.split(" *, *", -1))) {
       try {
+        int broker = disks.add(Words.withHome(directory), clusterId);
         added
             .counted()
             .add(
-                "%s (broker %d)"
-                    .formatted(directory, disks.add(Words.withHome(directory), clusterId)));
+                "%s (broker %d%s)"
+                    .formatted(
+                        directory,
+                        broker,
+                        disks.brokers().contains(broker) ? "" : ", once its shell has read it"));
       } catch (ClusterException | InvalidPathException | UncheckedIOException e) {
         added.refused().add(directory);
         added.problems().add(e.getMessage() + ".");

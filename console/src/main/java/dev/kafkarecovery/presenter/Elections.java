@@ -13,6 +13,7 @@ import dev.kafkarecovery.review.ElectionPage;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.Notice;
+import dev.kafkarecovery.text.PlanFileText;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
@@ -78,7 +79,13 @@ public final class Elections {
     Draft draft = incident.choices().review(Draft.elections(desk, incident.plan(partitions)));
     Set<TopicPartition> planned = draft.proposal().partitions();
     List<TopicPartition> without = partitions.stream().filter(id -> !planned.contains(id)).toList();
-    review(draft, without.isEmpty() ? List.of() : List.of(RunText.withoutCandidate(without)));
+    List<Notice> notices = new ArrayList<>();
+    if (!without.isEmpty()) {
+      notices.add(RunText.withoutCandidate(without));
+    }
+    PlanFileText.betterKnown(incident.choices().betterKnown(draft.proposal().plan().elections()))
+        .ifPresent(notices::add);
+    review(draft, notices);
   }
 
   /** Opens the review of empty replicas for those of these partitions that have lost all. */

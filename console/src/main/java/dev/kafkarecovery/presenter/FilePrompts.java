@@ -2,6 +2,7 @@ package dev.kafkarecovery.presenter;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.PlanFile;
 import dev.kafkarecovery.files.SnapshotFile;
@@ -9,6 +10,7 @@ import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.PlanFileText;
@@ -30,6 +32,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /** Exports and imports plans, and saves snapshots. */
 public final class FilePrompts {
@@ -173,12 +176,22 @@ public final class FilePrompts {
           List<TopicPartition> taken = incident.choices().agree(plan, LeaderChoice.Source.PLAN);
           select.accept(taken);
           List<Notice> stale = new ArrayList<>(PlanFileText.overruled(overruled).stream().toList());
+          Map<Boolean, List<ElectionResult>> byUnread =
+              Draft.elections(desk, plan).proposal().unsent().stream()
+                  .filter(one -> one.seen().isPresent())
+                  .collect(
+                      Collectors.partitioningBy(
+                          one ->
+                              one.code() == ResultCode.LOSS_GREW
+                                  && one.newlyUnread().stream()
+                                      .anyMatch(replica -> !replica.online())));
           stale.addAll(
-              ResultText.causes(
-                  Draft.elections(desk, plan).proposal().unsent().stream()
-                      .filter(one -> one.seen().isPresent())
-                      .toList(),
-                  "no longer as planned"));
+              ResultText.causes(byUnread.getOrDefault(false, List.of()), "no longer as planned"));
+          PlanFileText.betterKnown(
+                  byUnread.getOrDefault(true, List.of()).stream()
+                      .map(ElectionResult::election)
+                      .toList())
+              .ifPresent(stale::add);
           stale.forEach(
               notice ->
                   desk.event(

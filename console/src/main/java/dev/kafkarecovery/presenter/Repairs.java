@@ -107,7 +107,9 @@ public final class Repairs {
         StepRow.order(step.kind()),
         step.problem(),
         step.effect(),
-        step.label(),
+        next.action() == NextStep.Action.MOVE && desk.incident().lostBrokers().isEmpty()
+            ? "bring back, or move"
+            : step.label(),
         role,
         OptionalDouble.empty(),
         next.repair().isPresent() && !next.waits() && !next.optional(),

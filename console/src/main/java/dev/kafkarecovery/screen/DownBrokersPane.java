@@ -1,5 +1,6 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.presenter.Incident;
@@ -7,17 +8,23 @@ import dev.kafkarecovery.startup.StoppedCluster;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.Copying;
 import dev.kafkarecovery.ui.TextScreen;
 import java.time.Instant;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What is known about the brokers that are down: on a screen of its own, and while none serves. */
@@ -27,8 +34,36 @@ record DownBrokersPane(App app, Session session) {
   }
 
   void open() {
-    List<String> lines = lines(app.clock().instant());
-    app.open(new TextScreen(app, () -> "Brokers that are down", width -> wrap(lines, width)));
+    Instant now = app.clock().instant();
+    List<String> lines = lines(now);
+    // Each is for another host, so they are never copied together.
+    Deque<BrokerRecovery> broken =
+        new TreeMap<>(session.incident().recovery())
+            .values().stream()
+                .filter(BrokerRecovery::willNotStart)
+                .collect(Collectors.toCollection(ArrayDeque::new));
+    app.open(
+        new TextScreen(app, () -> "Brokers that are down", width -> wrap(lines, width)) {
+          @Override
+          public List<Binding> bindings() {
+            return super.bindings().stream()
+                .map(
+                    one -> one.key().equals("y") && !broken.isEmpty() ? copyNext(broken, now) : one)
+                .toList();
+          }
+        });
+  }
+
+  private Binding copyNext(Deque<BrokerRecovery> broken, Instant now) {
+    String fix = "the fix for broker " + broken.element().broker();
+    return Binding.of(
+        'y',
+        "copy " + fix,
+        "copy %s, to paste into a shell on its host".formatted(fix),
+        () -> {
+          Copying.copy(app, StartText.script(broken.element(), now), DecisionText.capital(fix));
+          broken.add(broken.remove());
+        });
   }
 
   /** Paths and log lines are data, so none of these lines is taken for a heading. */

@@ -74,6 +74,20 @@ final class PartitionPane {
     if (!incident.note(id).isEmpty()) {
       y = draw(canvas, y, "Note: " + incident.note(id), Role.TEXT);
     }
+    for (Replica replica : partition.replicas()) {
+      Optional<Long> loaded =
+          Optional.ofNullable(incident.recovery().get(replica.broker()))
+              .filter(any -> replica.latestLog().isEmpty())
+              .map(one -> one.start().loadedEnds().get(id));
+      if (loaded.isPresent()) {
+        y =
+            draw(
+                canvas,
+                y,
+                ReplicaText.provisional(partition, replica.broker(), loaded.get()),
+                Role.WAITING);
+      }
+    }
     for (String sentence :
         DecisionText.sentences(decision, incident.leader(decision), incident.recovery())) {
       y = draw(canvas, y, sentence, Role.DIM);

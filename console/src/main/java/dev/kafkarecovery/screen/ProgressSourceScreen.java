@@ -223,7 +223,8 @@ final class ProgressSourceScreen extends Screen {
             .toList();
     int top = working.isPresent() ? 0 : 2;
     Canvas inside =
-        Frame.dialog(canvas, WIDTH, top + lines.size() + 2, "Source of log recovery progress");
+        Frame.dialog(
+            canvas, WIDTH, top + lines.size() + 2, "Why a broker is down, and how far it is");
     if (working.isEmpty()) {
       input.draw(inside, inside.put(0, 0, "> ", Role.KEY), 0);
     }

@@ -200,7 +200,8 @@ final class Session {
     if (trouble.isPresent() && sentence.isEmpty()) {
       app.say("");
     }
-    if (trouble.isEmpty()) {
+    // Without a snapshot the main screen shows it.
+    if (trouble.isEmpty() && incident.snapshot().isPresent()) {
       sentence.ifPresent(app::say);
     }
     trouble = sentence;

@@ -105,6 +105,7 @@ public final class CollectText {
     List<String> older =
         proposal.olderRecords(broker).stream().map(TopicPartition::toString).toList();
     return verdict
+        + " Keep it if the broker is to start again."
         + (disk.metadataLog()
             ? " If this node is also a controller, keep it for its metadata log."
             : "")
@@ -149,13 +150,13 @@ public final class CollectText {
     return table.lines();
   }
 
-  /** For a broker's row. */
-  public static String note(CollectProposal.Volume volume, long saved) {
+  /** For a broker's row. One that is not declared lost is expected back, with its volume. */
+  public static String note(CollectProposal.Volume volume, long saved, boolean lost) {
     if (volume != CollectProposal.Volume.RELEASABLE) {
       return volume(volume);
     }
     return (saved == 0 ? "nothing to save" : Words.count(saved, "record") + " saved")
         + ": "
-        + volume(volume);
+        + (lost ? volume(volume) : "start it, or declare it lost");
   }
 }

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import java.nio.file.Path;
 import java.util.List;
@@ -61,5 +62,19 @@ public final class PlanFileText {
             : " Declared lost: %s.".formatted(Words.brokers(plan.declaredLost())))
         + stale.stream().map(notice -> " " + notice.headline() + ".").collect(Collectors.joining())
         + (taken == 0 ? "" : " c reviews it.");
+  }
+
+  /** For elections whose plan rests on logs that are not read here; empty if there are none. */
+  public static Optional<Notice> betterKnown(List<PlannedElection> planned) {
+    return Optional.of(planned)
+        .filter(any -> !planned.isEmpty())
+        .map(
+            any ->
+                new Notice(
+                    "%s cannot be confirmed here: the plan read logs that are unread now"
+                        .formatted(Words.number(planned.size())),
+                    "By the plan, %s For a broker that is down, r in the table reads its disk, and p takes a shell."
+                        .formatted(new PlanSummary(planned).decision()),
+                    planned.stream().map(PlannedElection::id).toList()));
   }
 }

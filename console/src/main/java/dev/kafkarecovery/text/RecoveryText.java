@@ -53,7 +53,10 @@ public final class RecoveryText {
                               .filter(known -> known.state() == BrokerRecovery.State.SERVING)
                               .isPresent()
                           ? "up, but fenced"
-                          : broker.needsProgressSource(recovery) ? "down or starting" : "down";
+                          : broker.needsProgressSource(recovery)
+                                  && recovery.filter(known -> known.start().diskChecked()).isEmpty()
+                              ? "down or starting"
+                              : "down";
                   case NOT_REGISTERED -> "not registered";
                   case NOT_LIVE -> "down or gone";
                 });

@@ -196,4 +196,20 @@ public final class ReplicaText {
     }
     return replica.log().isUnknown(Reason.NO_REPLICA) ? "no log" : replica.silent() ? "silent" : "";
   }
+
+  /** What the log end that a loading broker has logged means for waiting. */
+  public static String provisional(PartitionState partition, int broker, long end) {
+    boolean longer =
+        partition.replicas().stream()
+            .filter(Replica::online)
+            .flatMap(one -> one.log().asOptional().stream())
+            .allMatch(log -> log.endOffset() < end);
+    return "Broker %d has loaded this log up to %s (provisional)%s."
+        .formatted(
+            broker,
+            Words.number(end),
+            longer
+                ? ""
+                : ", no further than a live replica: waiting helps only if its last epoch is newer");
+  }
 }

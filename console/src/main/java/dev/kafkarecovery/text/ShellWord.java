@@ -65,20 +65,25 @@ public final class ShellWord {
   }
 
   /**
-   * Breaks a command or a comment into lines that a shell reads as the same, if they are copied.
+   * Breaks a command into lines that a shell reads as the same, if they are copied. So it does with
+   * one that is commented out, once each line's {@code #} is removed.
    */
   public static List<String> fold(String command, int width) {
+    if (command.stripLeading().startsWith("#") && command.length() > width - 3) {
+      return fold(command.replaceFirst("^\\s*#+", ""), width - 1).stream()
+          .map("#"::concat)
+          .toList();
+    }
     List<String> lines = new ArrayList<>();
-    boolean comment = command.stripLeading().startsWith("#");
     StringBuilder line = new StringBuilder();
     char quote = 0;
     boolean escaped = false;
     for (int i = 0; i < command.length(); i++) {
       char letter = command.charAt(i);
       if (line.length() >= width - 3 && !escaped) {
-        String reopen = !comment && quote == '\'' ? "'" : "";
-        lines.add(line + reopen + (comment ? "" : "\\"));
-        line = new StringBuilder(comment ? "#" : reopen);
+        String reopen = quote == '\'' ? "'" : "";
+        lines.add(line + reopen + "\\");
+        line = new StringBuilder(reopen);
       }
       line.append(letter);
       if (!escaped && (letter == '\'' || letter == '"')) {

@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.progress.SourceAddresses;
 import dev.kafkarecovery.progress.SourceTrial;
 import java.nio.file.Path;
 import java.util.Comparator;
@@ -41,6 +42,8 @@ public final class SourceText {
 
   /** A line for each broker that was asked; those that answered come first. */
   public static List<String> readings(List<SourceTrial> trials) {
+    boolean shell =
+        trials.stream().allMatch(trial -> trial.addresses().kind() == SourceAddresses.Kind.SHELL);
     List<String> lines =
         trials.stream()
             .flatMap(trial -> trial.readings().stream())
@@ -49,18 +52,24 @@ public final class SourceText {
                         (BrokerRecovery one) -> one.state() == BrokerRecovery.State.UNKNOWN)
                     .thenComparing(one -> !one.timeLeft().isUnknown(Reason.UNSUPPORTED))
                     .thenComparingInt(BrokerRecovery::broker))
-            .map(
-                one ->
-                    !one.start().equals(BrokerStart.NONE) && !one.sourceFailed()
-                        ? DecisionText.capital(StartText.line(one))
-                        : "Broker %d: %s"
-                            .formatted(
-                                one.broker(),
-                                one.state() == BrokerRecovery.State.UNKNOWN || one.sourceFailed()
-                                    ? one.detail()
-                                    : RecoveryText.state(one)))
+            .map(one -> reading(one, shell))
             .toList();
     return lines.isEmpty() ? List.of("These addresses match no broker of this cluster.") : lines;
+  }
+
+  private static String reading(BrokerRecovery one, boolean shell) {
+    if (shell && !one.sourceFailed() && !one.willNotStart() && !one.comingBack()) {
+      // The trial does not know where the live brokers have their files, so it may find none.
+      return "Broker %d: the shell works. f shows what is found there.".formatted(one.broker());
+    }
+    return !one.start().equals(BrokerStart.NONE) && !one.sourceFailed()
+        ? DecisionText.capital(StartText.line(one))
+        : "Broker %d: %s"
+            .formatted(
+                one.broker(),
+                one.state() == BrokerRecovery.State.UNKNOWN || one.sourceFailed()
+                    ? one.detail()
+                    : RecoveryText.state(one));
   }
 
   public static String offerToSave(Path file) {

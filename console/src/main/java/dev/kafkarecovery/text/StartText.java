@@ -76,7 +76,7 @@ public final class StartText {
                               .formatted(
                                   one.getKey(),
                                   one.getValue() == 0
-                                      ? "behind in none"
+                                      ? "no log is behind"
                                       : "behind in " + Words.count(one.getValue(), "partition")))
                   .collect(Collectors.joining(", then "));
       lines.add(
@@ -179,5 +179,13 @@ public final class StartText {
       lines.add(heading);
       lines.addAll(all);
     }
+  }
+
+  /** One broker's remedy for a shell on its host: all but the commands is a comment. */
+  public static List<String> script(BrokerRecovery broker, Instant now) {
+    return remedies(Map.of(broker.broker(), broker), now).stream()
+        .filter(line -> !line.isEmpty())
+        .map(line -> line.startsWith(COMMAND) ? line : "# " + line.strip())
+        .toList();
   }
 }

@@ -153,7 +153,7 @@ record SymptomText(Findings all) {
           "broker %d follows nothing from broker %d, so it probably cannot connect: %s. Its log tells which"
               .formatted(one.broker(), one.leader(), link);
       case FAILED ->
-          "broker %d follows other partitions of broker %d, so Kafka has probably marked it as failed here. Look for \"marked as failed\" in its log"
+          "broker %d copies nothing here, but follows other partitions of broker %d. Look for \"marked as failed\" in its log. With tiered storage it may only wait for __remote_log_metadata"
               .formatted(one.broker(), one.leader());
       case UNCLEAR ->
           "broker %d probably cannot connect to broker %d: %s. If its log says \"marked as failed\" instead, use replicas --recreate %d"

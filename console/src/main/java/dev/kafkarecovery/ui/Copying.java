@@ -4,6 +4,8 @@ import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.Sanitizer;
+import dev.kafkarecovery.text.ShellWord;
+import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Words;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -43,14 +45,17 @@ public final class Copying {
   }
 
   private static void copy(App app, List<String> lines) {
+    copy(app, lines, Words.count(lines.size(), "line"));
+  }
+
+  /** Sends these lines to the clipboard, and says so with {@code what} as the subject. */
+  public static void copy(App app, List<String> lines, String what) {
     String text = joined(lines);
     if (text.getBytes(StandardCharsets.UTF_8).length > MOST_BYTES) {
       app.say("That is too long for the clipboard. Press Y, then w to write it to a file.");
     } else {
       app.copy(text);
-      app.say(
-          "%s sent to the clipboard. If your terminal ignores that, press Y."
-              .formatted(Words.count(lines.size(), "line")));
+      app.say("%s sent to the clipboard. If your terminal ignores that, press Y.".formatted(what));
     }
   }
 
@@ -58,6 +63,9 @@ public final class Copying {
   static List<String> wrap(String line, int width) {
     if (line.startsWith("# ")) {
       return Text.wrap(line.substring(2), width - 2).stream().map("# "::concat).toList();
+    }
+    if (line.startsWith(StartText.COMMAND)) {
+      return ShellWord.fold(line, width);
     }
     if (!line.startsWith("bin/")) {
       return Text.wrap(line, width);

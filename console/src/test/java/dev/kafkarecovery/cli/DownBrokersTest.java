@@ -110,6 +110,9 @@ final class DownBrokersTest {
       List<String> lines = ShellWord.fold("    printf %s " + Words.shell(word), width);
 
       assertThat(sh(String.join("\n", lines))).isEqualTo(word);
+      List<String> undo = ShellWord.fold("    # printf %s " + Words.shell(word), width);
+      assertThat(sh(String.join("\n", undo))).isEmpty();
+      assertThat(sh(String.join("\n", undo).replaceAll("(?m)^#", ""))).isEqualTo(word);
       assertThat(lines.stream().mapToInt(String::length).max().orElseThrow())
           .isLessThanOrEqualTo(width);
     }

@@ -12,8 +12,11 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -213,5 +216,56 @@ final class ProgressSourceTest {
             "--recovery-election-attempts");
     assertThat(rig.run(environment -> new ConsoleCommand(environment, setup -> 0), "--help").out())
         .contains("--jmx=", "--metrics-url=");
+  }
+
+  private Path diskWithForeignFolder(int broker) throws IOException {
+    Path disk =
+        Files.createDirectories(folder.resolve("disk-" + broker + "/old copy")).resolveSibling("");
+    Files.writeString(disk.resolve("meta.properties"), "version=1\nnode.id=%d\n".formatted(broker));
+    return disk;
+  }
+
+  @Test
+  void shell_that_is_typed_finds_the_causes_and_each_fix_is_copied_alone() throws Exception {
+    rig.fake.put(partition("bar", 0).alive(1, "5:90").dead(4).isr(4));
+    List<Path> disks = List.of(diskWithForeignFolder(3), diskWithForeignFolder(4));
+    List<String> scripts = new ArrayList<>();
+    console(
+        console -> {
+          assertThat(console.press("p", "^u", "env A=b", "enter"))
+              .contains("Save it for this cluster");
+          console.press("n", "r", "^u", "3=%s,4=%s".formatted(disks.get(0), disks.get(1)), "enter");
+          await(console, "fix 3, or elect");
+          await(console, "fix 4, or elect");
+          console.press("f", "y");
+          scripts.add(console.clipboard());
+          console.press("y");
+          scripts.add(console.clipboard());
+        });
+    for (int n = 0; n < 2; n++) {
+      assertThat(disks.get(n).resolve("old copy")).exists();
+      assertThat(new ProcessBuilder("sh", "-ec", scripts.get(n)).start().waitFor())
+          .as(scripts.get(n))
+          .isZero();
+      assertThat(disks.get(n).resolve("old copy")).doesNotExist();
+    }
+  }
+
+  @Test
+  void plan_that_rests_on_a_disk_is_not_called_stale_where_that_is_unread() {
+    String plan = folder.resolve("plan.json").toString();
+    rig.fake.put(partition("foo", 0).alive(1, "5:90").onDisk(3, "5:97").isr(3));
+    assertThat(
+            rig.recovery("--all-offline-partitions", "--manual-recovery-output-file", plan)
+                .status())
+        .isZero();
+    rig.fake.put(partition("foo", 0).alive(1, "5:90").dead(3).isr(3));
+    console(
+        console -> {
+          assertThat(console.press("i", "^u", plan, "enter"))
+              .contains("1 cannot be confirmed")
+              .doesNotContain("no longer");
+          assertThat(console.press("c")).contains("1 cannot be confirmed");
+        });
   }
 }

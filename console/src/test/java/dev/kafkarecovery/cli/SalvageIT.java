@@ -129,7 +129,18 @@ final class SalvageIT {
                           + cluster)
                       .split(" ", -1));
       assertThat(elected.out()).contains("43 elected, 0 had a leader, 0 failed");
-      assertThat(run(SalvageCommand::new, "collect @saved" + disks + cluster).out())
+      // The first shell loses its connection.
+      Path dropping =
+          Files.writeString(
+              folder.resolve("drop.sh"),
+              "exec 4<&0; sh <&4 | { dd bs=1 count=60000 2>/dev/null; kill -9 0; }");
+      List<String> dropped =
+          new ArrayList<>(List.of(("collect @saved" + disks + cluster).split(" ", -1)));
+      dropped.add("--broker-shell=sh " + dropping);
+      assertThat(rig().run(SalvageCommand::new, dropped.toArray(String[]::new)).status())
+          .isNotZero();
+      assertThat(
+              run(SalvageCommand::new, "collect @saved --broker-shell=env" + disks + cluster).out())
           .contains("5 partitions have no other live replica")
           .endsWith(
               "All records that brokers 3 and 4 would truncate from these directories"
@@ -162,6 +173,7 @@ final class SalvageIT {
       held(lab, List.of(3, 4), gone).forEach(acknowledged::addAll);
       String cluster = " --bootstrap-server " + lab.bootstrapServers();
       String disks = " --log-dirs %s,%s".formatted(lab.logDirs(3).get(0), lab.logDirs(4).get(0));
+      collectDamagedLog(lab, cluster);
       String create =
           "--all-offline-partitions --create-empty-replicas --lost-brokers 3,4" + cluster;
 
@@ -308,5 +320,33 @@ final class SalvageIT {
         }
       }
     }
+  }
+
+  /** No other replica is live, and a start would truncate the log at its first batch. */
+  private void collectDamagedLog(Lab lab, String cluster) throws IOException {
+    Path disk = lab.logDirs(3).get(0);
+    Path segment = disk.resolve("shipping.labels-0/00000000000000000000.log");
+    long sound =
+        lab.replicaBatches(3, "shipping.labels", 0).stream()
+            .skip(1)
+            .mapToLong(batch -> batch.lastOffset() + 1 - batch.baseOffset())
+            .sum();
+    byte[] bytes = Files.readAllBytes(segment);
+    bytes[70] ^= 1;
+    Files.write(segment, bytes);
+    var unused =
+        rig()
+            .run(
+                SalvageCommand::new,
+                ("collect @damaged --log-dirs " + disk + cluster).split(" ", -1));
+    bytes[70] ^= 1;
+    Files.write(segment, bytes);
+    assertThat(
+            run(SalvageCommand::new, "print @damaged --topic shipping.labels --partition 0")
+                .out()
+                .lines()
+                .count())
+        .isPositive()
+        .isEqualTo(sound);
   }
 }

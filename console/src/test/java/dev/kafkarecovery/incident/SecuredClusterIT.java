@@ -112,6 +112,21 @@ final class SecuredClusterIT {
 
   @Test
   @Order(1)
+  void tls_and_login_work_through_a_shell() throws Exception {
+    Tool.Run run =
+        run(
+            access.clientProperties("oncall"),
+            "--connect-via",
+            "env",
+            "--show-replica-info",
+            "--output",
+            "json");
+    assertThat(run.status()).as(run.err()).isZero();
+    assertThat(run.json().get("partitions")).hasSize(lab.expected().partitions().size());
+  }
+
+  @Test
+  @Order(1)
   void token_is_a_login() throws Exception {
     Path file = oauth(TOKENS + " unsecuredLoginStringClaim_sub=\"oncall\";");
     Tool.Run run = run(file, "--show-replica-info", "--output", "json");

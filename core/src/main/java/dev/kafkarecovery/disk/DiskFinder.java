@@ -9,6 +9,7 @@ import dev.kafkarecovery.host.ShellCommand;
 import dev.kafkarecovery.host.ShellHost;
 import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
+import java.io.StringReader;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,11 +21,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 
 /** Finds brokers' log directories behind their shells. Each search has a thread of its own. */
 final class DiskFinder {
@@ -40,6 +43,16 @@ final class DiskFinder {
           "/data*/kafka*",
           "/tmp/kafka-logs",
           "/tmp/kraft-*-logs");
+
+  /** Their {@code log.dirs} are looked at too. */
+  private static final List<String> CONFIGURATIONS =
+      List.of(
+          "/etc/kafka/server.properties",
+          "/etc/kafka/kraft/*.properties",
+          "/opt/kafka*/config/server.properties",
+          "/opt/kafka*/config/kraft/*.properties",
+          "/usr/local/kafka*/config/server.properties",
+          "/opt/bitnami/kafka/config/server.properties");
 
   private static final Duration RETRY = Duration.ofSeconds(5);
 
@@ -187,12 +200,37 @@ final class DiskFinder {
     return List.copyOf(patterns);
   }
 
+  /** The log directories that these configuration files name, as far as they can be read. */
+  static List<String> configured(ShellHost host, List<String> files) throws IOException {
+    List<String> directories = new ArrayList<>();
+    for (Path file : host.existing(files)) {
+      Properties settings = new Properties();
+      try {
+        settings.load(new StringReader(new DiskFile(host, file).text(1 << 20)));
+      } catch (IOException | IllegalArgumentException e) {
+        // It holds secrets, so it is often closed to the user.
+        continue;
+      }
+      Stream.of(
+              settings.getProperty("log.dirs", settings.getProperty("log.dir", "")).split(",", -1))
+          .map(String::strip)
+          .filter(one -> one.startsWith("/") && one.indexOf(0) < 0)
+          .forEach(directories::add);
+    }
+    return directories;
+  }
+
   /** The node ID in each of these directories that has one. */
   private static Map<Path, Integer> survey(ShellHost host, List<String> patterns) {
     Map<Path, Integer> found = new TreeMap<>();
     try {
+      Stream<String> configured =
+          patterns.containsAll(USUAL) ? configured(host, CONFIGURATIONS).stream() : Stream.empty();
       for (Path meta :
-          host.existing(patterns.stream().map(one -> one + "/" + BrokerDisk.META).toList())) {
+          host.existing(
+              Stream.concat(patterns.stream(), configured)
+                  .map(one -> one + "/" + BrokerDisk.META)
+                  .toList())) {
         Path directory = Objects.requireNonNullElse(meta.getParent(), Path.of("."));
         BrokerDisk.nodeId(BrokerDisk.meta(new DiskFile(host, directory)))
             .ifPresent(id -> found.put(directory, id));

@@ -36,7 +36,7 @@ final class LastWords {
   /** The last line of a command that has ended; empty if it said nothing. */
   String line() {
     try {
-      reader.join(300);
+      reader.join(1_000);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -208,7 +208,7 @@ public final class RecoveryWatch implements AutoCloseable {
     Observed<RecoveryGauges> answer =
         Observed.unknown(
             Reason.NOT_REQUESTED,
-            "use --addon, --jmx or --metrics-url, or --broker-log, to see its log recovery");
+            "use --addon, --jmx or --metrics-url, or --broker-shell or --broker-log, to see its log recovery");
     for (int i = 0; i < sources.size() && !answer.isKnown(); i++) {
       long share = end.remainingMs() / (sources.size() - i);
       Observed<RecoveryGauges> next =

@@ -163,7 +163,7 @@ final class BrokerInspection implements AutoCloseable {
         .forEach(
             fault ->
                 notes.add(
-                    "Its last start failed (%s), but the disk no longer shows that."
+                    "Start it: its disk no longer shows why its last start failed (%s)."
                         .formatted(fault.clause())));
     Stream.concat(problem.stream(), checked.stream().flatMap(one -> one.unread().stream()).limit(3))
         .filter(text -> !text.equals(byLog.detail()))

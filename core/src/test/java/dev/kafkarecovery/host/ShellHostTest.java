@@ -205,4 +205,15 @@ final class ShellHostTest {
       assertThat(client.getInputStream().readAllBytes()).containsExactly(13, 0);
     }
   }
+
+  @Test
+  void tunnel_tells_why_a_connection_failed() throws IOException {
+    try (Socket reserved = new Socket();
+        Tunnel tunnel = new Tunnel(ShellCommand.parse(Shells.PLAIN), 0)) {
+      reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
+      assertThat(tunnel.accepts("127.0.0.1", reserved.getLocalPort())).isFalse();
+      assertThat(tunnel.failure("127.0.0.1", reserved.getLocalPort()).orElseThrow())
+          .contains("refused");
+    }
+  }
 }

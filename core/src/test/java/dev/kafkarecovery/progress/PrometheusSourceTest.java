@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.host.ShellCommand;
+import dev.kafkarecovery.host.Shells;
+import dev.kafkarecovery.host.Tunnel;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -127,5 +131,29 @@ final class PrometheusSourceTest {
 
     int endless = ports.answering("HTTP/1.1 200 \r\n\r\n" + longLine, Integer.MAX_VALUE);
     assertUnknown(read(endless), Reason.NOT_RESPONDING, "timed out waiting");
+  }
+
+  @Test
+  void broker_state_of_strimzi_is_read_through_a_shell() throws IOException {
+    int port =
+        ports.answering(
+            "HTTP/1.0 200 OK\r\n\r\n{\"brokerState\":2,\"recoveryState\":{\"remainingLogsToRecover\":57,\"remainingSegmentsToRecover\":310}}",
+            1);
+    try (Tunnel tunnel = new Tunnel(ShellCommand.parse(Shells.PLAIN), 0)) {
+      RecoveryGauges gauges =
+          new PrometheusSource(
+                  "http://localhost:%d/v1/broker-state".formatted(port),
+                  "",
+                  "",
+                  "",
+                  (broker, page) -> Optional.of(tunnel))
+              .read(Reports.broker(1, Broker.State.FENCED), Duration.ofSeconds(30))
+              .asOptional()
+              .orElseThrow();
+      assertThat(gauges.brokerState()).hasValue(2);
+      assertThat(gauges.logDirs())
+          .extracting(dir -> dir.logsLeft().orElse(-1), dir -> dir.segmentsLeft().orElse(-1))
+          .containsExactly(org.assertj.core.groups.Tuple.tuple(57, 310));
+    }
   }
 }
