@@ -51,7 +51,23 @@ final class BrokerLog {
           "Shutting down because we were unable",
           "Exception in thread \"main\"",
           "Shutting down because the metadata log dir",
+          "Shutting down because couldn't communicate",
+          "Unable to propagate directory failure",
+          "Halting broker because",
+          "Stopped due to fatal error with exit code",
+          "Stopping the server as it failed to initialize",
+          "Terminating due to java.lang.OutOfMemoryError",
+          "A fatal error has been detected by the Java Runtime",
           "Received a fatal error while waiting");
+
+  /** All that a start prints if the JVM does not get as far as Kafka. */
+  private static final List<String> NOT_LAUNCHED =
+      List.of(
+          "Error: LinkageError occurred while loading main class",
+          "Error: Could not find or load main class",
+          "Error: Could not create the Java Virtual Machine",
+          "Error: A JNI error has occurred",
+          "Error occurred during initialization of VM");
 
   private final List<BrokerRun> runs = new ArrayList<>();
   private final Set<Integer> nodes = new TreeSet<>();
@@ -278,6 +294,10 @@ final class BrokerLog {
         || text.contains("because")
         || text.contains("Stopping serving"))) {
       return;
+    }
+    if (NOT_LAUNCHED.stream().anyMatch(text::contains)) {
+      begin(Stage.LAUNCHED, text);
+      run().die(text, now());
     }
     // Logged at WARN, a new start shows only by failing again.
     if (run().dead() && now() - run().last() > 5 && !whole) {

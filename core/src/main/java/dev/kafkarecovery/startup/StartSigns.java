@@ -39,7 +39,9 @@ final class StartSigns {
           sign(Cause.IO_ERROR, "Read-only file system", NONE),
           sign(Cause.OPEN_FILES, "Too many open files", NONE),
           sign(Cause.MAP_COUNT, "Map failed", NONE),
-          sign(Cause.HEAP, "OutOfMemoryError", NONE),
+          // Neither an option of the JVM, nor a limit on threads, which a larger heap does not
+          // lift.
+          sign(Cause.HEAP, "OutOfMemoryError", "()\\bOutOfMemoryError(?!: unable to create)"),
           sign(Cause.PORT, "Socket server failed to bind", NONE),
           sign(Cause.PORT, "BindException", NONE),
           sign(Cause.KEYSTORE, "Failed to load SSL keystore", NONE),
@@ -133,6 +135,8 @@ final class StartSigns {
           sign(Cause.NO_QUORUM, "unable to register with the controller quorum", NONE),
           sign(Cause.ZOOKEEPER, "ZooKeeperClientTimeoutException", NONE),
           sign(Cause.CONFIGURATION, "ConfigException", NONE),
+          sign(Cause.CONFIGURATION, "Found unexpected metadata location", NONE),
+          sign(Cause.CONFIGURATION, "Duplicate log directory found", NONE),
           sign(
               Cause.CONFIGURATION,
               "IllegalArgumentException: requirement failed",

@@ -52,6 +52,48 @@ final class FailedStartTest {
   }
 
   @Test
+  void java_that_is_too_old_replaces_the_cause_of_the_start_before() {
+    assertThat(
+            faults(
+                "INFO Registered kafka:type=kafka.Log4jController MBean",
+                "ERROR Error while reading checkpoint file /data/replication-offset-checkpoint",
+                DIRECTORY_FAILED,
+                "Error: LinkageError occurred while loading main class kafka.Kafka",
+                "\tjava.lang.UnsupportedClassVersionError: kafka/Kafka has been compiled by a more recent version"))
+        .extracting(StartFault::cause)
+        .containsExactly(Cause.VERSION);
+  }
+
+  @Test
+  void every_way_to_give_up_is_a_fault() {
+    for (String line :
+        List.of(
+            "Error: Could not create the Java Virtual Machine.",
+            "ERROR Shutting down because couldn't communicate offline log dir x with controllers",
+            "ERROR Stopped due to fatal error with exit code 1",
+            "# A fatal error has been detected by the Java Runtime Environment:")) {
+      assertThat(faults(line))
+          .as(line)
+          .extracting(StartFault::cause)
+          .containsExactly(Cause.UNKNOWN);
+    }
+  }
+
+  @Test
+  void only_a_lack_of_memory_is_blamed_on_the_heap() {
+    assertThat(faults("Picked up JAVA_TOOL_OPTIONS: -XX:+ExitOnOutOfMemoryError")).isEmpty();
+    assertThat(
+            faults(
+                "ERROR Exiting Kafka due to fatal exception",
+                "java.lang.OutOfMemoryError: unable to create native thread"))
+        .extracting(StartFault::cause)
+        .containsExactly(Cause.UNKNOWN);
+    assertThat(faults("java.lang.OutOfMemoryError: Java heap space"))
+        .extracting(StartFault::cause)
+        .containsExactly(Cause.HEAP);
+  }
+
+  @Test
   void empty_partition_metadata_is_told_from_the_frames() {
     assertThat(
             faults(
