@@ -30,7 +30,7 @@ final class DownBrokersTest {
     rig = new Rig(folder);
     rig.fake.put(partition("foo", 0).alive(1, "5:90").dead(3).isr(3));
     disk = Files.createDirectories(folder.resolve("it's a disk"));
-    Files.writeString(disk.resolve("meta.properties"), "version=1\nnode.id=3\n");
+    Files.writeString(disk.resolve("meta.properties"), "version=1\ncluster.id=c\nnode.id=3\n");
   }
 
   private String sh(String script) throws Exception {

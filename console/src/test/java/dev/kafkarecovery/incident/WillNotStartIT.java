@@ -24,6 +24,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.opentest4j.TestAbortedException;
 
 /**
  * Breaks a real broker in one way after another, asks its log and its disk for the cause, and runs
@@ -82,7 +83,12 @@ final class WillNotStartIT {
     cases.put(
         "missing meta.properties",
         () -> repairWithNewId(Cause.META_PROPERTIES, "rm logs-1/meta.properties"));
+    cases.put(
+        "meta.properties without a cluster ID",
+        () ->
+            repairWithNewId(Cause.META_PROPERTIES, "sed -i /^cluster.id/d logs-1/meta.properties"));
     cases.put("foreign folder", () -> repair(Cause.FOREIGN_FOLDER, "mkdir logs-2/lost+found"));
+    cases.put("foreign file", this::foreignFile);
     cases.put("duplicate partition", this::duplicate);
     cases.put("lock", this::lock);
     cases.put(
@@ -135,6 +141,9 @@ final class WillNotStartIT {
       steps.execute();
       broker.start();
       broker.assertAllRecordsAreRead();
+    } catch (TestAbortedException skipped) {
+      softly.assertAll();
+      throw skipped;
     } catch (Exception | AssertionError e) {
       // The cases that follow need a broker.
       broker.stop();
@@ -230,6 +239,14 @@ final class WillNotStartIT {
   private void nodeId() throws Exception {
     broker.sh("sed -i s/^node.id=.*/node.id=7/ server.properties");
     apply(byLog(Cause.NODE_ID));
+  }
+
+  /** The log names neither the file nor what is wrong with it, so its error is shown. */
+  private void foreignFile() throws Exception {
+    broker.sh(ONLY + "echo > $p/dump.log");
+    assertThat(byLog(Cause.UNKNOWN).text()).contains("For input string: \"dump\"");
+    expect(Set.of(Cause.FOREIGN_FOLDER), broker.disk());
+    apply(byAll(Cause.FOREIGN_FOLDER));
   }
 
   /** The copy lacks the last records. */

@@ -118,6 +118,7 @@ final class DirectoryCheck {
   Set<StartFault> faults() throws IOException {
     checkRoom();
     checkPermissions();
+    folders.forEach(this::checkNames);
     List<DiskFile> files = new ArrayList<>();
     KafkaFiles.CHECKPOINTS.stream()
         .filter(top::containsKey)
@@ -137,6 +138,19 @@ final class DirectoryCheck {
       checkMetadataLog(directory.resolve(MetadataLogScan.FOLDER));
     }
     return faults;
+  }
+
+  private void checkNames(String folder, Map<String, Host.Stat> files) {
+    files.forEach(
+        (name, stat) -> {
+          if (!stat.directory() && KafkaFiles.misnamed(name)) {
+            faults.add(
+                StartFault.of(Cause.FOREIGN_FOLDER, directory + "/" + folder + "/" + name)
+                    .with(
+                        Fact.FINDING,
+                        "Kafka takes it for a file of a segment, but its name is no offset."));
+          }
+        });
   }
 
   private void checkFile(DiskFile file, Optional<TopicPartition> owner) {

@@ -103,6 +103,9 @@ public record DiskCheck(
             .filter(id -> !id.isEmpty())
             .collect(Collectors.toSet());
     String right = clusterId.isEmpty() && stored.size() == 1 ? stored.iterator().next() : clusterId;
+    boolean zooKeeper =
+        metas.values().stream().anyMatch(meta -> meta.containsKey("broker.id"))
+            && metas.values().stream().noneMatch(DiskCheck::ofKraft);
     Map<String, DirectoryCheck> byId = new HashMap<>();
     // Of two directories with one ID, the one with more logs keeps it.
     for (DirectoryCheck one :
@@ -113,7 +116,11 @@ public record DiskCheck(
       String path = one.directory().toString();
       Optional<Integer> node = BrokerDisk.nodeId(meta);
       String cluster = meta.getProperty("cluster.id", "");
-      if (node.isEmpty()) {
+      if (zooKeeper && meta.isEmpty()) {
+        // Such a broker writes the file itself, and would refuse the one of the remedy.
+        continue;
+      }
+      if (node.isEmpty() || (node.get() == broker && ofKraft(meta) && cluster.isEmpty())) {
         faults.add(StartFault.of(Cause.META_PROPERTIES, path).with(Fact.CLUSTER_ID, right));
       } else if (node.get() != broker) {
         faults.add(StartFault.of(Cause.NODE_ID, path).with(Fact.STORED_ID, node.get().toString()));
@@ -123,7 +130,7 @@ public record DiskCheck(
                 .with(Fact.STORED_ID, cluster)
                 .with(Fact.CLUSTER_ID, right));
       }
-      if (meta.getProperty("version", "").equals("1")) {
+      if (ofKraft(meta)) {
         faults.addAll(one.logsWithoutTopicId());
       }
       Optional.ofNullable(meta.getProperty("directory.id"))
@@ -135,6 +142,10 @@ public record DiskCheck(
                           .with(Fact.OTHER_PATH, first.directory().toString())));
     }
     return faults;
+  }
+
+  private static boolean ofKraft(Properties meta) {
+    return meta.getProperty("version", "").equals("1");
   }
 
   private static List<StartFault> duplicates(Collection<DirectoryCheck> directories) {

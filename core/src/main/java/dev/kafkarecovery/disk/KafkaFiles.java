@@ -17,6 +17,9 @@ final class KafkaFiles {
   private static final Pattern FOLDER =
       Pattern.compile(
           "remote-log-index-cache|.+-\\d{1,9}|\\S+-\\d{1,9}\\.\\S+-(delete|future|stray)");
+  private static final Pattern MISNAMED =
+      Pattern.compile(
+          "(?![+-]?\\d{1,20}\\.).*\\.(log|index|timeindex|txnindex|snapshot|cleaned|swap)");
   private static final Pattern OFFSET = Pattern.compile("\\S+\\s+\\d{1,10}\\s+-?\\d{1,19}\\s*");
   private static final Pattern EPOCH = Pattern.compile("-?\\d{1,10}\\s+-?\\d{1,19}\\s*");
   private static final Pattern PARTITION_METADATA =
@@ -27,6 +30,11 @@ final class KafkaFiles {
 
   static boolean folder(String name) {
     return FOLDER.matcher(name).matches();
+  }
+
+  /** Whether Kafka looks for an offset in the name of a partition's file, and finds none. */
+  static boolean misnamed(String name) {
+    return MISNAMED.matcher(name).matches();
   }
 
   /** The files at the top of a log directory. */
