@@ -29,6 +29,11 @@ public record Remedy(
   private static final String RESTART_AGAIN =
       "Once it serves, restart it once more: until then, partitions of this directory that no other broker can lead may stay offline.";
 
+  private static final String SCAN_CUTS =
+      " Kafka cuts a log where the scan finds damage: if no other replica is live, run kafka-salvage collect first.";
+  private static final String LEAVES_VOLUME =
+      "If the log directory is a mount point, the folder leaves the volume: in a container, move it on to storage that outlasts a restart.";
+
   private static final int FILLERS = 10;
 
   /**
@@ -47,31 +52,24 @@ public record Remedy(
               word(path),
               suffix,
               "printf 'version: 0\\ntopic_id: %s\\n' "
-                  + known(
+                  + knownId(
                       fault.fact(Fact.TOPIC_ID),
                       "TOPIC_ID",
                       "the TopicId that kafka-topics.sh --describe prints"),
               List.of("Write the file anew, with the topic's ID."),
               "None.",
               "Do not delete the file or guess the ID: Kafka can then delete the log as a stray.");
-      case FOREIGN_FOLDER ->
-          moveOut(
-              path,
-              suffix,
-              "Move the folder out of the log directory."
-                  + (path.endsWith("/lost+found")
-                      ? " For good, use a subdirectory of the volume in log.dirs."
-                      : ""),
-              "None.");
+      case FOREIGN_FOLDER -> foreign(fault, suffix);
       case DUPLICATE_PARTITION -> duplicate(fault, suffix);
       case CLUSTER_ID -> clusterId(fault, suffix);
       case NODE_ID -> nodeId(broker, fault, suffix);
       case META_PROPERTIES -> metaProperties(broker, fault, suffix);
+      // A copy of its own: one from the remedy for the cluster ID would bring the wrong ID back.
       case DIRECTORY_ID ->
           rewrite(
               word(path + "/meta.properties"),
-              suffix,
-              "grep -v '^directory.id=' " + word(path + "/meta.properties." + suffix),
+              "with-id." + suffix,
+              "grep -v '^directory.id=' " + word(path + "/meta.properties.with-id." + suffix),
               List.of(
                   "Its meta.properties is a copy of the one in %s. Remove only the directory ID: Kafka makes a new one."
                       .formatted(fault.fact(Fact.OTHER_PATH)),
@@ -162,6 +160,11 @@ public record Remedy(
     return value.isEmpty() ? variable(name, meaning) : word(value);
   }
 
+  /** An ID can begin with a hyphen, which must reach the file as it is. */
+  private static String knownId(String value, String name, String meaning) {
+    return value.matches("[\\w-]+") ? value : known(value, name, meaning);
+  }
+
   private static String parent(String path) {
     return path.substring(0, Math.max(0, path.lastIndexOf('/')));
   }
@@ -186,7 +189,8 @@ public record Remedy(
   private static String checkpointCost(String path) {
     return switch (name(path)) {
       case "recovery-point-offset-checkpoint" ->
-          "After an unclean stop, the start scans every segment in this directory, which can take hours.";
+          "After an unclean stop or a failed start, Kafka scans every segment in this directory, which can take hours."
+              + SCAN_CUTS;
       case "log-start-offset-checkpoint" ->
           "Records that DeleteRecords removed can be read again until their segments expire.";
       case "cleaner-offset-checkpoint" -> "Compacted logs are compacted again from their start.";
@@ -195,16 +199,24 @@ public record Remedy(
     };
   }
 
+  /**
+   * The files stay in their folder: in one that root has made, Kafka could not delete them with the
+   * partition, and would fail the log directory. The checkpoint goes last, and so never alone.
+   */
   private static Remedy epochs(String folder, String suffix) {
-    String aside = word(folder + "/" + suffix);
+    String indexes = word(folder) + "/*.index";
+    String file = word(folder + "/leader-epoch-checkpoint");
     return new Remedy(
         List.of(
             "Set the file aside together with the offset indexes. Kafka then reads the partition's segments, and rebuilds both."),
         List.of(
-            "mkdir %s && mv %s %s/*.index %s"
-                .formatted(aside, word(folder + "/leader-epoch-checkpoint"), word(folder), aside)),
-        List.of("mv %s/* %s".formatted(aside, word(folder))),
-        "The start scans this partition. Epochs that are only in tiered storage are not rebuilt.",
+            "(for f in %s %s; do [ ! -e \"$f\" ] || mv -n \"$f\" \"$f\".%s || exit; done)"
+                .formatted(indexes, file, suffix)),
+        List.of(
+            "for f in %s.%s %s.%s; do mv \"$f\" \"${f%%.*}\"; done"
+                .formatted(indexes, suffix, file, suffix)),
+        "Epochs that are only in tiered storage are not rebuilt. The start scans this partition."
+            + SCAN_CUTS,
         "Do not remove the file alone: without its epochs this replica can diverge from the others.");
   }
 
@@ -230,11 +242,32 @@ public record Remedy(
   private static Remedy moveOut(String path, String suffix, String advice, String cost) {
     String aside = parent(path) + "." + suffix;
     return new Remedy(
-        List.of(advice),
+        List.of(advice, LEAVES_VOLUME),
         List.of("mkdir -p %s && %s".formatted(word(aside), move(path, aside + "/"))),
         List.of(move(aside + "/" + name(path), parent(path) + "/")),
         cost,
         "");
+  }
+
+  private static Remedy foreign(StartFault fault, String suffix) {
+    String path = fault.path();
+    // Only a file in a partition's folder has a finding.
+    if (!fault.fact(Fact.FINDING).isEmpty()) {
+      return new Remedy(
+          List.of("Give the file an ending that Kafka ignores."),
+          List.of(move(path, path + "." + suffix)),
+          List.of(move(path + "." + suffix, path)),
+          "None, unless it is a segment that was renamed: then give it its name back instead.",
+          "");
+    }
+    return moveOut(
+        path,
+        suffix,
+        "Move the folder out of the log directory."
+            + (path.endsWith("/lost+found")
+                ? " For good, use a subdirectory of the volume in log.dirs."
+                : ""),
+        "None.");
   }
 
   private static Remedy duplicate(StartFault fault, String suffix) {
@@ -245,8 +278,9 @@ public record Remedy(
       String aside = "\"${OLDER%/*}\"." + suffix;
       return new Remedy(
           List.of(
-              "The other copy is %s. Give both log directories with --log-dirs to have them compared, then set the older aside."
-                  .formatted(fault.fact(Fact.OTHER_PATH))),
+              "The other copy is %s. Give both log directories with --log-dirs to have them compared, then set the older aside. If their partition.metadata differ, the older is the one without the topic's present ID."
+                  .formatted(fault.fact(Fact.OTHER_PATH)),
+              LEAVES_VOLUME),
           List.of("ls -d %s && mkdir -p %s && mv -n \"$OLDER\" %s/".formatted(older, aside, aside)),
           List.of("mv -n %s/\"${OLDER##*/}\" \"$OLDER\"".formatted(aside)),
           "Records that only that copy has are not served.",
@@ -277,7 +311,7 @@ public record Remedy(
             ? "${LOG_DIRS:?set it to its log and metadata directories, separated by spaces}"
             : word(fault.path());
     String id =
-        known(
+        knownId(
             fault.fact(Fact.CLUSTER_ID),
             "CLUSTER_ID",
             "the ID that kafka-cluster.sh cluster-id prints");
@@ -332,7 +366,7 @@ public record Remedy(
             "printf 'version=1\\ncluster.id=%%s\\nnode.id=%d\\n' %s"
                 .formatted(
                     broker,
-                    known(
+                    knownId(
                         fault.fact(Fact.CLUSTER_ID),
                         "CLUSTER_ID",
                         "the ID that kafka-cluster.sh cluster-id prints")),
