@@ -85,6 +85,9 @@ final class BrokerLog {
 
   private boolean afterNullPointer;
 
+  /** The last line was about damage that Kafka cuts off. Its exception follows. */
+  private boolean truncating;
+
   /**
    * Takes the next bytes. A line counts once it has ended.
    *
@@ -287,6 +290,11 @@ final class BrokerLog {
   }
 
   private void trouble(String text) {
+    boolean afterTruncation = truncating;
+    truncating = text.contains("Found invalid messages in log segment");
+    if (truncating || (afterTruncation && text.contains("CorruptRecordException"))) {
+      return;
+    }
     if (!(text.contains("rror")
         || text.contains("xception")
         || text.contains("ERROR")

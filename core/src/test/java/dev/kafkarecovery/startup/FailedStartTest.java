@@ -94,6 +94,20 @@ final class FailedStartTest {
   }
 
   @Test
+  void torn_end_of_the_metadata_log_is_healed() {
+    String segment = "/data/__cluster_metadata-0/00000000000000000000.log";
+    assertThat(
+            faults(
+                "WARN Found invalid messages in log segment " + segment + " at byte offset 190162.",
+                "org.apache.kafka.common.errors.CorruptRecordException: Found record size 0 smaller than minimum record overhead (14) in file "
+                    + segment,
+                "ERROR Error while reading checkpoint file /data/replication-offset-checkpoint",
+                DIRECTORY_FAILED))
+        .extracting(StartFault::cause)
+        .containsExactly(Cause.CHECKPOINT);
+  }
+
+  @Test
   void empty_partition_metadata_is_told_from_the_frames() {
     assertThat(
             faults(
