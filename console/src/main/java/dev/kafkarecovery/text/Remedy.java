@@ -29,6 +29,10 @@ public record Remedy(
   private static final String RESTART_AGAIN =
       "Once it serves, restart it once more: until then, partitions of this directory that no other broker can lead may stay offline.";
 
+  /** LogLoader takes any IOException in a segment's recovery for corruption. */
+  private static final String NO_RESTART =
+      "Do not let it start or restart before this is repaired: from Kafka 4.0, a recovery that meets an I/O error empties the segment and deletes those after it. ";
+
   private static final String SCAN_CUTS =
       " Kafka cuts a log where the scan finds damage: if no other replica is live, run kafka-salvage collect first.";
   private static final String LEAVES_VOLUME =
@@ -86,7 +90,7 @@ public record Remedy(
       case IO_ERROR ->
           look(
               "Look for the device's error, repair or remount the file system, and copy the volume first if the device fails.",
-              KEEP_LOGS,
+              NO_RESTART + KEEP_LOGS,
               "dmesg | tail -n 50");
       case MAP_COUNT ->
           new Remedy(
@@ -95,11 +99,11 @@ public record Remedy(
               List.of("sysctl vm.max_map_count", "sysctl -w vm.max_map_count=1048576"),
               List.of("# sysctl -w with the value that the first command printed"),
               "None.",
-              KEEP_LOGS);
+              NO_RESTART + KEEP_LOGS);
       case OPEN_FILES ->
           look(
               "Raise the broker's limit of open files to at least 100,000: LimitNOFILE in its systemd unit, or ulimit -n before it starts.",
-              KEEP_LOGS);
+              NO_RESTART + KEEP_LOGS);
       case HEAP ->
           look(
               "Raise -Xmx in KAFKA_HEAP_OPTS, and a container's memory limit with it. Fewer recovery threads need less too.",
@@ -427,7 +431,8 @@ public record Remedy(
             List.of(
                 "Enlarge the volume if you can: that needs no other step. The recovery itself needs room."));
     String warning =
-        "Do not delete segments, partitions or the volume: a last in-sync copy would be lost.";
+        NO_RESTART
+            + "Do not delete segments, partitions or the volume: a last in-sync copy would be lost.";
     if (fault.fillers().isEmpty()) {
       advice.add(
           "Give its disk with --log-dirs or --broker-shell to see which replicas are in sync elsewhere.");
