@@ -41,6 +41,10 @@ final class WillNotStartIT {
   /** A partition in the first directory, of which the broker has the only copy. */
   private static final String ONLY = "p=$(ls -d logs-1/only-? | head -n 1); ";
 
+  /** Of that partition, and of the metadata log. */
+  private static final String TORN_ENDS =
+      "for d in $p logs-1/__cluster_metadata-0; do head -c 40 /dev/zero >> $(ls $d/*.log | tail -n 1); done; ";
+
   @TempDir(cleanup = CleanupMode.ON_SUCCESS)
   private Path folder;
 
@@ -107,6 +111,7 @@ final class WillNotStartIT {
                 Cause.METADATA_LOG, zeros("logs-1/__cluster_metadata-0/leader-epoch-checkpoint")));
 
     cases.put("files that Kafka heals", this::healed);
+    cases.put("torn segment after a clean stop", this::tornAfterCleanStop);
     cases.put("no quorum", this::noQuorum);
     cases.put("port", this::port);
     cases.put("configuration", this::configuration);
@@ -274,14 +279,19 @@ final class WillNotStartIT {
   private void healed() throws Exception {
     broker.sh(
         ONLY
+            + "cp -a $p logs-2/gone-0.0123456789abcdef0123456789abcdef-stray; "
             + "for f in $p/*.index $p/*.timeindex $p/*.snapshot; do %s; done; "
                 .formatted(zeros("$f"))
-            + "head -c 40 /dev/zero >> $(ls $p/*.log | tail -n 1); "
-            + "head -c 40 /dev/zero >> $(ls logs-1/__cluster_metadata-0/*.log | tail -n 1); "
+            + TORN_ENDS
             + "rm logs-1/.kafka_cleanshutdown; : > logs-1/recovery-point-offset-checkpoint; "
-            + ": > logs-2/replication-offset-checkpoint; echo > logs-1/notes.txt; "
-            + "cp -a $p logs-2/gone-0.0123456789abcdef0123456789abcdef-stray");
+            + ": > logs-2/replication-offset-checkpoint; echo > logs-1/notes.txt");
     expect(Set.of(), broker.log(), broker.disk(), broker.cluster());
+  }
+
+  /** Kafka fails once, and then recovers the log. The metadata log it always recovers. */
+  private void tornAfterCleanStop() throws Exception {
+    broker.sh(ONLY + TORN_ENDS);
+    assertThat(byLog(Cause.UNKNOWN).text()).contains("CorruptRecordException", "/only-");
   }
 
   private void noQuorum() throws Exception {
@@ -342,6 +352,8 @@ final class WillNotStartIT {
           () -> namespace.info().command().orElse("").endsWith("/cat"));
       broker.host("nsenter", "-m", "-t", Long.toString(namespace.pid()));
       broker.sh("mount -t tmpfs -o size=40m tmpfs logs-1; cp -a sound/logs-1/. logs-1");
+      // Otherwise a start frees the few pages that so small a broker needs.
+      broker.sh("rm -f logs-1/.kafka_cleanshutdown logs-1/*/*.snapshot logs-1/*/*index");
       repair(Cause.FULL_VOLUME, "cat /dev/zero > logs-1/java_pid1.hprof || true");
       assertThat(broker.sh("ls logs-1")).contains("only-").doesNotContain("shared-", "hprof");
       broker.start();
