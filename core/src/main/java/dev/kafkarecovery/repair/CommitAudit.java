@@ -408,18 +408,14 @@ public final class CommitAudit {
                     && divergences.stream().anyMatch(one -> one.invalidates(commit.offset()))),
             /* estimated= */ false);
       }
-      OptionalLong lowest =
+      boolean differsLater =
           divergences.stream()
-              .filter(one -> !one.branches().isEmpty())
-              .mapToLong(Divergence::lowest)
-              .min();
-      if (group.share() && !beyondEnd && lowest.isPresent()) {
+              .flatMap(one -> one.branches().stream())
+              .anyMatch(branch -> branch.to().orElse(Long.MAX_VALUE) > commit.offset());
+      if (group.share() && !beyondEnd && differsLater) {
         // A share group's start offset trails its acknowledgements, which a reset to the same
         // offset clears.
-        return rewind(
-            Math.min(commit.offset(), lowest.getAsLong()),
-            /* certain= */ false,
-            /* estimated= */ false);
+        return rewind(commit.offset(), /* certain= */ false, /* estimated= */ false);
       }
       return beyondEnd || (seen.isPresent() && divergences.isEmpty())
           ? estimate(OptionalLong.empty(), /* lacksEpoch= */ false)

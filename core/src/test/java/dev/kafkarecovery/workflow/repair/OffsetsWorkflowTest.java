@@ -254,4 +254,13 @@ final class OffsetsWorkflowTest {
     assertThat(committed()).isEqualTo(90);
     assertThat(rig.check().rewinds()).isEmpty();
   }
+
+  @Test
+  void a_share_group_beyond_an_abandoned_history_is_left_alone() throws InterruptedException {
+    rig.cluster.put(partition("orders", 0).alive(1, "0:100 2:120").onDisk(3, "0:105").isr(3));
+    committedBefore(110, OptionalInt.empty());
+    rig.kafka.shares.add("g");
+    rig.elect();
+    assertThat(rig.check().rewinds()).noneMatch(one -> one.to() < 110);
+  }
 }
