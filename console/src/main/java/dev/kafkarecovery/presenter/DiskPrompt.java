@@ -24,7 +24,7 @@ public record DiskPrompt(Desk desk, BrokerDisks disks, Memory memory) {
     return Binding.of(
             key,
             "read disk",
-            "read a stopped broker's log directories, mounted here",
+            "read a stopped broker's log directories, here or behind its shell",
             () -> ask("", HINT))
         .unless(
             () ->
