@@ -117,4 +117,17 @@ final class DownBrokersTest {
           .isLessThanOrEqualTo(width);
     }
   }
+
+  @Test
+  void unknown_fatal_error_is_shown_beside_a_fault_of_the_disk() throws IOException {
+    Files.createDirectory(disk.resolve("old copy"));
+    Path log =
+        Files.writeString(
+            folder.resolve("server.log"),
+            "ERROR Exiting Kafka due to fatal exception\njava.lang.IllegalStateException: odd-4711\n");
+    assertThat(
+            rig.recovery("--show-replica-info", "--broker-log=3=" + log, "--log-dirs=3=" + disk)
+                .out())
+        .contains("old copy", "odd-4711");
+  }
 }

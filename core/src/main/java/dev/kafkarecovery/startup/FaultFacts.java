@@ -55,7 +55,12 @@ record FaultFacts(int broker, String clusterId, Optional<DiskCheck> disk, Lookup
               .orElse(-1);
       if (same >= 0) {
         all.set(same, all.get(same).with(Fact.LOG_LINE, fault.fact(Fact.LOG_LINE)));
-      } else if (!repaired(fault) && (fault.cause() != Cause.UNKNOWN || all.isEmpty())) {
+      } else if (fault.cause() == Cause.UNKNOWN && !all.isEmpty()) {
+        // The disk probably explains it, and the operator can judge by the line.
+        if (all.get(0).fact(Fact.LOG_LINE).isEmpty()) {
+          all.set(0, all.get(0).with(Fact.LOG_LINE, fault.fact(Fact.LOG_LINE)));
+        }
+      } else if (!repaired(fault)) {
         all.add(fault);
       }
     }
