@@ -124,7 +124,7 @@ public final class ConsoleCommand implements Callable<Integer> {
             System.getenv(),
             Clock.systemUTC(),
             KafkaCluster::open,
-            new StopSignal(err, status -> Runtime.getRuntime().halt(status)));
+            new StopSignal(err, Environment::halt));
     int status = Commands.run(new ConsoleCommand(real, ConsoleProgram::run), arguments, real);
     System.exit(status);
   }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.terminal.Traits;
 import java.io.BufferedReader;
@@ -41,7 +42,7 @@ public record Environment(
     Charset charset = ascii ? StandardCharsets.US_ASCII : StandardCharsets.UTF_8;
     PrintStream err =
         new PrintStream(new FileOutputStream(FileDescriptor.err), /* autoFlush= */ true, charset);
-    StopSignal stop = new StopSignal(err, status -> Runtime.getRuntime().halt(status));
+    StopSignal stop = new StopSignal(err, Environment::halt);
     Signals.hand(stop);
     return new Environment(
         new PrintStream(out, /* autoFlush= */ false, charset),
@@ -68,5 +69,11 @@ public record Environment(
     // Java calls it "?" where a user id has no name: a relative path, wherever one is.
     return (named.isAbsolute() ? named : Path.of("/", home.replace("?", ""), belowHome))
         .resolve("kafka-recovery-console");
+  }
+
+  /** Leaves at once, and leaves no shell behind. */
+  static void halt(int status) {
+    BrokerShells.endAllCommands();
+    Runtime.getRuntime().halt(status);
   }
 }

@@ -21,7 +21,8 @@ import picocli.CommandLine.Option;
 
 /** The options that reach brokers where they run: a picocli mixin. Every command accepts them. */
 final class HostOptions {
-  private static final Pattern SECRET = Pattern.compile("(?i)token|passw|secret|sshpass|://\\S*@");
+  private static final Pattern SECRET =
+      Pattern.compile("(?i)token|passw|secret|sshpass|(key|pass|pwd|auth|cred)\\w*=|://\\S*@");
   private static final int SPARE_SHELLS = 4;
 
   @Option(
@@ -34,7 +35,7 @@ final class HostOptions {
   @Option(
       names = "--connect-via",
       paramLabel = "<command>",
-      description = "Open all connections from behind a command such as 'ssh bastion'.")
+      description = "Connect to brokers from behind a command such as 'ssh bastion'.")
   private String connectVia = "";
 
   @Option(

@@ -159,7 +159,7 @@ final class DiskFinder {
       directories = all.keySet().stream().filter(one -> Objects.equals(all.get(one), id)).toList();
       if (directories.isEmpty()) {
         problem =
-            "no log directory of broker %d was found on its host%s: name it with --log-dirs %d=DIR"
+            "no log directory of broker %d was found on its host%s: name it with --log-dirs %d=DIR, or log in as a user who may read it"
                 .formatted(
                     id,
                     all.entrySet().stream()

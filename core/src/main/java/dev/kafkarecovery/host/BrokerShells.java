@@ -39,4 +39,9 @@ public final class BrokerShells implements AutoCloseable {
   public void close() {
     hosts.values().forEach(ShellHost::close);
   }
+
+  /** Ends every command of the user's, for a process that leaves without its shutdown hooks. */
+  public static void endAllCommands() {
+    Children.endAll();
+  }
 }

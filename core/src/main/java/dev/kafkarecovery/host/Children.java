@@ -24,6 +24,8 @@ final class Children {
     Runtime.getRuntime().addShutdownHook(new Thread(Children::endAll, "end-children"));
   }
 
+  private static volatile boolean ending;
+
   private Children() {}
 
   private static boolean onPath(String program) {
@@ -32,6 +34,9 @@ final class Children {
   }
 
   static Process start(List<String> command) {
+    if (ending) {
+      throw new HostException("the program is ending");
+    }
     ProcessBuilder builder =
         new ProcessBuilder(
             Stream.concat(Stream.of("setsid").filter(any -> SETSID), command.stream()).toList());
@@ -39,6 +44,9 @@ final class Children {
     try {
       Process process = builder.start();
       RUNNING.add(process);
+      if (ending) {
+        process.destroyForcibly();
+      }
       return process;
     } catch (IOException e) {
       throw new HostException(
@@ -70,7 +78,8 @@ final class Children {
     return family;
   }
 
-  private static void endAll() {
+  static void endAll() {
+    ending = true;
     List<ProcessHandle> all =
         RUNNING.stream()
             .filter(Process::isAlive)

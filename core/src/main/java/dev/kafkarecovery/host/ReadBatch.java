@@ -1,14 +1,19 @@
 package dev.kafkarecovery.host;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -60,6 +65,7 @@ final class ReadBatch {
 
   private final ShellHost host;
   private final Path root;
+  private final Set<Path> changed = new HashSet<>();
   private Job running = new Job(() -> {});
 
   ReadBatch(ShellHost host, Path root) {
@@ -104,7 +110,10 @@ final class ReadBatch {
   }
 
   /** Empty if the bytes have to be read by themselves. Abandons the work if they can be batched. */
-  Optional<ByteBuffer> read(Path file, long size, long position, int length) {
+  Optional<ByteBuffer> read(Path file, long size, long position, int length) throws IOException {
+    if (changed.contains(file)) {
+      throw new IOException(file + ": it changed while it was read");
+    }
     for (Map.Entry<Part, Optional<ByteBuffer>> held : running.parts.entrySet()) {
       Part part = held.getKey();
       if (part.file().equals(file)
@@ -128,33 +137,47 @@ final class ReadBatch {
         Comparator.comparing((Wanted one) -> one.part().tail())
             .thenComparing(one -> one.part().most()));
     StringBuilder script = new StringBuilder("cd " + ShellHost.quote(root));
-    String utility = "";
-    int begun = 0;
-    int expected = 0;
-    for (Wanted one : round) {
-      String next =
-          " && %s -q -c %d".formatted(one.part().tail() ? "tail" : "head", one.part().most());
-      if (!next.equals(utility) || script.length() - begun > LONGEST_COMMAND) {
-        utility = next;
-        begun = script.length();
-        script.append(utility);
-      }
-      script.append(' ').append(ShellHost.quote(root.relativize(one.part().file())));
-      expected += one.part().length();
-    }
-    Shell.Reply reply = host.run(script.toString(), expected);
-    if (reply.status() == 0 && reply.output().remaining() == expected) {
+    append(
+        script, round, part -> "%s -q -c %d".formatted(part.tail() ? "tail" : "head", part.most()));
+    // The end of a file that has grown has the expected length, and other bytes.
+    append(script, round, part -> "stat -L -c %s");
+    String sizes =
+        round.stream().map(one -> one.part().size() + "\n").collect(Collectors.joining());
+    int expected = round.stream().mapToInt(one -> one.part().length()).sum();
+    Shell.Reply reply = host.run(script.toString(), expected + sizes.length());
+    ByteBuffer output = reply.output();
+    if (reply.status() == 0
+        && output.remaining() == expected + sizes.length()
+        && output.slice(expected, sizes.length()).equals(StandardCharsets.US_ASCII.encode(sizes))) {
       for (Wanted one : round) {
         byte[] bytes = new byte[one.part().length()];
-        reply.output().get(bytes);
+        output.get(bytes);
         one.job().parts.put(one.part(), Optional.of(ByteBuffer.wrap(bytes)));
       }
     } else if (round.size() == 1) {
       round.get(0).job().parts.put(round.get(0).part(), Optional.empty());
+      if (reply.status() == 0) {
+        changed.add(round.get(0).part().file());
+      }
     } else {
       // A file is unreadable or has changed, and the output does not say where.
       fetch(new ArrayList<>(round.subList(0, round.size() / 2)));
       fetch(new ArrayList<>(round.subList(round.size() / 2, round.size())));
+    }
+  }
+
+  /** Runs a utility on all files, with as few commands as their length allows. */
+  private void append(StringBuilder script, List<Wanted> round, Function<Part, String> utility) {
+    String current = "";
+    int begun = 0;
+    for (Wanted one : round) {
+      String next = utility.apply(one.part());
+      if (!next.equals(current) || script.length() - begun > LONGEST_COMMAND) {
+        current = next;
+        begun = script.length();
+        script.append(" && ").append(next);
+      }
+      script.append(' ').append(ShellHost.quote(root.relativize(one.part().file())));
     }
   }
 }

@@ -39,6 +39,11 @@ final class Shell implements AutoCloseable {
 
   /** What a script printed, and how it ended. */
   record Reply(ByteBuffer output, String errors, int status) {
+    /** BusyBox's {@code find} gives only the status of the last command that it ran. */
+    boolean failed() {
+      return status != 0 || !errors.isEmpty();
+    }
+
     String text() {
       return StandardCharsets.UTF_8.decode(output.duplicate()).toString();
     }

@@ -156,7 +156,7 @@ public final class ShellHost implements Host, AutoCloseable {
   @Override
   public Map<String, Stat> list(Path directory) throws IOException {
     Shell.Reply reply = find(directory, 1);
-    if (reply.status() != 0) {
+    if (reply.failed()) {
       throw failure(directory, reply.errors());
     }
     Map<String, Stat> entries = new TreeMap<>();

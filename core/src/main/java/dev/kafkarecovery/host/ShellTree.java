@@ -11,11 +11,14 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** A directory behind a shell, listed in one round trip with all its folders. */
@@ -30,6 +33,9 @@ final class ShellTree implements Host {
 
   /** Only those that were listed without an error. */
   private final Map<Path, Map<String, Stat>> folders = new HashMap<>();
+
+  /** Entries of the root that lead nowhere, or to a closed place. */
+  private final Set<Path> brokenLinks = new TreeSet<>();
 
   private final Map<Block, ByteBuffer> blocks =
       new LinkedHashMap<>(BLOCKS_KEPT, 0.75f, /* accessOrder= */ true);
@@ -56,12 +62,15 @@ final class ShellTree implements Host {
                 }
               }
             });
-    for (String error : reply.status() == 0 ? new String[0] : reply.errors().split("\n", -1)) {
+    for (String error : reply.failed() ? reply.errors().split("\n", -1) : new String[0]) {
       Matcher name = NAME_IN_ERROR.matcher(error);
-      if (!name.find() || !top.containsKey(name.group(1))) {
+      if (!name.find()) {
         throw ShellHost.failure(root, error);
       }
       byName.remove(name.group(1));
+      if (!top.containsKey(name.group(1))) {
+        brokenLinks.add(root.resolve(name.group(1)));
+      }
     }
     // Other names are no partitions, and may not be paths in this locale.
     byName.keySet().removeIf(name -> !name.chars().allMatch(letter -> letter <= '~'));
@@ -72,7 +81,7 @@ final class ShellTree implements Host {
   @Override
   public Optional<Stat> stat(Path path) throws IOException {
     Map<String, Stat> siblings = folders.get(path.getParent());
-    return siblings == null
+    return siblings == null || brokenLinks.contains(path)
         ? host.stat(path)
         : Optional.ofNullable(siblings.get(String.valueOf(path.getFileName())));
   }
@@ -85,7 +94,12 @@ final class ShellTree implements Host {
 
   @Override
   public List<String> names(Path directory) throws IOException {
-    return List.copyOf(list(directory).keySet());
+    return Stream.concat(
+            list(directory).keySet().stream(),
+            brokenLinks.stream()
+                .filter(any -> directory.equals(root))
+                .map(link -> String.valueOf(link.getFileName())))
+        .toList();
   }
 
   @Override

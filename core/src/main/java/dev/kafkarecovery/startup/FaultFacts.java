@@ -14,7 +14,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -64,8 +63,16 @@ record FaultFacts(int broker, String clusterId, Optional<DiskCheck> disk, Lookup
         all.add(fault);
       }
     }
+    Map<TopicPartition, PartitionState> states =
+        cluster
+            .read(
+                all.stream()
+                    .flatMap(one -> partition(one).stream())
+                    .filter(id -> siblingsId(id).isEmpty())
+                    .collect(Collectors.toSet()))
+            .orElse(Map.of());
     return all.stream()
-        .map(this::completed)
+        .map(one -> completed(one, states))
         .sorted(Comparator.comparing(StartFault::cause))
         .toList();
   }
@@ -100,12 +107,23 @@ record FaultFacts(int broker, String clusterId, Optional<DiskCheck> disk, Lookup
             .isPresent();
   }
 
-  private StartFault completed(StartFault fault) {
+  private StartFault completed(StartFault fault, Map<TopicPartition, PartitionState> states) {
     return switch (fault.cause()) {
       case FULL_VOLUME -> withFillers(fault);
       case CLUSTER_ID, META_PROPERTIES ->
           fault.with(Fact.CLUSTER_ID, clusterId).with(Fact.OWN_DATA, ownData(fault.path()));
-      case PARTITION_METADATA -> fault.with(Fact.TOPIC_ID, topicId(fault.path()));
+      case PARTITION_METADATA ->
+          fault.with(
+              Fact.TOPIC_ID,
+              partition(fault)
+                  .flatMap(
+                      id ->
+                          siblingsId(id)
+                              .or(
+                                  () ->
+                                      Optional.ofNullable(states.get(id))
+                                          .map(PartitionState::topicId)))
+                  .orElse(""));
       default -> fault;
     };
   }
@@ -169,24 +187,21 @@ record FaultFacts(int broker, String clusterId, Optional<DiskCheck> disk, Lookup
         .orElse("");
   }
 
-  private String topicId(String path) {
-    Matcher name = PARTITION.matcher(path);
-    if (!name.matches()) {
-      return "";
-    }
-    TopicPartition id = new TopicPartition(name.group(1), Integer.parseInt(name.group(2)));
+  /** Whose {@code partition.metadata} is at fault. */
+  private static Optional<TopicPartition> partition(StartFault fault) {
+    return Optional.of(PARTITION.matcher(fault.path()))
+        .filter(name -> fault.cause() == Cause.PARTITION_METADATA && name.matches())
+        .map(name -> new TopicPartition(name.group(1), Integer.parseInt(name.group(2))));
+  }
+
+  /** The topic ID on which the topic's other folders agree. */
+  private Optional<String> siblingsId(TopicPartition id) {
     Set<String> siblings =
         disk.stream()
             .flatMap(one -> one.topicIds().entrySet().stream())
             .filter(one -> one.getKey().topic().equals(id.topic()))
             .map(Map.Entry::getValue)
             .collect(Collectors.toSet());
-    return siblings.size() == 1
-        ? siblings.iterator().next()
-        : cluster
-            .read(Set.of(id))
-            .map(states -> states.get(id))
-            .map(PartitionState::topicId)
-            .orElse("");
+    return siblings.stream().findFirst().filter(any -> siblings.size() == 1);
   }
 }

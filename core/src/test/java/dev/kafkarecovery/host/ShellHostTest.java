@@ -111,12 +111,13 @@ final class ShellHostTest {
     assertThat(trips).containsExactly(3L, 3L);
   }
 
-  @Test
-  void file_that_shrinks_is_an_error_and_shifts_no_other() throws IOException {
+  @ParameterizedTest
+  @ValueSource(ints = {100, 700})
+  void file_that_changes_is_an_error_and_shifts_no_other(int size) throws IOException {
     List<Path> files = List.of(file("a/x", 500), file("b/x", 501), file("c/x", 502));
     try (ShellHost shell = host(Shells.PLAIN)) {
       Host tree = shell.tree(folder);
-      file("b/x", 100);
+      file("b/x", size);
       Map<Path, Optional<ByteBuffer>> read = new HashMap<>();
       tree.batch(
           files,
@@ -214,6 +215,31 @@ final class ShellHostTest {
       assertThat(tunnel.accepts("127.0.0.1", reserved.getLocalPort())).isFalse();
       assertThat(tunnel.failure("127.0.0.1", reserved.getLocalPort()).orElseThrow())
           .contains("refused");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void broken_link_is_named_and_hides_nothing_else(boolean busyBox) throws IOException {
+    Path sound = file("a-0/x", 5);
+    Files.createSymbolicLink(folder.resolve("b-0"), folder.resolve("gone"));
+    try (ShellHost shell = host(busyBox)) {
+      Host tree = shell.tree(folder);
+      assertThat(tree.names(folder)).containsExactlyInAnyOrder("a-0", "b-0");
+      assertThat(tree.stat(sound).orElseThrow().size()).isEqualTo(5);
+      assertThatThrownBy(() -> tree.list(folder.resolve("b-0"))).isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  void error_of_find_counts_whatever_its_status(@TempDir Path bin) throws IOException {
+    Files.createSymbolicLink(file("a-0/x", 5).resolveSibling("y"), folder.resolve("gone"));
+    Path find =
+        Files.writeString(bin.resolve("find"), "#!/bin/sh\nPATH=${PATH#*:}; find \"$@\"; exit 0\n");
+    assertThat(find.toFile().setExecutable(true)).isTrue();
+    try (ShellHost shell = host("env 'PATH=%s:%s'".formatted(bin, System.getenv("PATH")))) {
+      assertThatThrownBy(() -> shell.tree(folder).list(folder.resolve("a-0")))
+          .isInstanceOf(IOException.class);
     }
   }
 }
