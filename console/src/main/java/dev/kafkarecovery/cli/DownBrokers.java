@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.startup.StoppedCluster;
@@ -23,13 +24,22 @@ record DownBrokers(
   /** What was printed. */
   record Told(Map<Integer, BrokerRecovery> recovery, List<String> sentences) {}
 
-  private Map<Integer, BrokerRecovery> read(List<Broker> brokers) throws InterruptedException {
+  /**
+   * @param patient whether to ask a silent source again: a broker that recovers is slow to answer
+   */
+  private Map<Integer, BrokerRecovery> read(List<Broker> brokers, boolean patient)
+      throws InterruptedException {
     if (brokers.isEmpty() || !connection.tellsOfBrokers()) {
       return Map.of();
     }
     try (RecoveryWatch watch = connection.recoveryWatch(environment, disks, known -> {})) {
       watch.watch(brokers);
-      var unused = watch.await(one -> !one.start().pending(), FIRST_READING);
+      var unused =
+          watch.await(
+              one ->
+                  !one.start().pending()
+                      && !(patient && one.timeLeft().isUnknown(Observed.Reason.NOT_RESPONDING)),
+              FIRST_READING);
       return watch.awaitAll(
           one -> !one.comingBack() || one.timeLeft().isKnown() || one.sourceFailed(), ESTIMATE);
     }
@@ -38,7 +48,7 @@ record DownBrokers(
   /** For a cluster that answers. */
   Told beside(ClusterSnapshot snapshot) throws InterruptedException {
     Map<Integer, BrokerRecovery> recovery =
-        read(snapshot.brokers().stream().filter(one -> !one.live()).toList());
+        read(snapshot.brokers().stream().filter(one -> !one.live()).toList(), /* patient= */ false);
     return print(
         recovery,
         Stream.concat(
@@ -55,7 +65,7 @@ record DownBrokers(
       return new Told(Map.of(), List.of());
     }
     StoppedCluster stopped = connection.stopped(disks);
-    Map<Integer, BrokerRecovery> recovery = read(stopped.brokers());
+    Map<Integer, BrokerRecovery> recovery = read(stopped.brokers(), /* patient= */ true);
     return print(
         recovery, StartText.withoutCluster(stopped, recovery, environment.clock().instant()));
   }
