@@ -3,6 +3,8 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.lab.Lab;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
@@ -37,10 +39,41 @@ record ConsoleOperator(Shell shell) {
     awaitIdle(Optional.empty());
     for (int steps = 0; !done.getAsBoolean(); steps++) {
       assertThat(steps).as(shell.screen()).isLessThan(MOST_STEPS);
-      Optional<String> step = step(shell.screen());
-      System.out.println(step.orElseThrow() + ": " + reviewAndConfirm());
-      awaitIdle(step);
+      takeStep();
     }
+  }
+
+  /** Takes the step under the cursor, and waits for the next. */
+  void takeStep() {
+    Optional<String> step = step(shell.screen());
+    System.out.println(step.orElseThrow() + ": " + reviewAndConfirm());
+    awaitIdle(step);
+  }
+
+  /**
+   * The rows of brokers and steps once nothing is under way, and the overall result of the report.
+   */
+  List<String> outcome() {
+    awaitIdle(Optional.empty());
+    List<String> rows =
+        new ArrayList<>(
+            shell
+                .screen()
+                .lines()
+                .filter(
+                    line ->
+                        line.contains("▸")
+                            || (line.contains("declared lost") && line.startsWith("│")))
+                .map(line -> line.replace("▶", " ").strip().replaceAll(" +", " "))
+                // Followers catch up meanwhile.
+                .map(line -> line.replaceFirst("\\d+ (?=.*below min ISR)", ""))
+                .toList());
+    shell
+        .type("l")
+        .await("the report", screen -> !screen.contains("PROBLEM") && screen.contains("records"));
+    shell.screen().lines().filter(line -> line.contains(" records")).limit(3).forEach(rows::add);
+    shell.press("Escape").await("PROBLEM");
+    return rows;
   }
 
   /** Several captures in a row must agree, because one can show a half-drawn frame. */

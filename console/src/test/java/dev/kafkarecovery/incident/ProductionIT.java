@@ -110,6 +110,50 @@ final class ProductionIT {
     }
   }
 
+  /** Only the first console is told of the lost brokers and their disks. */
+  @Test
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
+  void console_that_is_killed_after_each_step_goes_on_where_it_was() throws Exception {
+    try (Lab lab = start("4.4.0");
+        RepairTruth repair = new RepairTruth(lab)) {
+      ProductionTruth truth = new ProductionTruth(lab);
+      List<String> before;
+      try (Shell shell = new Shell(folder)) {
+        var unused =
+            new ConsoleOperator(shell)
+                .electAll(lab, "--lost-brokers 3,4 --log-dirs " + deadDisks(lab));
+        before = killed(shell);
+      }
+      for (boolean last = false; !last; ) {
+        try (Shell shell = new Shell(folder)) {
+          shell
+              .resize(160, 80)
+              .start(Shell.CONSOLE + " --bootstrap-server " + lab.bootstrapServers());
+          shell.await("PROBLEM").await("records saved");
+          ConsoleOperator operator = new ConsoleOperator(shell);
+          assertThat(operator.outcome()).hasSizeGreaterThan(3).isEqualTo(before);
+          last = repair.moved();
+          if (!last) {
+            operator.takeStep();
+          }
+          before = killed(shell);
+        }
+      }
+      truth.assertLeaders();
+      truth.assertRecords();
+      assertReport(truth);
+    }
+  }
+
+  /** Gives what the console showed last. */
+  private static List<String> killed(Shell shell) {
+    shell.await("records saved");
+    List<String> shown = new ConsoleOperator(shell).outcome();
+    ProcessHandle.of(Long.parseLong(shell.java())).orElseThrow().destroyForcibly();
+    shell.await("status=137").vanish();
+    return shown;
+  }
+
   /** The console is told of no directory, and can reach neither ports nor files by itself. */
   @Test
   @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
