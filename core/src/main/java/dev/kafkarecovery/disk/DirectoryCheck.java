@@ -105,11 +105,10 @@ final class DirectoryCheck {
                       sizes.put(Long.valueOf(name.substring(0, 20)), stat.size());
                     }
                   });
-          all.put(
-              id,
-              sizes.tailMap(
-                  Objects.requireNonNullElse(sizes.floorKey(points.offset(id).orElse(0L)), 0L),
-                  /* inclusive= */ true));
+          sizes
+              .headMap(Objects.requireNonNullElse(sizes.floorKey(points.offset(id).orElse(0L)), 0L))
+              .clear();
+          all.put(id, sizes);
         });
     return all;
   }

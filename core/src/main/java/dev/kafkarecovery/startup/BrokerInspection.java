@@ -89,6 +89,9 @@ final class BrokerInspection implements AutoCloseable {
           }
         } catch (HostException | InvalidPathException e) {
           problem = Optional.of(String.valueOf(e.getMessage()));
+        } catch (RuntimeException e) {
+          problem =
+              Optional.of("it could not be evaluated (%s)".formatted(e.getClass().getSimpleName()));
         }
         diskSeen.countDown();
         Thread.sleep(
@@ -144,6 +147,14 @@ final class BrokerInspection implements AutoCloseable {
     } catch (IOException | HostException | InvalidPathException e) {
       return Optional.of(
           LogVerdict.unknown(broker.id(), Reason.FAILED, String.valueOf(e.getMessage())));
+    } catch (RuntimeException e) {
+      // Else the thread would end, and its last reading would stand for good. The message may quote
+      // the log.
+      return Optional.of(
+          LogVerdict.unknown(
+              broker.id(),
+              Reason.FAILED,
+              "its log could not be evaluated (%s)".formatted(e.getClass().getSimpleName())));
     }
   }
 

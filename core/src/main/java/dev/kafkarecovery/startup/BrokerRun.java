@@ -40,6 +40,7 @@ final class BrokerRun {
     private int total;
     private int done;
     private final List<TopicPartition> loaded = new ArrayList<>();
+    private final List<Double> loadedAt = new ArrayList<>();
     private final LoadingRate rate = new LoadingRate();
     private double counted = Double.NEGATIVE_INFINITY;
 
@@ -54,6 +55,11 @@ final class BrokerRun {
     /** Empty unless the log was read from the first of them on. */
     Optional<List<TopicPartition>> loaded() {
       return Optional.of(loaded).filter(all -> all.size() == done);
+    }
+
+    /** When each of {@link #loaded} was finished. */
+    List<Double> loadedAt() {
+      return loadedAt;
     }
 
     private void count(double second) {
@@ -151,6 +157,7 @@ final class BrokerRun {
     directory.total = total;
     directory.done = Math.min(total, Math.max(directory.done, done));
     id.ifPresent(directory.loaded::add);
+    id.ifPresent(any -> directory.loadedAt.add(second));
     id.ifPresent(segments::remove);
     directory.count(second);
   }

@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** How long a broker still needs for its logs, by its log and, if that is known, its disk. */
 final class LoadEstimate {
@@ -50,7 +51,7 @@ final class LoadEstimate {
       disk.ifPresent(unmatched::remove);
       times.add(
           disk.isPresent() && directory.left() > 0
-              ? weighed(run, now, Set.copyOf(loaded.orElseThrow()), disk.get())
+              ? weighed(run, now, directory, disk.get())
               : directory.timeLeft(now));
     }
     if (times.isEmpty() || !run.allCounted()) {
@@ -64,8 +65,10 @@ final class LoadEstimate {
   private static Observed<Duration> weighed(
       BrokerRun run,
       double now,
-      Set<TopicPartition> loaded,
+      BrokerRun.Directory directory,
       Map<TopicPartition, NavigableMap<Long, Long>> logs) {
+    List<TopicPartition> order = directory.loaded().orElseThrow();
+    Set<TopicPartition> loaded = Set.copyOf(order);
     double done = 0;
     double left = 0;
     double largest = 0;
@@ -82,6 +85,17 @@ final class LoadEstimate {
     double seconds = now - run.loadingBegan();
     if (seconds < 2 || done < (done + left) / 200) {
       return Observed.unknown(Observed.Reason.RECOVERING, "estimating");
+    }
+    // A JVM is slow at first, so the rate is that of the later half, if it holds enough work.
+    double earlier = 0;
+    double until = run.loadingBegan();
+    for (int i = 0; i < order.size() && directory.loadedAt().get(i) <= now - seconds / 2; i++) {
+      earlier += PER_LOG + work(logs.getOrDefault(order.get(i), new TreeMap<>()));
+      until = directory.loadedAt().get(i);
+    }
+    if (done - earlier >= done / 3) {
+      done -= earlier;
+      seconds = now - until;
     }
     // A thread loads a whole log.
     double longest = Math.max(left, largest * Math.max(1, run.threads()));

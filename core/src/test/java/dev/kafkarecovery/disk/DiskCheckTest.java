@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartFault.Cause;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -53,5 +55,22 @@ final class DiskCheckTest {
     Path added = Files.createDirectory(folder.resolve("added"));
 
     assertThat(faults(directory("version=0\nbroker.id=3\n"), added)).isEmpty();
+  }
+
+  @Test
+  void segments_from_the_recovery_point_on_can_be_cut_at_any_offset() throws IOException {
+    Path directory = directory("version=1\nnode.id=3\ncluster.id=c\n");
+    Files.writeString(directory.resolve("recovery-point-offset-checkpoint"), "0\n1\nt 0 25\n");
+    Files.createDirectory(directory.resolve("t-0"));
+    for (int base : List.of(10, 20, 30)) {
+      Files.write(directory.resolve("t-0/%020d.log".formatted(base)), new byte[base]);
+    }
+    var segments =
+        DiskCheck.of(new BrokerSite(Host.local(), List.of(directory), ""), 3, "")
+            .unflushed()
+            .get(0)
+            .get(new TopicPartition("t", 0));
+    assertThat(segments).isEqualTo(Map.of(20L, 20L, 30L, 30L));
+    assertThat(segments.headMap(0L)).isEmpty();
   }
 }
