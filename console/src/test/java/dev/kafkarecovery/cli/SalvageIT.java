@@ -133,7 +133,7 @@ final class SalvageIT {
       Path dropping =
           Files.writeString(
               folder.resolve("drop.sh"),
-              "exec 4<&0; sh <&4 | { dd bs=1 count=60000 2>/dev/null; kill -9 0; }");
+              "exec 4<&0; sh <&4 | { dd bs=1 count=60000 2>/dev/null; kill -9 $$; }");
       List<String> dropped =
           new ArrayList<>(List.of(("collect @saved" + disks + cluster).split(" ", -1)));
       dropped.add("--broker-shell=sh " + dropping);

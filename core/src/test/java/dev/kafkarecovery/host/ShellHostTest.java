@@ -145,7 +145,7 @@ final class ShellHostTest {
   void dropped_connection_is_no_short_file() throws IOException {
     Path file = file("x", 500_000);
     try (ShellHost shell =
-        host("sh -c 'exec 4<&0; \"$0\" <&4 | { dd bs=1 count=1000 2>/dev/null; kill -9 0; }'")) {
+        host("sh -c 'exec 4<&0; \"$0\" <&4 | { dd bs=1 count=1000 2>/dev/null; kill -9 $$; }'")) {
       assertThatThrownBy(() -> read(shell, file, 0, 500_000)).isInstanceOf(HostException.class);
     }
   }
