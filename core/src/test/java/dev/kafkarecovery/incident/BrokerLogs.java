@@ -12,12 +12,12 @@ import java.util.stream.Stream;
 public final class BrokerLogs {
   private BrokerLogs() {}
 
-  /** Whether a follower of this partition was sent a batch that begins before its log end. */
+  /** Whether a follower has stopped fetching this partition after an error. */
   public static boolean followerFailed(Lab lab, String partition) {
     try (Stream<Path> logs = Files.find(lab.dir(), 2, (file, any) -> file.endsWith("server.log"))) {
       for (Path log : logs.toList()) {
         if (Files.readString(log, StandardCharsets.ISO_8859_1)
-            .contains("Unexpected offset in append to " + partition + ".")) {
+            .contains("while processing data for partition " + partition + " at offset")) {
           return true;
         }
       }

@@ -76,10 +76,12 @@ final class RandomIncidentIT {
   }
 
   private static void keepServerLogs(Lab lab, long seed) throws IOException {
-    for (int id : lab.brokerIds()) {
+    List<Integer> nodes = new ArrayList<>(lab.brokerIds());
+    nodes.add(Lab.CONTROLLER_ID);
+    for (int id : nodes) {
       Files.copy(
-          lab.dir().resolve("broker-" + id).resolve("server.log"),
-          REPORTS.resolve("seed-%d-broker-%d.log".formatted(seed, id)),
+          lab.serverLog(id),
+          REPORTS.resolve("seed-%d-node-%d.log".formatted(seed, id)),
           StandardCopyOption.REPLACE_EXISTING);
     }
   }

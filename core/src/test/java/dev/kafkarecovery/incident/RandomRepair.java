@@ -74,6 +74,7 @@ final class RandomRepair {
   private final StockClients clients;
   private final Set<Finding.Kind> seen = EnumSet.noneOf(Finding.Kind.class);
   private final Set<String> abandoned = new TreeSet<>();
+  private final Set<String> elected = new TreeSet<>();
   private int allClears;
 
   RandomRepair(
@@ -153,9 +154,14 @@ final class RandomRepair {
         .allSatisfy((id, replicas) -> assertThat(replicas).as("%s", id).noneMatch(lost::contains));
     assertThat(admin.settings()).isEqualTo(settings);
     for (ReplicaMove move : reviewed) {
-      assertThat(found.health().partition(move.id()).orElseThrow().replicas())
-          .as("replicas of %s", move.id())
-          .hasSameSizeAs(move.to());
+      List<Integer> replicas = found.health().partition(move.id()).orElseThrow().replicas();
+      // An election removes unregistered brokers, which the metadata can show only after the
+      // review.
+      Set<Integer> registered = new HashSet<>(move.from());
+      registered.removeAll(history.unregistered);
+      if (!elected.contains(move.id().toString()) || !registered.equals(Set.copyOf(replicas))) {
+        assertThat(replicas).as("replicas of %s", move.id()).hasSameSizeAs(move.to());
+      }
     }
     applications.assertShareGroupWorks(history.admin, clients);
     return "drew %s, repaired %s, %d commits moved, %d kills, %d all-clears"
@@ -221,7 +227,11 @@ final class RandomRepair {
         .apply(any -> {}, () -> false)
         .report()
         .results()
-        .forEach(one -> results.add(one.id() + " " + one.code()));
+        .forEach(
+            one -> {
+              results.add(one.id() + " " + one.code());
+              elected.add(one.id().toString());
+            });
     history.say("", workflow.getClass().getSimpleName() + ": " + results);
   }
 
