@@ -80,7 +80,12 @@ public final class ShellWord {
     boolean escaped = false;
     for (int i = 0; i < command.length(); i++) {
       char letter = command.charAt(i);
-      if (line.length() >= width - 3 && !escaped) {
+      boolean optionTooLong =
+          quote == 0
+              && command.startsWith(" --", i - 1)
+              && line.length() + optionLength(command, i) > width - 3;
+      if (!escaped && (optionTooLong || line.length() >= width - 3)) {
+        // Within single quotes a backslash would be part of the word.
         String reopen = quote == '\'' ? "'" : "";
         lines.add(line + reopen + "\\");
         line = new StringBuilder(reopen);
@@ -93,5 +98,11 @@ public final class ShellWord {
     }
     lines.add(line.toString());
     return lines;
+  }
+
+  /** Of the option that begins here, with its value. */
+  private static int optionLength(String command, int start) {
+    int next = command.indexOf(" --", start);
+    return (next < 0 ? command.length() : next) - start;
   }
 }

@@ -64,35 +64,9 @@ public final class Copying {
     if (line.startsWith("# ")) {
       return Text.wrap(line.substring(2), width - 2).stream().map("# "::concat).toList();
     }
-    if (line.startsWith(StartText.COMMAND)) {
-      return ShellWord.fold(line, width);
-    }
-    if (!line.startsWith("bin/")) {
-      return Text.wrap(line, width);
-    }
-    List<String> lines = new ArrayList<>();
-    StringBuilder current = new StringBuilder();
-    boolean single = false;
-    boolean escaped = false;
-    for (int i = 0; i < line.length(); i++) {
-      char next = line.charAt(i);
-      int nextOption = line.indexOf(" --", i);
-      boolean optionTooLong =
-          !single
-              && line.startsWith(" --", i - 1)
-              && current.length() + (nextOption < 0 ? line.length() : nextOption) - i > width - 3;
-      if (!escaped && (optionTooLong || current.length() >= width - 3)) {
-        // Within single quotes a backslash would be part of the word.
-        String quote = single ? "'" : "";
-        lines.add(current + quote + "\\");
-        current = new StringBuilder(quote);
-      }
-      current.append(next);
-      single ^= next == '\'' && !escaped;
-      escaped = next == '\\' && !single && !escaped;
-    }
-    lines.add(current.toString());
-    return lines;
+    return line.startsWith(StartText.COMMAND) || line.startsWith("bin/")
+        ? ShellWord.fold(line, width)
+        : Text.wrap(line, width);
   }
 
   /** Text without a frame, which a selection would include. */
