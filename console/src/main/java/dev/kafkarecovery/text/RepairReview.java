@@ -201,10 +201,16 @@ public record RepairReview(
           "Blocked partitions first get only the replicas that min ISR needs, so writes resume sooner. Keep this running for the rest, or run it again later.");
     }
     long resumed = moves.stream().filter(ReplicaMove::resumed).count();
-    if (resumed > 0) {
+    List<String> completed = names(moves, ReplicaMove::completed);
+    if (!completed.isEmpty()) {
+      remarks.add(
+          "Completed since an earlier run, and only recorded as done now: %s."
+              .formatted(Words.few(completed)));
+    }
+    if (resumed > completed.size()) {
       remarks.add(
           "Already sent by an earlier run, and only followed: %s."
-              .formatted(Words.count(resumed, "partition")));
+              .formatted(Words.count(resumed - completed.size(), "partition")));
     }
     if (resumed < moves.size()) {
       remarks.add(
@@ -217,7 +223,14 @@ public record RepairReview(
       remarks.add("Temporary settings are restored once the replicas are in sync.");
     }
     return new RepairReview(
-        move, "Move replicas of " + Words.count(moves.size(), "partition"), warnings, remarks);
+        move,
+        "Move replicas of "
+            + Words.count(moves.size(), "partition")
+            + (completed.isEmpty()
+                ? ""
+                : " (%s already moved)".formatted(Words.number(completed.size()))),
+        warnings,
+        remarks);
   }
 
   private static List<String> names(List<ReplicaMove> moves, Predicate<ReplicaMove> wanted) {

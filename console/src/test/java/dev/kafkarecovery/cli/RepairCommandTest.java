@@ -189,7 +189,13 @@ final class RepairCommandTest {
     var unused = catchThrowable(() -> repair(WorkflowRig.with(MOVE, "--throttle=4KiB", "--yes")));
     kafka.step = () -> {};
     assertThat(repair("check").out()).contains("continue the move", "A move has begun");
-    assertThat(repair("replicas", "--dry-run").out()).contains("throttle of 4096 bytes/s");
+    assertThat(repair("replicas", "--dry-run").out())
+        .contains("throttle of 4096 bytes/s")
+        .doesNotContain("already moved");
+    int sent = (int) rig.cluster.orders().stream().skip(before).count();
+    kafka.copies = true;
+    assertThat(repair("replicas", "--dry-run").out())
+        .contains("(%d already moved)".formatted(sent));
   }
 
   @Test

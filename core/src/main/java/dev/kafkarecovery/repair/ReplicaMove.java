@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * New replicas for a partition.
@@ -144,5 +145,13 @@ public record ReplicaMove(
 
   static RepairResult planned(TopicPartition id, List<Integer> from, List<Integer> to) {
     return RepairResult.planned(new RepairChange.Move(id, from, to));
+  }
+
+  /** Whether an earlier run sent it, and it completed while nothing followed it. */
+  public boolean completed() {
+    return resumed
+        && !partition.reassignment().inFlight()
+        && Set.copyOf(partition.replicas()).equals(Set.copyOf(to))
+        && partition.isr().containsAll(to);
   }
 }
