@@ -17,6 +17,7 @@ import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -52,7 +53,7 @@ final class PartitionPane {
    */
   int draw(Canvas canvas, Decision decision) {
     PartitionState partition = decision.partition();
-    int y = drawTable(canvas, rows(decision, canvas.width()));
+    int y = drawTable(canvas, rows(decision, canvas));
     TopicPartition id = decision.id();
     Optional<LedAgain> led = incident.ledAgain(id);
     if (led.isPresent()) {
@@ -116,18 +117,23 @@ final class PartitionPane {
     return y;
   }
 
-  private List<Row> rows(Decision decision, int width) {
-    List<Row> rows = rows(decision, /* racks= */ true);
-    return gap(rows, width) < 1 ? rows(decision, /* racks= */ false) : rows;
+  private List<Row> rows(Decision decision, Canvas canvas) {
+    List<Replica> replicas = new ArrayList<>(decision.partition().replicas());
+    if (replicas.size() >= canvas.height()) {
+      // Those that are cut off should be the ones of which nothing is known.
+      replicas.sort(Comparator.comparing(replica -> replica.latestLog().isEmpty()));
+    }
+    List<Row> rows = rows(decision, replicas, /* racks= */ true);
+    return gap(rows, canvas.width()) < 1 ? rows(decision, replicas, /* racks= */ false) : rows;
   }
 
-  private List<Row> rows(Decision decision, boolean racks) {
+  private List<Row> rows(Decision decision, List<Replica> replicas, boolean racks) {
     List<String> titles = new ArrayList<>(TITLES);
     if (incident.leader(decision).isEmpty()) {
       titles.set(LAST, "");
     }
     List<Row> rows = new ArrayList<>(List.of(new Row(titles, Role.COLUMN_HEAD, Role.COLUMN_HEAD)));
-    decision.partition().replicas().forEach(replica -> rows.add(row(decision, replica, racks)));
+    replicas.forEach(replica -> rows.add(row(decision, replica, racks)));
     return rows;
   }
 
