@@ -150,6 +150,9 @@ public final class CollectStep {
       verdicts.add(CollectText.verdict(proposal, broker, disk.getValue()));
     }
     verdicts.addAll(CollectText.doubts(proposal));
+    if (notes.values().stream().anyMatch(note -> note.saved() > 0)) {
+      verdicts.add(CollectText.COUNTS);
+    }
     return new Compared(wanted, proposal, notes, verdicts, releasable);
   }
 

@@ -16,6 +16,10 @@ import java.util.stream.Stream;
 /** Messages of {@code kafka-salvage collect}. */
 public final class CollectText {
 
+  /** Why the brokers' counts do not add up to the report's. */
+  public static final String COUNTS =
+      "A broker's count is all that was saved from its replicas. The report counts a record once, also if it was saved from several.";
+
   private CollectText() {}
 
   public static String unreadable(TopicPartition id, Replica replica) {
