@@ -78,7 +78,10 @@ public final class Elections {
   public void review(Collection<TopicPartition> partitions) {
     Draft draft = incident.choices().review(Draft.elections(desk, incident.plan(partitions)));
     Set<TopicPartition> planned = draft.proposal().partitions();
-    List<TopicPartition> without = partitions.stream().filter(id -> !planned.contains(id)).toList();
+    List<TopicPartition> without =
+        planned.size() == partitions.size()
+            ? List.of()
+            : partitions.stream().filter(id -> !planned.contains(id)).toList();
     List<Notice> notices = new ArrayList<>();
     if (!without.isEmpty()) {
       notices.add(RunText.withoutCandidate(without));

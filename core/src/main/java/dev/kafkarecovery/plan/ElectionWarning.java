@@ -60,7 +60,7 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
   /** The warnings about these elections with the partitions of each, the most serious first. */
   public static Map<ElectionWarning, List<TopicPartition>> of(
       List<PlannedElection> elections, ClusterSnapshot snapshot) {
-    Map<TopicPartition, Integer> leaders = new HashMap<>();
+    Map<TopicPartition, Integer> leaders = new HashMap<>(2 * elections.size());
     elections.forEach(election -> leaders.put(election.id(), election.leader()));
     Set<Integer> unstable =
         snapshot.brokers().stream()

@@ -16,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -25,7 +26,6 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Predicate;
-import java.util.stream.Collectors;
 
 /** Elects designated leaders among the existing replicas. */
 public final class ElectionWorkflow extends LeaderWorkflow {
@@ -99,12 +99,14 @@ public final class ElectionWorkflow extends LeaderWorkflow {
       OptionalLong maxLoss,
       BrokerWait wait,
       Optional<Path> salvageDirectory) {
-    Set<TopicPartition> concerned = new HashSet<>(wait.partitions());
+    int capacity = 2 * plan.elections().size();
+    Set<TopicPartition> concerned = new HashSet<>(capacity);
+    concerned.addAll(wait.partitions());
     plan.elections().forEach(one -> concerned.add(one.id()));
-    Map<TopicPartition, Decision> byId =
-        decisions.stream()
-            .filter(one -> concerned.contains(one.id()))
-            .collect(Collectors.toMap(Decision::id, one -> one));
+    Map<TopicPartition, Decision> byId = new HashMap<>(capacity);
+    decisions.stream()
+        .filter(one -> concerned.contains(one.id()))
+        .forEach(one -> byId.put(one.id(), one));
     List<PlannedElection> ready = new ArrayList<>();
     List<ElectionResult> unsent = new ArrayList<>();
     List<PlannedElection> overLimit = new ArrayList<>();
