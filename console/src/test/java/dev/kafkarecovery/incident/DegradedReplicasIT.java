@@ -22,6 +22,8 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Replicas in states that an all-clear or a move could get wrong, on real brokers. */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
@@ -85,9 +87,12 @@ final class DegradedReplicasIT {
   }
 
   /** Broker 2 truncates to the leader's log start, which is in the middle of the leader's batch. */
-  @Test
-  void a_failed_follower_is_a_finding_until_its_replica_is_recreated() throws Exception {
-    start(LabSpec.defaults(), List.of(2, 1), 1);
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_failed_follower_is_a_finding_until_its_replica_is_recreated(boolean holdsUpMove)
+      throws Exception {
+    start(LabSpec.defaults(), holdsUpMove ? List.of(2, 1, 3) : List.of(2, 1), 1);
+    lab.stopBroker(3);
     lab.stopBroker(1);
     awaitIsr(2);
     write(10, 1, "truncated");
@@ -110,16 +115,32 @@ final class DegradedReplicasIT {
           .contains("REPLICAS_OUT_OF_SYNC", "broker 2", "marked as failed");
     }
     assertThat(BrokerLogs.followerFailed(lab, ORDERS.toString())).isTrue();
-    topics.reassign(Map.of(ORDERS, List.of(1)));
+    lab.admin()
+        .alterPartitionReassignments(
+            Map.of(ORDERS, Optional.of(new NewPartitionReassignment(List.of(2, 1)))))
+        .all()
+        .get();
+    assertThat(lab.admin().listPartitionReassignments().reassignments().get())
+        .hasSize(holdsUpMove ? 1 : 0);
 
-    topics.reassign(Map.of(ORDERS, List.of(2, 1)));
+    tools.run(0, "replicas", "--recreate=2");
     awaitIsr(1, 2);
+    assertThat(lab.admin().listPartitionReassignments().reassignments().get()).isEmpty();
     assertThat(tools.check(0)).isEmpty();
   }
 
   @Test
   void with_zookeeper_a_replaced_move_keeps_the_replica_that_has_caught_up() throws Exception {
-    start(LabSpec.defaults().withKafkaVersion("3.9.2-zookeeper"), List.of(1, 3), 1);
+    Map<String, String> twoSuffice =
+        Map.of(
+            "offsets.topic.replication.factor",
+            "2",
+            "transaction.state.log.replication.factor",
+            "2");
+    start(
+        LabSpec.defaults().withKafkaVersion("3.9.2-zookeeper").withBrokerConfig(twoSuffice),
+        List.of(1, 3),
+        1);
     write(200, 1, "x".repeat(100_000));
     lab.stopBroker(3);
     topics.configure(ORDERS.topic(), "follower.replication.throttled.replicas", "0:4");

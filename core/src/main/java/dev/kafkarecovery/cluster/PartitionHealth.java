@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cluster;
 
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
 
@@ -117,6 +118,17 @@ public record PartitionHealth(
     behind.removeAll(down);
     behind.removeAll(reassignment.adding());
     return behind;
+  }
+
+  /**
+   * Whether a reassignment waits only for this replica, which it keeps, and removes none that is in
+   * sync.
+   */
+  public boolean heldUpBy(int broker) {
+    return reassignment.inFlight()
+        && outOfSync().equals(List.of(broker))
+        && isr.size() == target().size() - 1
+        && Collections.disjoint(isr, reassignment.removing());
   }
 
   /** The replicas once the reassignment in flight, if any, has completed. */

@@ -282,6 +282,7 @@ public final class RepairHistory {
     for (Moving move : moves.values()) {
       PartitionHealth now = health.partitions().get(move.id());
       if (now != null
+          && !recreations.containsKey(move.id())
           && health.reassignmentsKnown()
           && now.down().isEmpty()
           && !now.reassignment().inFlight()

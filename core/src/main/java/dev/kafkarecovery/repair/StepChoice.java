@@ -105,7 +105,10 @@ final class StepChoice {
             Action.RECREATE,
             new RepairRequest.Recreate(failed),
             still.stream()
-                .noneMatch(one -> all.health().partition(one.id()).orElseThrow().down().isEmpty()),
+                .noneMatch(
+                    one ->
+                        all.health().partition(one.id()).orElseThrow().down().isEmpty()
+                            || holdsUpMove(one)),
             Kind.REPLICAS_OFFLINE)
         : manual(
             !still.isEmpty()
@@ -113,6 +116,10 @@ final class StepChoice {
                 : partitions.stream().anyMatch(PartitionHealth::served)
                     ? Action.AWAIT_FOLLOWERS
                     : Action.AWAIT_ANSWERS);
+  }
+
+  private boolean holdsUpMove(StillReplica replica) {
+    return all.health().partition(replica.id()).orElseThrow().heldUpBy(replica.broker());
   }
 
   private NextStep highWatermarks() {
@@ -133,18 +140,24 @@ final class StepChoice {
     return partitions.stream().allMatch(one -> one.down().isEmpty());
   }
 
-  /** Whether this tool's reassignments cover all the partitions. */
+  /** Whether this tool's reassignments cover all the partitions, and any of them can go on. */
   private boolean moving() {
-    return partitions.stream()
-        .allMatch(
-            one ->
-                (one.reassignment().inFlight()
-                        && all.history().move(one.id()).isPresent()
-                        && Collections.disjoint(one.target(), one.down()))
-                    || all.history()
-                        .partlySent(one)
-                        .filter(move -> live.containsAll(move.to()))
-                        .isPresent());
+    Set<TopicPartition> heldUp =
+        all.symptoms().still(/* adding= */ false).stream()
+            .filter(this::holdsUpMove)
+            .map(StillReplica::id)
+            .collect(Collectors.toSet());
+    return !partitions.stream().map(PartitionHealth::id).allMatch(heldUp::contains)
+        && partitions.stream()
+            .allMatch(
+                one ->
+                    (one.reassignment().inFlight()
+                            && all.history().move(one.id()).isPresent()
+                            && Collections.disjoint(one.target(), one.down()))
+                        || all.history()
+                            .partlySent(one)
+                            .filter(move -> live.containsAll(move.to()))
+                            .isPresent());
   }
 
   private NextStep continueMove() {

@@ -123,6 +123,11 @@ final class RandomRepair {
         MoveWorkflow.propose(context(cluster), found, request, Set.of()).plan().moves();
     for (int round = 0; round < ROUNDS && (round == 0 || !found.finished()); round++) {
       found = apply((context, now) -> MoveWorkflow.propose(context, now, request, Set.of()), found);
+      if (found.partitions(Finding.Kind.REPLICAS_OUT_OF_SYNC).stream()
+          .anyMatch(one -> one.reassignment().inFlight())) {
+        watching = true;
+        found = follow(Finding.Kind.REPLICAS_OUT_OF_SYNC, check());
+      }
       found =
           apply(
               (context, now) ->

@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.DiskRoom;
 import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.StillReplica;
@@ -15,6 +16,7 @@ import dev.kafkarecovery.workflow.Consent;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,6 +26,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Removes followers that stand still from their partitions and adds them again, so that they are
@@ -33,6 +36,9 @@ public final class RecreateWorkflow implements Repair {
   private final RecoveryContext context;
   private final Map<TopicPartition, RepairEvent.Recreating> planned = new TreeMap<>();
   private final List<RepairResult> changes = new ArrayList<>();
+
+  /** This tool's moves that wait for one of the followers. */
+  private final Map<TopicPartition, RepairChange> heldUp = new HashMap<>();
 
   private RecreateWorkflow(RecoveryContext context) {
     this.context = context;
@@ -54,7 +60,7 @@ public final class RecreateWorkflow implements Repair {
           found
               .history()
               .recreating(partition)
-              .orElse(new RepairEvent.Recreating(one.id(), one.broker(), partition.replicas()));
+              .orElse(new RepairEvent.Recreating(one.id(), one.broker(), partition.target()));
       long size =
           Optional.ofNullable(disks.get(one.leader()))
               .map(usage -> usage.sizes().get(one.id()))
@@ -69,6 +75,14 @@ public final class RecreateWorkflow implements Repair {
       workflow.changes.add(obstacle.map(planned(event)::skipped).orElse(planned(event)));
       if (obstacle.isEmpty()) {
         workflow.planned.put(one.id(), event);
+        found
+            .history()
+            .move(one.id())
+            .filter(move -> Set.copyOf(move.to()).equals(Set.copyOf(event.before())))
+            .ifPresent(
+                move ->
+                    workflow.heldUp.put(
+                        one.id(), new RepairChange.Move(one.id(), move.from(), move.to())));
         Optional.ofNullable(room).ifPresent(known -> known.take(size));
       }
     }
@@ -77,9 +91,9 @@ public final class RecreateWorkflow implements Repair {
 
   private static Optional<String> obstacle(RepairEvent.Recreating event, PartitionHealth now) {
     if (now.offline()
-        || now.reassignment().inFlight()
+        || (now.reassignment().inFlight() && !now.heldUpBy(event.broker()))
         || now.isr().contains(event.broker())
-        || !List.of(event.before(), event.without()).contains(now.replicas())) {
+        || !List.of(event.before(), event.without()).contains(now.target())) {
       return Optional.of("its leader or its replicas have changed, or are changing: check again");
     }
     // Some releases complete a reassignment only when all its targets are in sync.
@@ -133,6 +147,7 @@ public final class RecreateWorkflow implements Repair {
             assign(run, open, RepairEvent.Recreating::before, RepairEvent.Recreating::without);
           }
           run.report(List.of(), open.keySet().stream().map(RepairEvent.MoveClosed::new).toList());
+          Set<TopicPartition> copied = new HashSet<>(open.keySet());
           run.await(
               () -> {
                 ClusterHealth now = run.assignments(open.keySet());
@@ -145,6 +160,13 @@ public final class RecreateWorkflow implements Repair {
                             .map(any -> planned(event).done()));
                 return open.isEmpty() || stop.getAsBoolean();
               });
+          copied.removeAll(open.keySet());
+          run.report(
+              List.of(),
+              copied.stream()
+                  .flatMap(id -> Stream.ofNullable(heldUp.get(id)))
+                  .map(move -> new RepairEvent.Reported(RepairResult.planned(move).done()))
+                  .toList());
           end(
               run,
               open,

@@ -20,6 +20,7 @@ import dev.kafkarecovery.repair.Finding.Kind;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.NextStep;
 import dev.kafkarecovery.repair.RepairRequest;
+import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.StillReplica;
 import dev.kafkarecovery.repair.Throttle;
 import java.nio.file.Path;
@@ -205,6 +206,23 @@ final class SymptomsTest {
     Findings found = rig.watched();
     assertThat(found.symptoms().still()).extracting(StillReplica::cause).containsOnly(cause);
     assertThat(RepairRig.step(found, Kind.REPLICAS_OUT_OF_SYNC).action()).isEqualTo(action);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, false", "true, true"})
+  void a_follower_that_holds_up_a_move_is_recreated_first_unless_a_leaving_replica_is_in_sync(
+      boolean leavingInSync, boolean waits) throws InterruptedException {
+    rig.kafka.copies = false;
+    var lagging = partition("lagging", 0).alive(1, "0:100").alive(2, "0:10").dead(4).leader(1);
+    rig.cluster.put(
+        (leavingInSync ? lagging.alive(3, "0:100").isr(1, 3) : lagging.isr(1))
+            .reassigning(List.of(), leavingInSync ? List.of(3, 4) : List.of(4)));
+    NextStep step = RepairRig.step(rig.watched(), Kind.REPLICAS_OUT_OF_SYNC);
+    assertThat(step.action()).isEqualTo(NextStep.Action.RECREATE);
+    assertThat(step.waits()).isEqualTo(waits);
+    assertThat(rig.step(Kind.REPLICAS_OUT_OF_SYNC).changes())
+        .extracting(RepairResult::status)
+        .containsExactly(waits ? RepairResult.Status.SKIPPED : RepairResult.Status.PLANNED);
   }
 
   @Test
