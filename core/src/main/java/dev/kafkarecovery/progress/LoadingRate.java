@@ -84,7 +84,7 @@ public final class LoadingRate {
   }
 
   /** Such as {@code no progress for 5 min}; empty if it is too early to say so. */
-  static String stuck(double unchangedSeconds) {
+  public static String stuck(double unchangedSeconds) {
     return unchangedSeconds < STUCK
         ? ""
         : "no progress for %d min".formatted((int) unchangedSeconds / 60);

@@ -29,7 +29,7 @@ final class BrokerLog {
   private static final Pattern EMPTY = Pattern.compile("No logs found to be loaded in (\\S+)");
   private static final Pattern SEGMENT =
       Pattern.compile(
-          "partition=([\\w.-]+)-(\\d{1,9}), dir=.*Recovering unflushed segment (\\d{1,18})");
+          "partition=([\\w.-]+)-(\\d{1,9}), dir=(.*?)].*Recovering unflushed segment (\\d{1,18})");
   private static final Pattern LOADED = Pattern.compile("Loaded \\d+ logs in");
   private static final Pattern STARTED =
       Pattern.compile("Kafka Server started|\\[KafkaServer id=\\d+] started");
@@ -260,7 +260,11 @@ final class BrokerLog {
       return true;
     }
     find(text, "Recovering unflushed segment", SEGMENT)
-        .ifPresent(found -> run().recovering(partition(found), Long.parseLong(found.group(3))));
+        .ifPresent(
+            found ->
+                run()
+                    .recovering(
+                        found.group(3), partition(found), Long.parseLong(found.group(4)), now()));
     find(text, " logs from ", DIRECTORY)
         .ifPresent(
             found ->

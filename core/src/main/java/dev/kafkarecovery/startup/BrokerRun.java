@@ -5,8 +5,6 @@ import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartFault.Cause;
 import dev.kafkarecovery.cluster.StartFault.Fact;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.progress.LoadingRate;
-import dev.kafkarecovery.progress.RecoveryGauges;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -15,8 +13,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
-import java.util.OptionalLong;
 
 /** What one process of a broker has written to its log. Times are seconds of the log's clock. */
 final class BrokerRun {
@@ -41,8 +37,11 @@ final class BrokerRun {
     private int done;
     private final List<TopicPartition> loaded = new ArrayList<>();
     private final List<Double> loadedAt = new ArrayList<>();
-    private final LoadingRate rate = new LoadingRate();
-    private double counted = Double.NEGATIVE_INFINITY;
+    private final LoadPace pace;
+
+    private Directory(double second) {
+      pace = new LoadPace(second);
+    }
 
     int total() {
       return total;
@@ -62,21 +61,8 @@ final class BrokerRun {
       return loadedAt;
     }
 
-    private void count(double second) {
-      // Thousands of logs can be loaded in a second.
-      if (second - counted >= 0.5) {
-        counted = second;
-        rate.add(
-            second,
-            new RecoveryGauges.LogDir(
-                "", false, OptionalInt.of(left()), OptionalInt.empty(), OptionalLong.empty()));
-      }
-    }
-
-    /** At the recent rate of logs. */
     Observed<Duration> timeLeft(double second) {
-      count(second);
-      return left() == 0 ? Observed.known(Duration.ZERO) : rate.timeLeft();
+      return left() == 0 ? Observed.known(Duration.ZERO) : pace.timeLeft(left(), second);
     }
   }
 
@@ -153,13 +139,16 @@ final class BrokerRun {
 
   void count(String path, int done, int total, Optional<TopicPartition> id, double second) {
     reach(Stage.LOADING, second);
-    Directory directory = directories.computeIfAbsent(path, any -> new Directory());
+    boolean known = directories.containsKey(path);
+    Directory directory = directories.computeIfAbsent(path, any -> new Directory(second));
+    if (known && done > 0) {
+      directory.pace.log(second);
+    }
     directory.total = total;
     directory.done = Math.min(total, Math.max(directory.done, done));
     id.ifPresent(directory.loaded::add);
     id.ifPresent(any -> directory.loadedAt.add(second));
     id.ifPresent(segments::remove);
-    directory.count(second);
   }
 
   Collection<Directory> directories() {
@@ -174,7 +163,8 @@ final class BrokerRun {
     return ends;
   }
 
-  void recovering(TopicPartition id, long baseOffset) {
+  void recovering(String path, TopicPartition id, long baseOffset, double second) {
+    Optional.ofNullable(directories.get(path)).ifPresent(one -> one.pace.segment(second));
     if (segments.size() < MOST_SEGMENTS) {
       segments.put(id, baseOffset);
     }

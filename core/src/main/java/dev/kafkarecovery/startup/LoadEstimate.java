@@ -86,14 +86,14 @@ final class LoadEstimate {
     if (seconds < 2 || done < (done + left) / 200) {
       return Observed.unknown(Observed.Reason.RECOVERING, "estimating");
     }
-    // A JVM is slow at first, so the rate is that of the later half, if it holds enough work.
+    // A JVM is slow at first, so the rate is that of the last quarter, if it holds enough work.
     double earlier = 0;
     double until = run.loadingBegan();
-    for (int i = 0; i < order.size() && directory.loadedAt().get(i) <= now - seconds / 2; i++) {
+    for (int i = 0; i < order.size() && directory.loadedAt().get(i) <= now - seconds / 4; i++) {
       earlier += PER_LOG + work(logs.getOrDefault(order.get(i), new TreeMap<>()));
       until = directory.loadedAt().get(i);
     }
-    if (done - earlier >= done / 3) {
+    if (done - earlier >= done / 6) {
       done -= earlier;
       seconds = now - until;
     }
