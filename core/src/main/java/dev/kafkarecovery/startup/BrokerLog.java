@@ -71,7 +71,7 @@ final class BrokerLog {
 
   private final List<BrokerRun> runs = new ArrayList<>();
   private final Set<Integer> nodes = new TreeSet<>();
-  private final byte[] line = new byte[LONGEST_LINE];
+  private final byte[] pending = new byte[LONGEST_LINE];
   private int length;
   private boolean whole;
   private double second;
@@ -103,10 +103,10 @@ final class BrokerLog {
         to++;
       }
       int taken = Math.min(to - from, LONGEST_LINE - length);
-      System.arraycopy(array, from, line, length, taken);
+      System.arraycopy(array, from, pending, length, taken);
       length += taken;
       if (to < end) {
-        take(new String(line, 0, length, StandardCharsets.UTF_8));
+        take(new String(pending, 0, length, StandardCharsets.UTF_8));
         length = 0;
       }
       from = to + 1;
@@ -191,22 +191,23 @@ final class BrokerLog {
                 .replace("\\n", "\n")
                 .replace("\\t", "\t")
                 .replace("\\\"", "\"");
-    if (text.contains("kafka.Log4jController") && text.contains("Registered")) {
+    LogLine line = new LogLine(text);
+    if (line.contains("kafka.Log4jController") && line.contains("Registered")) {
       begin(Stage.LAUNCHED, text);
-    } else if (text.contains("Registered signal handlers")) {
+    } else if (line.contains("Registered signal handlers")) {
       begin(Stage.STARTING, text);
-    } else if (text.contains("Loading logs from log dirs")) {
+    } else if (line.contains("Loading logs from log dirs")) {
       begin(Stage.LOADING, text);
       run()
           .announce(
               text.substring(text.indexOf("Loading logs from log dirs")).split(", /", -1).length);
     } else {
-      if (text.indexOf(':') > 0 && (text.charAt(0) == '{' || text.contains("20"))) {
+      if (text.indexOf(':') > 0 && (text.charAt(0) == '{' || line.contains("20"))) {
         untimed = text;
       }
-      if (!progress(text)) {
-        stage(text);
-        trouble(text);
+      if (!progress(line)) {
+        stage(line);
+        trouble(line);
       }
     }
   }
@@ -224,21 +225,17 @@ final class BrokerLog {
     }
   }
 
-  private static Optional<MatchResult> find(String text, String keyword, Pattern pattern) {
-    return text.contains(keyword) ? pattern.matcher(text).results().findFirst() : Optional.empty();
-  }
-
   private static TopicPartition partition(MatchResult found) {
     return new TopicPartition(found.group(1), Integer.parseInt(found.group(2)));
   }
 
-  private boolean progress(String text) {
-    if (text.contains("Completed load of") || text.contains("Error while loading logs in")) {
-      find(text, "Error while", UNLOADED)
+  private boolean progress(LogLine line) {
+    if (line.contains("Completed load of") || line.contains("Error while loading logs in")) {
+      line.find("Error while", UNLOADED)
           .filter(any -> unloaded.size() < 2)
           .ifPresent(unloaded::add);
-      Optional<MatchResult> log = find(text, "topic=", LOG);
-      find(text, " in ", COMPLETED)
+      Optional<MatchResult> log = line.find("topic=", LOG);
+      line.find(" in ", COMPLETED)
           .ifPresent(
               count -> {
                 run()
@@ -251,21 +248,21 @@ final class BrokerLog {
                 // A stray or future folder has the same partition, and another end.
                 log.filter(
                         any ->
-                            !text.contains("-stray,")
-                                && !text.contains("-future,")
-                                && !text.contains("-delete,"))
+                            !line.contains("-stray,")
+                                && !line.contains("-future,")
+                                && !line.contains("-delete,"))
                     .ifPresent(
                         found -> run().ends().put(partition(found), Long.valueOf(found.group(3))));
               });
       return true;
     }
-    find(text, "Recovering unflushed segment", SEGMENT)
+    line.find("Recovering unflushed segment", SEGMENT)
         .ifPresent(
             found ->
                 run()
                     .recovering(
                         found.group(3), partition(found), Long.parseLong(found.group(4)), now()));
-    find(text, " logs from ", DIRECTORY)
+    line.find(" logs from ", DIRECTORY)
         .ifPresent(
             found ->
                 run()
@@ -275,39 +272,40 @@ final class BrokerLog {
                         Integer.parseInt(found.group(1)),
                         Optional.empty(),
                         now()));
-    find(text, "No logs found", EMPTY)
+    line.find("No logs found", EMPTY)
         .ifPresent(found -> run().count(found.group(1), 0, 0, Optional.empty(), now()));
     return false;
   }
 
-  private void stage(String text) {
-    find(text, "Loaded ", LOADED).ifPresent(any -> run().reach(Stage.LOADED, now()));
-    find(text, " started", STARTED).ifPresent(any -> run().reach(Stage.STARTED, now()));
-    find(text, "Server id=", NODE).ifPresent(found -> nodes.add(Integer.valueOf(found.group(1))));
-    find(text, "num.recovery", THREADS)
+  private void stage(LogLine line) {
+    line.find("Loaded ", LOADED).ifPresent(any -> run().reach(Stage.LOADED, now()));
+    line.find(" started", STARTED).ifPresent(any -> run().reach(Stage.STARTED, now()));
+    line.find("Server id=", NODE).ifPresent(found -> nodes.add(Integer.valueOf(found.group(1))));
+    line.find("num.recovery", THREADS)
         .ifPresent(found -> run().threads(Integer.parseInt(found.group(1))));
-    if (text.contains("Terminating process due to signal")) {
+    if (line.contains("Terminating process due to signal")) {
       run().terminate();
-    } else if (text.contains("Server id=") && text.contains("shut down completed")) {
+    } else if (line.contains("Server id=") && line.contains("shut down completed")) {
       run().shutDown();
     }
   }
 
-  private void trouble(String text) {
+  private void trouble(LogLine line) {
     boolean afterTruncation = truncating;
-    truncating = text.contains("Found invalid messages in log segment");
-    if (truncating || (afterTruncation && text.contains("CorruptRecordException"))) {
+    truncating = line.contains("Found invalid messages in log segment");
+    if (truncating || (afterTruncation && line.contains("CorruptRecordException"))) {
       return;
     }
-    if (!(text.contains("rror")
-        || text.contains("xception")
-        || text.contains("ERROR")
-        || text.contains("FATAL")
-        || text.contains("because")
-        || text.contains("Stopping serving"))) {
+    if (!(line.contains("rror")
+        || line.contains("xception")
+        || line.contains("ERROR")
+        || line.contains("FATAL")
+        || line.contains("because")
+        || line.contains("Stopping serving"))) {
       return;
     }
-    if (NOT_LAUNCHED.stream().anyMatch(text::contains)) {
+    String text = line.text();
+    if (NOT_LAUNCHED.stream().anyMatch(line::contains)) {
       begin(Stage.LAUNCHED, text);
       run().die(text, now());
     }
@@ -316,8 +314,8 @@ final class BrokerLog {
       runs.add(new BrokerRun(now()));
     }
     run().seen(now());
-    find(text, " dir /", FAILED).ifPresent(found -> run().failedDirectory(found.group(1)));
-    if (FATAL.stream().anyMatch(text::contains)) {
+    line.find(" dir /", FAILED).ifPresent(found -> run().failedDirectory(found.group(1)));
+    if (FATAL.stream().anyMatch(line::contains)) {
       run().die(text, now());
     }
     StartSigns.in(text).ifPresent(sign -> run().sign(sign, now()));
