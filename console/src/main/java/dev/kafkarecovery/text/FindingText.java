@@ -35,7 +35,7 @@ public record FindingText(NextStep step, Findings all) {
       case COORDINATOR_UNAVAILABLE -> Words.count(n, "coordinator") + " unavailable";
       case GROUPS_WILL_SKIP -> Words.count(n, "group") + " past the truncation offset";
       case GROUPS_UNCERTAIN -> Words.count(n, "group") + " with uncertain commits";
-      case GROUPS_UNCHECKED -> Words.count(n, "group") + " of an unchecked type";
+      case GROUPS_UNCHECKED -> Words.count(n, "group") + " not checked";
       case BELOW_MIN_ISR -> Words.count(n, "partition") + " below min ISR";
       case HIGH_WATERMARK_BEHIND -> Words.count(n, "high watermark") + " behind";
       case HANGING_TRANSACTIONS -> Words.count(n, "hanging transaction");
@@ -272,7 +272,7 @@ public record FindingText(NextStep step, Findings all) {
           "These commits may belong to truncated records, or to the present history. Rewinding may repeat records; keeping them may skip records."
               + stop();
       case GROUPS_UNCHECKED ->
-          "Their positions could not be read. For share groups, compare kafka-share-groups.sh --describe with the lost offsets in the report.";
+          "Their positions could not be read. For share groups, compare kafka-share-groups.sh --describe with the lost offsets in the report. One without a start offset may have lost its state in __share_group_state, and then cannot fetch: give it one with kafka-share-groups.sh --reset-offsets.";
       case HIGH_WATERMARK_BEHIND ->
           "Consumers cannot read the last records until the next write, or until another replica joins the ISR. In __consumer_offsets this also hides the latest commits from this check: keep the groups stored there stopped, because they may need a rewind."
               + (partitions().stream().anyMatch(one -> one.isr().size() > 1)

@@ -77,14 +77,13 @@ final class OffsetsReview {
   private static String cost(String group, List<Rewind> own) {
     long distance = own.stream().mapToLong(Rewind::distance).sum();
     long again = own.stream().mapToLong(Rewind::again).sum();
-    return distance < 0
-        ? "%s skips %s, and reads no record again."
-            .formatted(group, Words.count(-distance, "offset"))
-        : "%s goes back %s, and reads %s again."
-            .formatted(
-                group,
-                Words.count(distance, "offset"),
-                again == 0 ? "no record" : "up to " + Words.count(again, "record"));
+    return "%s %s, and reads %s again."
+        .formatted(
+            group,
+            distance < 0
+                ? "skips " + Words.count(-distance, "offset")
+                : "goes back " + Words.count(distance, "offset"),
+            again == 0 ? "no record" : "up to " + Words.count(again, "record"));
   }
 
   private static Optional<String> partitions(List<Rewind> rewinds, Predicate<Rewind> wanted) {

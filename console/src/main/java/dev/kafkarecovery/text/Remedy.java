@@ -128,6 +128,7 @@ public record Remedy(
               "Another process is registered as broker %d, or its last session has not expired. Make sure that only one runs, wait 20 s, and start it again."
                   .formatted(broker),
               KEEP_META);
+      case REGISTRATION -> registration();
       case NO_QUORUM ->
           look(
               "The fault is not on this broker. Bring a majority of the controllers back, or correct the way to them (controller.quorum.*, DNS, TLS). Then start it again.",
@@ -146,6 +147,19 @@ public record Remedy(
               "This tool does not know the error. Read the broker's log around that line.",
               KEEP_LOGS);
     };
+  }
+
+  /** See docs/kafka-facts.md, "Eligible leader replicas". */
+  private static Remedy registration() {
+    String features =
+        "kafka-features.sh --bootstrap-server " + variable("BOOTSTRAP", "a live broker");
+    return new Remedy(
+        List.of(
+            "The fault is not on this broker: read the error in the active controller's log. If it says \"existed in isrMembers, but not in the topics map\", a deleted topic still counts this broker as an eligible leader replica (ELR). Only then, switch ELR off, start the broker, and undo that once it serves."),
+        List.of(features + " downgrade --feature eligible.leader.replicas.version=0"),
+        List.of(features + " upgrade --feature eligible.leader.replicas.version=1"),
+        "Kafka forgets which replicas outside the ISR could lead without a loss, so offline partitions may then need an unclean election. The error comes back when this broker next crashes.",
+        KEEP_META);
   }
 
   private static Remedy look(String advice, String warning, String... commands) {

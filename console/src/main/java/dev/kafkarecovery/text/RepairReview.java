@@ -269,7 +269,7 @@ public record RepairReview(
         List.of(
             "Writes are then acknowledged with fewer copies. With a minimum of 1, losing one more broker loses acknowledged records.",
             "Rewind groups and abort hanging transactions before producers resume.",
-            "Where Kafka keeps eligible leader replicas (ELR), it forgets those of these topics."),
+            "Where Kafka keeps eligible leader replicas (ELR), it forgets those of these topics. If you delete such a topic later, those brokers can fail to register after a crash."),
         remarks);
   }
 

@@ -94,6 +94,10 @@ final class BreakableBroker implements AutoCloseable {
     return run.out().strip();
   }
 
+  String classPath() {
+    return command.get(command.indexOf("-cp") + 1);
+  }
+
   String log() {
     return "--broker-log=%d=%s".formatted(ID, home().resolve("server.log"));
   }

@@ -5,6 +5,8 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.kafkarecovery.cluster.StartFault.Cause;
 import dev.kafkarecovery.lab.Await;
+import dev.kafkarecovery.lab.Lab;
+import dev.kafkarecovery.lab.Topics;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.channels.FileChannel;
@@ -17,7 +19,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
+import org.apache.kafka.common.TopicPartition;
 import org.assertj.core.api.SoftAssertions;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -117,6 +121,7 @@ final class WillNotStartIT {
     cases.put("configuration", this::configuration);
     cases.put("permissions", this::permissions);
     cases.put("full volume", this::fullVolume);
+    cases.put("registration", this::registration);
     return cases;
   }
 
@@ -292,6 +297,38 @@ final class WillNotStartIT {
   private void tornAfterCleanStop() throws Exception {
     broker.sh(ONLY + TORN_ENDS);
     assertThat(byLog(Cause.UNKNOWN).text()).contains("CorruptRecordException", "/only-");
+  }
+
+  /** The last case: the controller keeps its fault. */
+  private void registration() throws Exception {
+    Lab lab = broker.lab();
+    Assumptions.assumeTrue(lab.kafkaVersion().startsWith("4."), "ELR is new in Kafka 4");
+    Topics topics = new Topics(lab.admin());
+    Set<TopicPartition> gone = Set.of(new TopicPartition("gone", 0));
+    broker.start();
+    topics.create(
+        "gone", List.of(List.of(1, BreakableBroker.ID)), Map.of("min.insync.replicas", "2"));
+    topics.await("both to be in sync", gone, info -> info.isr().size() == 2);
+    broker.stop();
+    topics.await("an ELR", gone, info -> !info.elr().isEmpty());
+    topics.configure("gone", "min.insync.replicas", "1");
+    lab.admin().deleteTopics(List.of("gone")).all().get();
+    broker.sh("rm logs-?/.kafka_cleanshutdown; " + IMPATIENT.replace("4000", "12000"));
+
+    PrintedRemedy remedy = byLog(Cause.REGISTRATION);
+    assertThat(Tool.text(lab.serverLog(Lab.CONTROLLER_ID)))
+        .contains("existed in isrMembers, but not in the topics map");
+    Path tool =
+        Files.writeString(
+            folder.resolve("kafka-features.sh"),
+            "#!/bin/sh\nexec java -cp \"$JARS\" org.apache.kafka.tools.FeatureCommand \"$@\"\n");
+    assertThat(tool.toFile().setExecutable(true)).isTrue();
+    var unused =
+        remedy.apply(
+            "PATH=" + folder + ":" + System.getenv("PATH"),
+            "JARS=" + broker.classPath(),
+            "BOOTSTRAP=" + lab.address(1));
+    broker.sh(PATIENT);
   }
 
   private void noQuorum() throws Exception {

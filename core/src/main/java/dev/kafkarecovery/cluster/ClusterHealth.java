@@ -51,6 +51,13 @@ public record ClusterHealth(
         : Optional.of(all.get(coordinatorIndex(key, all.size())));
   }
 
+  /** The partition of __share_group_state that holds what a share group has read of a partition. */
+  public Optional<PartitionHealth> shareState(String group, TopicPartition id) {
+    return partition(id)
+        .flatMap(
+            one -> coordinator(SHARE_STATE, group + ":" + one.topicId() + ":" + id.partition()));
+  }
+
   public static int coordinatorIndex(String key, int partitions) {
     int hash = key.hashCode();
     return hash == Integer.MIN_VALUE ? 0 : Math.abs(hash) % partitions;

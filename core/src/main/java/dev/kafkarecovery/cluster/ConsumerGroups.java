@@ -19,9 +19,26 @@ public record ConsumerGroups(
   public static final ConsumerGroups NONE =
       new ConsumerGroups(List.of(), Map.of(), Set.of(), List.of());
 
-  /** A group is active while it has members. A share group's commits are its start offsets. */
+  /** The type of a share group. */
+  public static final String SHARE = "share";
+
+  /**
+   * A group is active while it has members. A share group's commits are its start offsets.
+   *
+   * @param unset a share group's partitions without a start offset. Kafka answers the same if the
+   *     group has acknowledged nothing there, if its state is lost, and if that cannot be read
+   */
   public record Group(
-      String name, boolean active, boolean share, Map<TopicPartition, GroupCommit> commits) {}
+      String name,
+      boolean active,
+      boolean share,
+      Map<TopicPartition, GroupCommit> commits,
+      Set<TopicPartition> unset) {
+    public Group(
+        String name, boolean active, boolean share, Map<TopicPartition, GroupCommit> commits) {
+      this(name, active, share, commits, Set.of());
+    }
+  }
 
   public boolean complete() {
     return unavailable.isEmpty() && unknown.isEmpty();

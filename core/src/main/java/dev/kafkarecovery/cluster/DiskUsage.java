@@ -9,11 +9,20 @@ import java.util.Map;
  *
  * @param sizes the local size of each in bytes
  * @param places the log directory of each
+ * @param future the copies of those that the broker is moving to another of its directories
  */
 public record DiskUsage(
     List<LogDirectory> directories,
     Map<TopicPartition, Long> sizes,
-    Map<TopicPartition, String> places) {
+    Map<TopicPartition, String> places,
+    Map<TopicPartition, Replica.Storage> future) {
+  public DiskUsage(
+      List<LogDirectory> directories,
+      Map<TopicPartition, Long> sizes,
+      Map<TopicPartition, String> places) {
+    this(directories, sizes, places, Map.of());
+  }
+
   /** Directories on one volume report the same size, and about the same free space. */
   private static final long SAME_FREE_BYTES = 64L << 20;
 

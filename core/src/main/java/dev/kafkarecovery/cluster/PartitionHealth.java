@@ -108,6 +108,14 @@ public record PartitionHealth(
     return isr.size() < replicas.size();
   }
 
+  /** The replicas that have to catch up with the leader. */
+  public List<Integer> copying() {
+    if (offline() || !underReplicated()) {
+      return reassignment.adding();
+    }
+    return replicas.stream().filter(id -> !isr.contains(id) && !down.contains(id)).toList();
+  }
+
   /** The live replicas outside the ISR, except those that a reassignment adds or removes. */
   public List<Integer> outOfSync() {
     if (offline() || !underReplicated()) {

@@ -35,6 +35,7 @@ public record StartFault(Cause cause, Map<Fact, String> facts, List<Filler> fill
     CONFIGURATION("its configuration is invalid", ""),
     VERSION("its Kafka release does not fit", ""),
     ALREADY_REGISTERED("its ID is in use", ""),
+    REGISTRATION("the controller fails when it registers", ""),
     NO_QUORUM("it cannot reach the controllers", ""),
     ZOOKEEPER("it cannot reach ZooKeeper", ""),
     KILLED("it was ended while it loaded its logs", ""),

@@ -23,7 +23,9 @@ import org.apache.kafka.common.requests.DescribeLogDirsResponse;
 
 /** A live broker's log directories, and where in them some of its replicas are. */
 record BrokerStorage(
-    List<LogDirectory> directories, Map<TopicPartition, Replica.Storage> replicas) {
+    List<LogDirectory> directories,
+    Map<TopicPartition, Replica.Storage> replicas,
+    Map<TopicPartition, Replica.Storage> future) {
   /** Needs DESCRIBE on the cluster. */
   static BrokerStorage read(
       BrokerConnection broker, List<PartitionState> partitions, Deadline deadline)
@@ -55,7 +57,7 @@ record BrokerStorage(
   }
 
   DiskUsage usage() {
-    DiskUsage usage = new DiskUsage(directories, new HashMap<>(), new HashMap<>());
+    DiskUsage usage = new DiskUsage(directories, new HashMap<>(), new HashMap<>(), future);
     replicas.forEach(
         (id, storage) -> {
           usage.sizes().put(id, storage.sizeBytes());
@@ -73,7 +75,7 @@ record BrokerStorage(
       throw new BrokerException(
           Reason.NOT_AUTHORIZED, "missing DESCRIBE permission on the cluster");
     }
-    BrokerStorage storage = new BrokerStorage(new ArrayList<>(), new HashMap<>());
+    BrokerStorage storage = new BrokerStorage(new ArrayList<>(), new HashMap<>(), new HashMap<>());
     for (var dir : results) {
       storage.directories.add(
           new LogDirectory(
@@ -83,13 +85,14 @@ record BrokerStorage(
               bytes(dir.totalBytes()),
               bytes(dir.usableBytes())));
       for (var topic : dir.topics()) {
-        topic.partitions().stream()
-            .filter(one -> !one.isFutureKey())
+        topic
+            .partitions()
             .forEach(
                 one ->
-                    storage.replicas.put(
-                        new TopicPartition(topic.name(), one.partitionIndex()),
-                        new Replica.Storage(dir.logDir(), one.partitionSize())));
+                    (one.isFutureKey() ? storage.future : storage.replicas)
+                        .put(
+                            new TopicPartition(topic.name(), one.partitionIndex()),
+                            new Replica.Storage(dir.logDir(), one.partitionSize())));
       }
     }
     return storage;

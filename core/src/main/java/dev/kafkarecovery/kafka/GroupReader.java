@@ -27,8 +27,6 @@ import org.apache.kafka.clients.admin.GroupListing;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsOptions;
 import org.apache.kafka.clients.admin.ListConsumerGroupOffsetsSpec;
 import org.apache.kafka.clients.admin.ListGroupsOptions;
-import org.apache.kafka.clients.admin.ListShareGroupOffsetsOptions;
-import org.apache.kafka.clients.admin.ListShareGroupOffsetsSpec;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
@@ -86,10 +84,7 @@ record GroupReader(Leaders leaders, AdminCalls calls, Duration timeLimit) {
         Chunks.of(byShare.getOrDefault(false, List.of()), GROUPS_PER_CALL)) {
       readCommits(chunk, found);
     }
-    for (List<GroupListing> chunk :
-        Chunks.of(byShare.getOrDefault(true, List.of()), GROUPS_PER_CALL)) {
-      readStartOffsets(chunk, found);
-    }
+    new ShareGroupReader(leaders, timeLimit).read(byShare.getOrDefault(true, List.of()), found);
     return found;
   }
 
@@ -144,48 +139,11 @@ record GroupReader(Leaders leaders, AdminCalls calls, Duration timeLimit) {
     }
   }
 
-  private static boolean active(GroupListing group) {
+  static boolean active(GroupListing group) {
     return group
         .groupState()
         .filter(state -> state == GroupState.EMPTY || state == GroupState.DEAD)
         .isEmpty();
-  }
-
-  /** A share group's leader epoch is that of its state, not of a record, so it is left out. */
-  private void readStartOffsets(List<GroupListing> groups, ConsumerGroups found)
-      throws InterruptedException {
-    Deadline deadline = Deadline.after(timeLimit);
-    var result =
-        calls
-            .admin()
-            .listShareGroupOffsets(
-                groups.stream()
-                    .collect(
-                        Collectors.toMap(
-                            GroupListing::groupId, any -> new ListShareGroupOffsetsSpec())),
-                new ListShareGroupOffsetsOptions().timeoutMs(AdminCalls.millis(deadline)));
-    for (GroupListing group : groups) {
-      AdminCalls.await(result.partitionsToOffsetInfo(group.groupId()), deadline)
-          .asOptional()
-          .ifPresentOrElse(
-              all -> {
-                Map<TopicPartition, GroupCommit> starts = new TreeMap<>();
-                all.forEach(
-                    (id, info) -> {
-                      if (info != null && info.startOffset() >= 0) {
-                        starts.put(
-                            new TopicPartition(id.topic(), id.partition()),
-                            new GroupCommit(info.startOffset(), OptionalInt.empty(), ""));
-                      }
-                    });
-                found
-                    .groups()
-                    .add(
-                        new ConsumerGroups.Group(
-                            group.groupId(), active(group), /* share= */ true, starts));
-              },
-              () -> found.unchecked().put(group.groupId(), "share"));
-    }
   }
 
   private Set<TopicPartition> unavailable(List<TopicPartition> coordinators)

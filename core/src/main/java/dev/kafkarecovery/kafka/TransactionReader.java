@@ -149,13 +149,10 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
             Deadline.after(timeLimit))
         .found()
         .forEach(one -> suspects.merge(one.producerId(), one.producerEpoch(), Math::max));
-    // Partitions forget a producer after a day, and its coordinator still waits.
+    // A coordinator also gives up on a marker that was fenced, whatever epoch the partition shows.
     known.forEach(
         (producer, state) -> {
-          if (state.state().startsWith("Prepare")
-              && state.startedMs() < since
-              && !newest.containsKey(producer)
-              && writable(state)) {
+          if (state.state().startsWith("Prepare") && state.startedMs() < since && writable(state)) {
             suspects.putIfAbsent(producer, state.producerEpoch());
           }
         });

@@ -14,6 +14,7 @@ import dev.kafkarecovery.repair.RepairHistory.Election;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,6 +22,8 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Finds the commits that belong to a history that the leader lacks (docs/repair.md, "Offsets"). */
 public final class CommitAudit {
@@ -48,18 +51,15 @@ public final class CommitAudit {
       RepairHistory history) {
     this.health = health;
     this.history = history;
-    Set<String> examined = new TreeSet<>();
+    Set<String> unsettled = new TreeSet<>(groups.unchecked().keySet());
     for (Group group : groups.groups()) {
       // A coordinator shows only the commits below its high watermark.
       Optional<PartitionHealth> coordinator =
           health.coordinator(ClusterHealth.OFFSETS, group.name());
       boolean current = coordinator.filter(PartitionHealth::mayHideRecords).isEmpty();
-      // Members may be waiting to commit a position from before the election.
-      boolean settled =
-          current
-              && !(group.active() && coordinator.filter(PartitionHealth::belowMinIsr).isPresent());
-      if (settled) {
-        examined.add(group.name());
+      boolean settled = current && coordinator.filter(one -> mayCommitLater(group, one)).isEmpty();
+      if (!settled) {
+        unsettled.add(group.name());
       }
       forEachServed(
           group,
@@ -73,31 +73,83 @@ public final class CommitAudit {
             }
           });
     }
+    noteExamined(groups, unsettled);
+  }
+
+  /**
+   * Whether a position from before the election may still arrive: from members that wait to commit
+   * it, or with the marker of a stopped group's transaction.
+   */
+  private static boolean mayCommitLater(Group group, PartitionHealth coordinator) {
+    return group.active()
+        ? coordinator.belowMinIsr()
+        : !group.share() && coordinator.service() == PartitionHealth.Service.UNSTABLE;
+  }
+
+  /** Journals for which groups a later commit is newer than the elections. */
+  private void noteExamined(ConsumerGroups groups, Set<String> unsettled) {
     boolean all =
         groups.complete()
-            && examined.size() == groups.groups().size()
             && health.reassignmentsKnown()
             && health.cluster().gaps().isEmpty()
             && health.topic(ClusterHealth.OFFSETS).stream()
                 .noneMatch(PartitionHealth::mayHideRecords);
-    List<TopicPartition> fresh =
+    Map<TopicPartition, Set<String>> hidden = hiddenStartOffsets(groups);
+    Map<Set<String>, List<TopicPartition>> byHidden =
         health
             .where(
                 one ->
-                    one.served()
-                        && !unread.contains(one.id())
-                        && history.elections(one).stream()
-                            .anyMatch(
-                                election ->
-                                    !election.fullyExamined()
-                                        && (all
-                                            || !examined.stream().allMatch(election::examined))))
+                    one.served() && !unread.contains(one.id()) && !history.elections(one).isEmpty())
             .stream()
             .map(PartitionHealth::id)
-            .toList();
-    if (!fresh.isEmpty()) {
-      evidence.add(new RepairEvent.Examined(fresh, all ? Set.of() : examined, all));
+            .collect(
+                Collectors.groupingBy(
+                    id -> hidden.getOrDefault(id, Set.of()),
+                    LinkedHashMap::new,
+                    Collectors.toList()));
+    byHidden.forEach(
+        (shares, partitions) -> {
+          Set<String> left = new TreeSet<>(unsettled);
+          left.addAll(shares);
+          Set<String> examined =
+              groups.groups().stream()
+                  .map(Group::name)
+                  .filter(name -> !left.contains(name))
+                  .collect(Collectors.toCollection(TreeSet::new));
+          List<TopicPartition> fresh =
+              partitions.stream()
+                  .filter(
+                      id ->
+                          history.elections(health.partition(id).orElseThrow()).stream()
+                              .anyMatch(
+                                  election ->
+                                      (all && !election.fullyExamined())
+                                          || !examined.stream().allMatch(election::examined)))
+                  .toList();
+          if (!fresh.isEmpty()) {
+            evidence.add(new RepairEvent.Examined(fresh, all ? left : examined, all));
+          }
+        });
+  }
+
+  /** The share groups whose start offset in a partition is not shown, or may be out of date. */
+  private Map<TopicPartition, Set<String>> hiddenStartOffsets(ConsumerGroups groups) {
+    Map<TopicPartition, Set<String>> hidden = new HashMap<>();
+    for (Group group : groups.groups()) {
+      Stream.concat(
+              group.unset().stream(),
+              group.commits().keySet().stream()
+                  .filter(
+                      id ->
+                          group.share()
+                              && !history.elections(id).isEmpty()
+                              && health
+                                  .shareState(group.name(), id)
+                                  .filter(PartitionHealth::mayHideRecords)
+                                  .isPresent()))
+          .forEach(id -> hidden.computeIfAbsent(id, any -> new TreeSet<>()).add(group.name()));
     }
+    return hidden;
   }
 
   private static void forEachServed(

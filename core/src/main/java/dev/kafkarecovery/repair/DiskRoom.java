@@ -1,12 +1,14 @@
 package dev.kafkarecovery.repair;
 
 import dev.kafkarecovery.cluster.DiskUsage;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /**
  * What one broker can still take. Kafka puts a new replica into the log directory with the fewest
@@ -38,9 +40,9 @@ public final class DiskRoom {
   public DiskRoom(DiskUsage usage) {
     this.usage = usage;
     usage.open().forEach(dir -> logs.put(dir.path(), 0));
-    usage
-        .places()
-        .values()
+    Stream.concat(
+            usage.places().values().stream(),
+            usage.future().values().stream().map(Replica.Storage::logDir))
         .forEach(path -> logs.computeIfPresent(path, (same, count) -> count + 1));
     volumes =
         usage.volumes().stream()
@@ -48,6 +50,12 @@ public final class DiskRoom {
             .toList();
     free =
         volumes.stream().mapToLong(one -> one.usableBytes() - one.totalBytes() / RESERVE).toArray();
+    usage
+        .future()
+        .forEach(
+            (id, copy) ->
+                reserve(
+                    copy.logDir(), grown(usage.sizes().getOrDefault(id, 0L)) - copy.sizeBytes()));
   }
 
   boolean known() {
@@ -59,13 +67,14 @@ public final class DiskRoom {
     String path = usage.places().get(id);
     if (path == null) {
       take(size);
-      return;
+    } else {
+      reserve(path, grown(size) - usage.sizes().getOrDefault(id, 0L));
     }
+  }
+
+  private void reserve(String path, long bytes) {
     for (int i = 0; i < free.length; i++) {
-      free[i] -=
-          volumes.get(i).paths().contains(path)
-              ? Math.max(0, grown(size) - usage.sizes().getOrDefault(id, 0L))
-              : 0;
+      free[i] -= volumes.get(i).paths().contains(path) ? Math.max(0, bytes) : 0;
     }
   }
 

@@ -66,7 +66,8 @@ public final class MovePlanner {
     disks.forEach(this::measure);
     for (PartitionHealth partition : health.partitions().values()) {
       partition.replicas().forEach(broker -> load.merge(broker, 1, Integer::sum));
-      for (int broker : partition.reassignment().adding()) {
+      // A broker that refills a replaced disk copies too.
+      for (int broker : partition.copying()) {
         Optional.ofNullable(room.get(broker))
             .ifPresent(
                 disk ->

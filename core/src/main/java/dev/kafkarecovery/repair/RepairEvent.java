@@ -60,7 +60,8 @@ public sealed interface RepairEvent {
    * These groups' commits were compared with these partitions' divergences. What they commit later
    * belongs to the new history.
    *
-   * @param all whether there was no other group
+   * @param all whether this holds for all groups, also later ones, but for the named ones; else it
+   *     holds for the named ones alone
    */
   record Examined(List<TopicPartition> partitions, Set<String> groups, boolean all)
       implements RepairEvent {}

@@ -37,9 +37,10 @@ public final class RepairHistory {
   /** A divergence, and the groups that were compared with it. */
   public record Election(Divergence divergence, Instant at, List<RepairEvent.Examined> examined) {
     public boolean examined(String group) {
-      return examined.stream().anyMatch(one -> one.all() || one.groups().contains(group));
+      return examined.stream().anyMatch(one -> one.all() != one.groups().contains(group));
     }
 
+    /** Whether it holds for groups that did not exist then. */
     public boolean fullyExamined() {
       return examined.stream().anyMatch(RepairEvent.Examined::all);
     }

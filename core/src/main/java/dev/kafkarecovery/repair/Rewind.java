@@ -69,9 +69,12 @@ public record Rewind(
     return commit.offset() - to;
   }
 
-  /** At most so many records of the present log would be read again. */
+  /**
+   * At most so many records of the present log would be read again. A share group forgets what it
+   * acknowledged beyond its start offset.
+   */
   public long again() {
-    return Math.max(0, Math.min(commit.offset(), logEnd) - to);
+    return Math.max(0, (share ? logEnd : Math.min(commit.offset(), logEnd)) - to);
   }
 
   /** The groups of the completed rewinds among these results, by topic. */

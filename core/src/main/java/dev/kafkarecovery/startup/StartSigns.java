@@ -132,6 +132,7 @@ final class StartSigns {
           sign(Cause.VERSION, "controller returned error UNSUPPORTED_VERSION", NONE),
           sign(Cause.VERSION, "No MetadataVersion with", NONE),
           sign(Cause.VERSION, "Found unexpected version in", NONE),
+          sign(Cause.REGISTRATION, "controller returned error UNKNOWN_SERVER_ERROR", NONE),
           sign(Cause.NO_QUORUM, "unable to register with the controller quorum", NONE),
           sign(Cause.ZOOKEEPER, "ZooKeeperClientTimeoutException", NONE),
           sign(Cause.CONFIGURATION, "ConfigException", NONE),
@@ -222,9 +223,13 @@ final class StartSigns {
         .toList();
   }
 
-  /** After a quick restart a broker is refused until its last session expires, and tries again. */
+  /**
+   * A broker that the controller refuses tries again, as after a quick restart until its last
+   * session expires.
+   */
   private static boolean retried(StartFault sign) {
-    return sign.fact(Fact.LOG_LINE).contains("DUPLICATE_BROKER_REGISTRATION");
+    return sign.cause() == Cause.REGISTRATION
+        || sign.fact(Fact.LOG_LINE).contains("DUPLICATE_BROKER_REGISTRATION");
   }
 
   /** For a log that could not be loaded because its partition.metadata ends too early. */

@@ -51,6 +51,7 @@ public final class FakeRepairs implements ClusterRepairs {
   }
 
   public final Map<String, Map<TopicPartition, GroupCommit>> commits = new TreeMap<>();
+  public final Map<String, Set<TopicPartition>> unset = new TreeMap<>();
   public final Set<String> active = new TreeSet<>();
   public final Map<String, String> unchecked = new TreeMap<>();
   public final List<OpenTransaction> open = new ArrayList<>();
@@ -269,7 +270,8 @@ public final class FakeRepairs implements ClusterRepairs {
                         one.getKey(),
                         active.contains(one.getKey()),
                         shares.contains(one.getKey()),
-                        new TreeMap<>(one.getValue())))
+                        new TreeMap<>(one.getValue()),
+                        unset.getOrDefault(one.getKey(), Set.of())))
             .toList(),
         unchecked,
         health.topic(ClusterHealth.OFFSETS).stream()

@@ -85,6 +85,7 @@ final class RandomHistory implements AutoCloseable {
   private Map<String, String> producerSettings = Map.of();
   private long begun = System.nanoTime();
   private KafkaProducer<byte[], byte[]> producer;
+  private boolean elr;
   private Random random = new Random();
 
   /** The brokers that run and answer. */
@@ -208,11 +209,21 @@ final class RandomHistory implements AutoCloseable {
     return BROKERS.stream().filter(id -> !up.contains(id)).toList();
   }
 
+  /**
+   * Whether another incident can follow. It deletes the topics, after which the controller fails on
+   * the eligible leader replicas that a change of the minimum ISR has cleared
+   * (docs/kafka-facts.md).
+   */
+  boolean reusable() {
+    return !elr;
+  }
+
   private void switchElr() {
     short level = (short) random.nextInt(2);
     UpgradeType type = level == 0 ? UpgradeType.SAFE_DOWNGRADE : UpgradeType.UPGRADE;
     var wanted = Map.of("eligible.leader.replicas.version", new FeatureUpdate(level, type));
     boolean done = done(admin.updateFeatures(wanted, new UpdateFeaturesOptions()).all());
+    elr = done ? level == 1 : elr;
     say("", "ELR: " + (done ? level == 1 : "as ever"));
   }
 

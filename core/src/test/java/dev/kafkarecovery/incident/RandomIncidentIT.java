@@ -58,6 +58,9 @@ final class RandomIncidentIT {
         List<String> wrong = new ArrayList<>();
         try {
           report(seed, spec, recovery.incident(seed, wrong), wrong, recovery.steps());
+          if (!recovery.reusable()) {
+            return seed + 1;
+          }
         } catch (Exception | AssertionError e) {
           wrong.add(Utils.stackTrace(e));
           report(seed, spec, "aborted", wrong, recovery.steps());

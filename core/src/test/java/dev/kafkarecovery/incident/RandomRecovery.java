@@ -101,6 +101,10 @@ final class RandomRecovery implements AutoCloseable {
     cluster.close();
   }
 
+  boolean reusable() {
+    return history.reusable();
+  }
+
   static long elapsed(long since) {
     return TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - since);
   }

@@ -52,6 +52,21 @@ final class FailedStartTest {
   }
 
   @Test
+  void a_controller_that_fails_is_the_cause_only_if_the_broker_gives_up() {
+    String failed =
+        "INFO Unable to register broker 2 because the controller returned error UNKNOWN_SERVER_ERROR";
+    assertThat(
+            faults(
+                failed,
+                "ERROR Shutting down because we were unable to register with the controller quorum."))
+        .extracting(StartFault::cause)
+        .containsExactly(Cause.REGISTRATION);
+    assertThat(faults(failed, DIRECTORY_FAILED))
+        .extracting(StartFault::cause)
+        .containsExactly(Cause.UNKNOWN);
+  }
+
+  @Test
   void java_that_is_too_old_replaces_the_cause_of_the_start_before() {
     assertThat(
             faults(

@@ -164,6 +164,10 @@ public final class RepairCheck {
         id -> health.partition(id).filter(one -> one.offline() || one.belowMinIsr()).isPresent());
 
     Map<String, String> unchecked = new TreeMap<>(groups.unchecked());
+    // A share group whose state an election has removed cannot fetch there.
+    groups.groups().stream()
+        .filter(group -> lostState(health, past, group, group.unset()))
+        .forEach(group -> unchecked.put(group.name(), ConsumerGroups.SHARE));
     unchecked.keySet().removeIf(past::accepted);
     if (!past.anyElection() && !unchecked.isEmpty()) {
       limits.add(
@@ -236,6 +240,17 @@ public final class RepairCheck {
       record(List.of(new RepairEvent.Checked(rows)), unknown);
     }
     return found;
+  }
+
+  private static boolean lostState(
+      ClusterHealth health,
+      RepairHistory past,
+      ConsumerGroups.Group group,
+      Set<TopicPartition> partitions) {
+    return group.share()
+        && past.anyElection()
+        && partitions.stream()
+            .anyMatch(id -> health.shareState(group.name(), id).filter(past::diverged).isPresent());
   }
 
   private SalvagedEvidence salvaged(IncidentHistory incident) {
@@ -355,6 +370,9 @@ public final class RepairCheck {
     Map<String, ConsumerGroups.Group> byName = new HashMap<>();
     for (ConsumerGroups.Group group : groups.groups()) {
       byName.put(group.name(), group);
+      if (lostState(health, incident.repairs(), group, group.commits().keySet())) {
+        setBack.put(group.name(), "may have lost acknowledgements in " + ClusterHealth.SHARE_STATE);
+      }
       health
           .coordinator(ClusterHealth.OFFSETS, group.name())
           .filter(incident.repairs()::diverged)

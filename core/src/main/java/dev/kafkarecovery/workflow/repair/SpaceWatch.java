@@ -23,7 +23,8 @@ final class SpaceWatch {
   /** This part of a volume must stay free: half of what a plan keeps. */
   private static final int RESERVE = 40;
 
-  private record Copy(ReplicaMove move, long left) {}
+  /** KRaft keeps the replicas of a move's first step when its second is cancelled. */
+  private record Copy(ReplicaMove move, long left, boolean cancellable) {}
 
   private final RepairRun run;
   private boolean tight;
@@ -60,10 +61,7 @@ final class SpaceWatch {
                         move ->
                             health
                                 .partition(move.id())
-                                .filter(
-                                    now ->
-                                        now.reassignment().adding().contains(broker)
-                                            && !now.isr().contains(broker))
+                                .filter(now -> now.copying().contains(broker))
                                 .map(
                                     now ->
                                         new Copy(
@@ -71,9 +69,12 @@ final class SpaceWatch {
                                             Math.max(
                                                 0,
                                                 size(disks, now.leader(), move)
-                                                    - usage.sizes().getOrDefault(move.id(), 0L))))
+                                                    - usage.sizes().getOrDefault(move.id(), 0L)),
+                                            now.reassignment().adding().contains(broker)))
                                 .stream())
-                    .sorted(Comparator.comparingLong(copy -> -copy.left()))
+                    .sorted(
+                        Comparator.comparing((Copy copy) -> !copy.cancellable())
+                            .thenComparingLong(copy -> -copy.left()))
                     .toList();
             long needed = copies.stream().mapToLong(Copy::left).sum();
             long room = volume.usableBytes() - volume.totalBytes() / RESERVE;
@@ -88,7 +89,14 @@ final class SpaceWatch {
               String full =
                   "log directory %s of broker %d is running out of space"
                       .formatted(usage.places().get(move.id()), broker);
-              if (original.stream()
+              if (!copies.get(i).cancellable()) {
+                ended.put(
+                    move.id(),
+                    move.planned()
+                        .as(
+                            Status.UNVERIFIED,
+                            full + ", and Kafka cannot cancel this copy: free space now"));
+              } else if (original.stream()
                   .anyMatch(id -> now.isr().contains(id) && !health.silent().contains(id))) {
                 cancel.put(move.id(), original);
                 ended.put(move.id(), move.planned().as(Status.FAILED, full));

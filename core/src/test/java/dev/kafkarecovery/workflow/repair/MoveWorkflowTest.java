@@ -76,6 +76,16 @@ final class MoveWorkflowTest {
   }
 
   @Test
+  void a_broker_that_is_refilling_its_disk_keeps_the_room_for_that() throws InterruptedException {
+    rig.cluster.put(partition("large", 0).alive(1, "0:1000").alive(2, "0:1").isr(1).leader(1));
+    rig.kafka.freeBytes.put(2, 1_200_000L);
+    rig.cluster.fence(6);
+    assertThat(plan(false)).singleElement().asString().contains("SKIPPED orders-0", "may not fit");
+    rig.kafka.freeBytes.put(2, 1_300_000L);
+    assertThat(plan(false)).singleElement().asString().startsWith("PLANNED");
+  }
+
+  @Test
   void a_lower_factor_needs_its_own_consent() throws InterruptedException {
     rig.cluster.fence(5);
     rig.cluster.fence(6);

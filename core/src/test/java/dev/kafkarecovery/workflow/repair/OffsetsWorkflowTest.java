@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.RepairRequest.Uncertain;
 import dev.kafkarecovery.repair.Rewind;
@@ -14,6 +15,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -249,10 +252,42 @@ final class OffsetsWorkflowTest {
     rig.elect();
     apply(rig.offsets(Uncertain.SKIP));
     assertThat(rig.kafka.sent).isEmpty();
+    assertThat(rig.check().rewinds()).extracting(Rewind::again).containsExactly(30L);
     apply(rig.offsets(Uncertain.REWIND));
     assertThat(rig.kafka.sent).containsExactly("start g");
     assertThat(committed()).isEqualTo(90);
     assertThat(rig.check().rewinds()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"unchecked", "unset", "pending"})
+  void a_position_that_the_first_check_could_not_see_is_doubted_later(String hidden)
+      throws InterruptedException {
+    TopicPartition offsets = new TopicPartition("__consumer_offsets", 0);
+    rig.cluster.put(partition(offsets.topic(), 0).alive(1, "0:50").isr(1).leader(1));
+    rig.kafka.committed("other", ORDERS, 10);
+    switch (hidden) {
+      case "unchecked" -> rig.kafka.unchecked.put("g", "share");
+      case "unset" -> {
+        rig.kafka.commits.put("g", new TreeMap<>());
+        rig.kafka.unset.put("g", Set.of(ORDERS));
+      }
+      default -> {
+        rig.kafka.committed("g", ORDERS, 90);
+        rig.kafka.transaction("t", offsets, "PrepareCommit");
+      }
+    }
+    rig.elect();
+    rig.check();
+    timePasses();
+    rig.kafka.unchecked.clear();
+    rig.kafka.unset.clear();
+    rig.kafka.open.clear();
+    rig.kafka.committed("g", ORDERS, 150);
+    rig.kafka.committed("new", ORDERS, 150);
+    assertThat(rig.check().rewinds())
+        .extracting(Rewind::group, Rewind::to)
+        .containsExactly(tuple("g", 100L));
   }
 
   @Test

@@ -1,0 +1,52 @@
+package dev.kafkarecovery.incident;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.disk.BrokerSite;
+import dev.kafkarecovery.disk.DiskCheck;
+import dev.kafkarecovery.host.Host;
+import dev.kafkarecovery.lab.Lab;
+import dev.kafkarecovery.lab.LabSpec;
+import dev.kafkarecovery.lab.Progress;
+import dev.kafkarecovery.lab.incident.Scenario;
+import java.util.List;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** The check of a broker's disk finds no fault in what crashes, elections and recoveries leave. */
+@EnabledIfSystemProperty(named = "recovery.long", matches = "true")
+final class SoundDisksIT {
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "none",
+        "lost-isr",
+        "wide",
+        "slow-recovery",
+        "diverged",
+        "production",
+        "lost-quorum",
+        "will-not-start",
+        "power-cut"
+      })
+  void only_a_damaged_disk_is_flagged(String name) {
+    Scenario scenario = Scenario.named(name);
+    try (Lab lab = Lab.start(LabSpec.defaults(), scenario, Progress.silent())) {
+      lab.brokerIds().stream().filter(lab::isRunning).forEach(lab::killBroker);
+      for (int broker : lab.brokerIds()) {
+        DiskCheck disk =
+            DiskCheck.of(new BrokerSite(Host.local(), lab.logDirs(broker), ""), broker, "");
+        assertThat(disk.running()).as("broker %d runs", broker).isFalse();
+        assertThat(disk.unread()).isEmpty();
+        assertThat(disk.faults().stream().map(StartFault::cause).distinct())
+            .as("faults of broker %d", broker)
+            .isEqualTo(
+                scenario.equals(Scenario.WILL_NOT_START) && broker == 3
+                    ? List.of(StartFault.Cause.CHECKPOINT)
+                    : List.of());
+      }
+    }
+  }
+}
