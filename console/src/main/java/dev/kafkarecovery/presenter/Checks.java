@@ -212,7 +212,7 @@ public final class Checks {
     return new TextScreen.Line(
         FindingText.verdict(recent.get().found())
             + FindingText.limit(recent.get().findings())
-                .or(() -> Optional.of("Records may still be lost: l shows the report."))
+                .or(() -> Optional.of("l shows whether records were lost."))
                 .filter(any -> clear)
                 .map(limit -> " " + limit)
                 .orElse(""),

@@ -42,7 +42,7 @@ public final class CollectStep {
   private static final Duration REFRESH = Duration.ofMinutes(1);
 
   /** What a comparison depends on. */
-  private record Basis(Map<Integer, DiskContents> disks, int offline) {}
+  private record Basis(Map<Integer, DiskContents> disks, int offline, Set<Integer> lost) {}
 
   /**
    * A comparison of the disks with the leaders.
@@ -88,7 +88,11 @@ public final class CollectStep {
         !desk.incident().decisions().isEmpty()
             && checks.findings().filter(found -> found.history().anyElection()).isEmpty();
     basis =
-        Optional.of(new Basis(stopped, snapshot.partitions().size()))
+        Optional.of(
+                new Basis(
+                    stopped,
+                    snapshot.partitions().size(),
+                    Set.copyOf(desk.incident().lostBrokers())))
             .filter(
                 any -> !stopped.isEmpty() && !early && !operations.running(LeaderWorkflow.class));
     // A move saves the disks too.
@@ -137,7 +141,9 @@ public final class CollectStep {
     Set<TopicPartition> partitions = new HashSet<>();
     wanted.disks().values().forEach(disk -> partitions.addAll(disk.folders().keySet()));
     CollectProposal proposal =
-        new DiskComparison(context).compare(partitions, wanted.disks().keySet());
+        new DiskComparison(context)
+            .compare(partitions, wanted.disks().keySet())
+            .untilElections(wanted.lost());
     SalvageLedger ledger = context.log().history().salvage();
     Map<Integer, Note> notes = new HashMap<>();
     List<String> verdicts = new ArrayList<>();

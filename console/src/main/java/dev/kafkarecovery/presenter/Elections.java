@@ -87,7 +87,7 @@ public final class Elections {
       notices.add(RunText.withoutCandidate(without));
     }
     PlanFileText.betterKnown(incident.choices().betterKnown(draft.proposal().plan().elections()))
-        .ifPresent(notices::add);
+        .ifPresent(notice -> notices.add(0, notice));
     review(draft, notices);
   }
 

@@ -4,6 +4,8 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.util.ArrayList;
@@ -14,8 +16,28 @@ public final class ReportKeeper {
   private final Desk desk;
   private List<String> lines = List.of();
 
-  public ReportKeeper(Desk desk) {
+  private List<Finding.Kind> found = List.of();
+  private boolean written;
+
+  public ReportKeeper(Desk desk, Checks checks) {
     this.desk = desk;
+    checks.onChecked(() -> checked(checks.steps().stream().map(Checks.Step::kind).toList()));
+  }
+
+  /** The report quotes the last check, which can change without an operation. */
+  private void checked(List<Finding.Kind> kinds) {
+    if (!kinds.equals(found) && !lines.isEmpty()) {
+      RecoveryContext context = desk.context();
+      String name = desk.connection().name();
+      desk.jobs()
+          .start(
+              () -> {
+                refresh(context, name);
+                return true;
+              },
+              done -> {});
+    }
+    found = kinds;
   }
 
   /** The report as of the last change. */
@@ -49,10 +71,7 @@ public final class ReportKeeper {
                 }
                 desk.jobs().post(afterwards);
                 if (returned.isEmpty() || context.readOnly().isPresent()) {
-                  context
-                      .log()
-                      .report()
-                      .ifPresent(found -> show(new ReportText(found, name).summary()));
+                  showOnly(context, name);
                 } else {
                   write(context, name);
                 }
@@ -70,20 +89,33 @@ public final class ReportKeeper {
     return () -> write(context, name);
   }
 
+  private void showOnly(RecoveryContext context, String name) {
+    context.log().report().ifPresent(report -> show(new ReportText(report, name).summary()));
+  }
+
+  /** From the journals as they are. */
+  private synchronized void refresh(RecoveryContext context, String name) {
+    if (written) {
+      context.log().report().ifPresent(report -> write(context, name, report));
+    } else {
+      showOnly(context, name);
+    }
+  }
+
   private synchronized void write(RecoveryContext context, String name) {
-    context
-        .report()
-        .ifPresent(
-            found -> {
-              ReportText text = new ReportText(found, name);
-              List<String> summary = new ArrayList<>(text.summary());
-              try {
-                summary.add(3, ReportText.location(context.log().write(found, text::markdown)));
-              } catch (FileException e) {
-                summary.add(3, ReportText.notWritten(e));
-              }
-              show(summary);
-            });
+    context.report().ifPresent(report -> write(context, name, report));
+  }
+
+  private synchronized void write(RecoveryContext context, String name, IncidentReport report) {
+    written = true;
+    ReportText text = new ReportText(report, name);
+    List<String> summary = new ArrayList<>(text.summary());
+    try {
+      summary.add(3, ReportText.location(context.log().write(report, text::markdown)));
+    } catch (FileException e) {
+      summary.add(3, ReportText.notWritten(e));
+    }
+    show(summary);
   }
 
   private void show(List<String> summary) {

@@ -109,7 +109,7 @@ public final class RestoreStep {
     List<String> details = new ArrayList<>(warnings());
     details.add(
         "Topics: %s. The review compares the records with them, and shows a preview."
-            .formatted(Words.few(topics)));
+            .formatted(Words.few(topics, 20)));
     pending.forEach(
         one ->
             details.add(

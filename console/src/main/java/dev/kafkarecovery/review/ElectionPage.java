@@ -105,7 +105,7 @@ public final class ElectionPage implements Page {
     return Stream.of(
             said.salvage().filter(any -> salvages).stream()
                 .map(one -> new Item("•", Role.TEXT, one)),
-            Stream.concat(said.notices().stream(), leading.stream())
+            Stream.concat(leading.stream(), said.notices().stream())
                 .map(one -> new Item("▲", Role.WAITING, one)),
             said.remarkNotices().stream().map(one -> new Item("•", Role.TEXT, one)))
         .flatMap(some -> some)

@@ -10,8 +10,11 @@ import dev.kafkarecovery.startup.StoppedCluster;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.Jobs;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /** Keeps the incident's log recovery up to date, also when the sources change. */
 final class ProgressMonitor {
@@ -21,6 +24,7 @@ final class ProgressMonitor {
   private final Jobs jobs;
   private volatile Optional<RecoveryWatch> watch = Optional.empty();
   private List<Broker> absent = List.of();
+  private final Map<Integer, BrokerRecovery> earlier = new HashMap<>();
   private boolean selected;
   private StoppedCluster stopped = StoppedCluster.NONE;
   private boolean searching;
@@ -97,12 +101,26 @@ final class ProgressMonitor {
     }
   }
 
+  /** What the earlier sources told stands until the new ones have been read. */
+  private void take(Map<Integer, BrokerRecovery> latest) {
+    earlier
+        .keySet()
+        .removeIf(
+            id ->
+                absent.stream().noneMatch(broker -> broker.id() == id)
+                    || Optional.ofNullable(latest.get(id))
+                        .filter(one -> !one.start().pending())
+                        .isPresent());
+    Map<Integer, BrokerRecovery> all = new TreeMap<>(latest);
+    all.putAll(earlier);
+    incident.recovery(all);
+  }
+
   private void restart() {
     close();
+    earlier.putAll(incident.recovery());
     watch =
-        sources.apply(
-            known ->
-                app.post(() -> watch.ifPresent(current -> incident.recovery(current.latest()))));
+        sources.apply(known -> app.post(() -> watch.ifPresent(current -> take(current.latest()))));
     watch.ifPresent(current -> current.watch(absent));
   }
 

@@ -76,7 +76,7 @@ final class Session {
             setup.readOnly());
     Desk desk = new Desk(app, jobs, incident, connection);
     checks = new Checks(desk);
-    reports = new ReportKeeper(desk);
+    reports = new ReportKeeper(desk, checks);
     memory = new Memory(desk, setup.disks());
     disks = new DiskPrompt(desk, setup.disks(), memory);
     operations = new Operations(desk, checks, reports);

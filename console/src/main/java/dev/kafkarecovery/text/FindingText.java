@@ -2,6 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Finding.Kind;
@@ -190,8 +191,8 @@ public record FindingText(NextStep step, Findings all) {
       case GROUPS_MOVED_ON ->
           all.movedOn().forEach(one -> lines.add(one.subject() + ": " + one.detail()));
       case STUCK_TRANSACTIONAL_IDS -> lines.addAll(new SymptomText(all).stuck());
-      case COORDINATOR_UNAVAILABLE, NOT_RESTORED, TEMPORARY_SETTINGS ->
-          lines.addAll(finding().subjects());
+      case COORDINATOR_UNAVAILABLE -> all.coordinators().forEach(id -> lines.add(coordinator(id)));
+      case NOT_RESTORED, TEMPORARY_SETTINGS -> lines.addAll(finding().subjects());
       default ->
           partitions().stream()
               .collect(
@@ -264,7 +265,7 @@ public record FindingText(NextStep step, Findings all) {
                   : "Too few replicas are live. %s, or move the replicas if they are lost. If copying takes too long, lower min ISR meanwhile."
                       .formatted(new SymptomText(all).restart());
       case COORDINATOR_UNAVAILABLE ->
-          "These partitions have leaders, but their coordinators are loading or not responding. If it lasts, read those brokers' logs.";
+          "These partitions have leaders, but their coordinators are loading or not responding. If it lasts, read those brokers' logs. From Kafka 4.0 a group coordinator can also stand still after an election until its next write; its log then says \"timed out after 5000ms\". Keep its groups stopped, and commit for the unused group below: kafka-consumer-groups.sh --reset-offsets --to-latest --execute --topic ANY --group GROUP.";
       case GROUPS_WILL_SKIP ->
           "These commits belong to truncated records, so new records at those offsets would be skipped. Rewind before the consumers restart."
               + stop();
@@ -348,5 +349,12 @@ public record FindingText(NextStep step, Findings all) {
     return finding().kind() == Kind.LONG_TRANSACTIONS
         ? all.symptoms().longRunning()
         : all.transactions(finding().kind() == Kind.HANGING_TRANSACTIONS);
+  }
+
+  private String coordinator(TopicPartition id) {
+    return id.topic().equals(ClusterHealth.OFFSETS)
+        ? "%s (unused group: %s)"
+            .formatted(id, String.join("", all.health().probes(List.of(id)).keySet()))
+        : id.toString();
   }
 }

@@ -87,7 +87,7 @@ final class ImpactText {
   static String choice(Outage.Choice choice) {
     return "%s broker %d%s.%s"
         .formatted(
-            choice.by().isEmpty() ? "you chose" : choice.by() + " chose",
+            choice.by().isEmpty() ? "the choice is" : choice.by() + " chose",
             choice.leader(),
             choice.overrides().isPresent()
                 ? " instead of the recommended broker " + choice.overrides().getAsInt()

@@ -71,10 +71,9 @@ public final class PlanFileText {
         .map(
             any ->
                 new Notice(
-                    "%s cannot be confirmed here: the plan read logs that are unread now"
-                        .formatted(Words.number(planned.size())),
-                    "By the plan, %s For a broker that is down, r in the table reads its disk, and p takes a shell."
-                        .formatted(new PlanSummary(planned).decision()),
+                    "By the plan, which read more logs: " + new PlanSummary(planned).decision(),
+                    "The plan's figures for %s cannot be confirmed here: it read logs that are unread now. For a broker that is down, r in the table reads its disk, and p takes a shell."
+                        .formatted(Words.count(planned.size(), "partition")),
                     planned.stream().map(PlannedElection::id).toList()));
   }
 }

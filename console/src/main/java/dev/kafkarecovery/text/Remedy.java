@@ -155,9 +155,9 @@ public record Remedy(
         "kafka-features.sh --bootstrap-server " + variable("BOOTSTRAP", "a live broker");
     return new Remedy(
         List.of(
-            "The fault is not on this broker: read the error in the active controller's log. If it says \"existed in isrMembers, but not in the topics map\", a deleted topic still counts this broker as an eligible leader replica (ELR). Only then, switch ELR off, start the broker, and undo that once it serves."),
+            "The fault is not on this broker: read the error in the active controller's log. If it says \"existed in isrMembers, but not in the topics map\", a deleted topic still counts this broker as an eligible leader replica (ELR). Only then, switch ELR off. Once the broker serves, switch it on again: the same command with upgrade and version=1."),
         List.of(features + " downgrade --feature eligible.leader.replicas.version=0"),
-        List.of(features + " upgrade --feature eligible.leader.replicas.version=1"),
+        List.of(),
         "Kafka forgets which replicas outside the ISR could lead without a loss, so offline partitions may then need an unclean election. The error comes back when this broker next crashes.",
         KEEP_META);
   }

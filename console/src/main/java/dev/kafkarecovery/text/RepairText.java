@@ -128,7 +128,7 @@ public final class RepairText {
                                   .filter(end -> check.at().isBefore(end.plusSeconds(10)))
                                   .isPresent()
                               && !check.findings().isEmpty()
-                          ? " Right after the elections, these counts are still settling."
+                          ? " Right after leaders came back, these counts are still settling."
                           : ""));
               for (Finding finding : check.findings()) {
                 // A gap is named by its kind, as in the JSON.

@@ -57,7 +57,7 @@ public record RestoreReview(RestoreProposal proposal) {
     return proposal.records() == 0
         ? "Nothing is written. If you confirm, the incident report lists these records as left out."
         : "Appends to %s, in the original order and after all newer records. Consumers that had read them before the election read them again."
-            .formatted(Words.few(proposal.topics()));
+            .formatted(Words.few(proposal.topics(), 20));
   }
 
   /** Each class with its count, and whether it is restored. */

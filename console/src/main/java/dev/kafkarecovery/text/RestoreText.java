@@ -34,7 +34,7 @@ public final class RestoreText {
         (dryRun ? "Dry run: %s of %s would be produced to %s." : "%s of %s to produce to %s.")
             .formatted(
                 Words.count(proposal.records(), "record"),
-                proposal.topics().isEmpty() ? "all topics" : Words.few(proposal.topics()),
+                proposal.topics().isEmpty() ? "all topics" : Words.few(proposal.topics(), 20),
                 proposal.options().topic().orElse("their source partitions")));
     Map<Fate, Long> skipped = proposal.skipped();
     if (!skipped.isEmpty()) {

@@ -263,9 +263,9 @@ final class ProgressSourceTest {
     console(
         console -> {
           assertThat(console.press("i", "^u", plan, "enter"))
-              .contains("1 cannot be confirmed")
+              .contains("By the plan")
               .doesNotContain("no longer");
-          assertThat(console.press("c")).contains("1 cannot be confirmed");
+          assertThat(console.press("c")).contains("By the plan");
         });
   }
 }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.TopicClient;
+import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.screen.Golden;
 import dev.kafkarecovery.screen.HeadlessConsole;
 import java.io.IOException;
@@ -42,6 +43,19 @@ final class SalvageConsoleTest {
     assertThat(incident.restored()).startsWith("first ");
     assertThat(console.settled()).doesNotContain("salvaged records");
     assertThat(incident.report()).contains("Restored: 2 records.");
+  }
+
+  @Test
+  void a_log_of_a_partition_that_waits_for_its_broker_is_not_said_to_be_truncated()
+      throws Exception {
+    incident.leaveRecordsOnDisk();
+    incident.rig.cluster.put(Partitions.partition("other", 0).alive(1, "0:5").dead(4).isr(4));
+    assertThat(incident.rig.recover().status()).isZero();
+    incident.rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:10 1:12").isr(3));
+    HeadlessConsole console = incident.rig.console("--log-dirs", "@disk");
+    assertThat(console.select("disks of broker 3"))
+        .contains("still needed")
+        .doesNotContain("unsaved");
   }
 
   @Test

@@ -42,8 +42,11 @@ final class ShareGroupsIT {
       Topics topics = new Topics(lab.admin());
       Map<String, String> one = Map.of("min.insync.replicas", "1");
       topics.create("__consumer_offsets", List.of(List.of(3)), one);
-      topics.create(STATE.topic(), List.of(List.of(3), List.of(2, 1)), one);
+      topics.create(STATE.topic(), List.of(List.of(3, 2), List.of(2, 1)), one);
       topics.create(JOBS.topic(), List.of(List.of(3)), one);
+      var unused =
+          new StockClients(lab, List.of(3), Duration.ofSeconds(60)).write(List.of(JOBS), 10);
+      topics.awaitSettled(lab.brokerIds());
       String topicId =
           lab.admin()
               .describeTopics(List.of(JOBS.topic()))
@@ -60,8 +63,7 @@ final class ShareGroupsIT {
                       Utils.abs((name + ":" + topicId + ":0").hashCode()) % 2 == STATE.partition())
               .findFirst()
               .orElseThrow();
-      var unused =
-          new StockClients(lab, List.of(3), Duration.ofSeconds(60)).write(List.of(JOBS), 10);
+
       lab.stopBroker(1);
       startAt(lab, group, 0);
       assertThat(firstOffset(lab, group)).isZero();

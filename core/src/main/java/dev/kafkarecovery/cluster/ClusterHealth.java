@@ -1,6 +1,8 @@
 package dev.kafkarecovery.cluster;
 
 import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -61,5 +63,24 @@ public record ClusterHealth(
   public static int coordinatorIndex(String key, int partitions) {
     int hash = key.hashCode();
     return hash == Integer.MIN_VALUE ? 0 : Math.abs(hash) % partitions;
+  }
+
+  /**
+   * An unused group or transactional ID for each of these partitions of an internal topic. Asking
+   * about it shows whether the coordinator has loaded that partition; an empty listing does not.
+   */
+  public Map<String, TopicPartition> probes(List<TopicPartition> ids) {
+    String topic = ids.get(0).topic();
+    int count = topic(topic).size();
+    Set<TopicPartition> left = new HashSet<>(ids);
+    Map<String, TopicPartition> probes = new HashMap<>();
+    for (int n = 0; !left.isEmpty(); n++) {
+      String name = "kafka-recovery-console.check-" + n;
+      TopicPartition id = new TopicPartition(topic, coordinatorIndex(name, count));
+      if (left.remove(id)) {
+        probes.put(name, id);
+      }
+    }
+    return probes;
   }
 }

@@ -114,7 +114,7 @@ record BrokerDisk(
   BrokerDisk requireStopped() {
     if (running) {
       throw refused(
-          directory, "broker %d is running on it and is queried directly".formatted(broker));
+          directory, "broker %d is running on it, and its files may change".formatted(broker));
     }
     return this;
   }

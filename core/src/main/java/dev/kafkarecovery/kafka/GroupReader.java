@@ -30,9 +30,11 @@ import org.apache.kafka.clients.admin.ListGroupsOptions;
 import org.apache.kafka.common.GroupState;
 import org.apache.kafka.common.GroupType;
 import org.apache.kafka.common.message.DescribeGroupsRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeGroupsRequest;
 import org.apache.kafka.common.requests.DescribeGroupsResponse;
+import org.apache.kafka.common.requests.OffsetFetchResponse;
 
 /** Reads consumer groups and their committed offsets. */
 record GroupReader(Leaders leaders, AdminCalls calls, Duration timeLimit) {
@@ -159,7 +161,7 @@ record GroupReader(Leaders leaders, AdminCalls calls, Duration timeLimit) {
   private List<TopicPartition> notLoaded(
       BrokerConnection broker, List<TopicPartition> led, Deadline deadline)
       throws BrokerException, InterruptedException {
-    Map<String, TopicPartition> probes = leaders.probes(led);
+    Map<String, TopicPartition> probes = leaders.health().probes(led);
     var request =
         new DescribeGroupsRequest.Builder(
             new DescribeGroupsRequestData().setGroups(List.copyOf(probes.keySet())));
@@ -172,6 +174,55 @@ record GroupReader(Leaders leaders, AdminCalls calls, Duration timeLimit) {
         probes.remove(group.groupId());
       }
     }
-    return List.copyOf(probes.values());
+    Set<TopicPartition> unavailable = new TreeSet<>(probes.values());
+    unavailable.addAll(
+        behind(
+            broker,
+            led.stream()
+                .filter(
+                    id ->
+                        !unavailable.contains(id)
+                            && !leaders.health().partition(id).orElseThrow().mayHideRecords())
+                .toList(),
+            deadline));
+    return List.copyOf(unavailable);
+  }
+
+  /**
+   * The coordinators that have missed an advance of their high watermark, and so show old commits.
+   * A request for stable offsets waits for it, and times out.
+   */
+  private List<TopicPartition> behind(
+      BrokerConnection broker, List<TopicPartition> loaded, Deadline deadline)
+      throws BrokerException, InterruptedException {
+    if (loaded.isEmpty()) {
+      return List.of();
+    }
+    Map<String, TopicPartition> probes = leaders.health().probes(loaded);
+    var request =
+        new OffsetFetchRequestData()
+            .setRequireStable(true)
+            .setGroups(
+                probes.keySet().stream()
+                    .map(
+                        name ->
+                            new OffsetFetchRequestData.OffsetFetchRequestGroup().setGroupId(name))
+                    .toList());
+    try {
+      return broker
+          .send(Requests.of(request), OffsetFetchResponse.class, deadline)
+          .data()
+          .groups()
+          .stream()
+          .filter(group -> group.errorCode() == Errors.NOT_COORDINATOR.code())
+          .flatMap(group -> Stream.ofNullable(probes.get(group.groupId())))
+          .toList();
+    } catch (BrokerException e) {
+      if (e.reason() != Observed.Reason.UNSUPPORTED) {
+        throw e;
+      }
+      // Coordinators before Kafka 3.0 read their whole log.
+      return List.of();
+    }
   }
 }

@@ -7,11 +7,8 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.time.Deadline;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.Node;
@@ -58,24 +55,5 @@ record Leaders(BrokerClient brokers, ClusterHealth health) {
                     answers.getOrDefault(
                         id, Observed.unknown(Observed.Reason.NOT_LIVE, "no leader responds")))));
     return replies;
-  }
-
-  /**
-   * An unused group or transactional ID for each of these partitions of an internal topic. Asking
-   * about it shows whether the coordinator has loaded that partition; an empty listing does not.
-   */
-  Map<String, TopicPartition> probes(List<TopicPartition> ids) {
-    String topic = ids.get(0).topic();
-    int count = health.topic(topic).size();
-    Set<TopicPartition> left = new HashSet<>(ids);
-    Map<String, TopicPartition> probes = new HashMap<>();
-    for (int n = 0; !left.isEmpty(); n++) {
-      String name = "kafka-recovery-console.check-" + n;
-      TopicPartition id = new TopicPartition(topic, ClusterHealth.coordinatorIndex(name, count));
-      if (left.remove(id)) {
-        probes.put(name, id);
-      }
-    }
-    return probes;
   }
 }

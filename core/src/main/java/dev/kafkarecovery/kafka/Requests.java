@@ -10,6 +10,7 @@ import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.ReplicaState;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
 import org.apache.kafka.common.message.MetadataRequestData;
+import org.apache.kafka.common.message.OffsetFetchRequestData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.DescribeClusterRequest;
@@ -18,6 +19,7 @@ import org.apache.kafka.common.requests.DescribeTopicPartitionsRequest;
 import org.apache.kafka.common.requests.FetchRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
 
 /**
  * Requests made from their data as it stands. The builders of kafka-clients would set a replica id
@@ -35,6 +37,9 @@ final class Requests {
 
   /** The first Fetch version with the replica id in its ReplicaState. */
   private static final short FETCH_WITH_REPLICA_STATE = 15;
+
+  /** The first OffsetFetch version that takes several groups. */
+  private static final short OFFSET_FETCH_OF_GROUPS = 8;
 
   /** The first Metadata version with topic ids. */
   private static final short METADATA_WITH_TOPIC_IDS = 10;
@@ -91,6 +96,18 @@ final class Requests {
         ApiKeys.DESCRIBE_LOG_DIRS.oldestVersion(),
         data,
         DescribeLogDirsRequest::new);
+  }
+
+  /** For several groups at once. */
+  static AbstractRequest.Builder<OffsetFetchRequest> of(OffsetFetchRequestData data) {
+    return builder(
+        ApiKeys.OFFSET_FETCH,
+        OFFSET_FETCH_OF_GROUPS,
+        data,
+        (any, version) ->
+            OffsetFetchRequest.Builder.forTopicIdsOrNames(
+                    any, /* throwOnFetchStableOffsetsUnsupported= */ false)
+                .build(version));
   }
 
   static AbstractRequest.Builder<MetadataRequest> of(MetadataRequestData data) {

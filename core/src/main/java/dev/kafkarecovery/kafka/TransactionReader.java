@@ -232,7 +232,7 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
   private Coordinators coordinators(
       BrokerConnection broker, List<TopicPartition> led, Set<Long> producers, Deadline deadline)
       throws BrokerException, InterruptedException {
-    Map<String, TopicPartition> probes = leaders.probes(led);
+    Map<String, TopicPartition> probes = leaders.health().probes(led);
     boolean restricted = false;
     for (var one : describe(broker, List.copyOf(probes.keySet()), deadline)) {
       boolean denied = one.errorCode() == Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code();

@@ -277,24 +277,33 @@ public final class RepairHistory {
                     .allMatch(id -> move.to().contains(id) || partition.down().contains(id)));
   }
 
-  /** Ends the moves whose partitions became healthy on other replicas, as when a broker returns. */
-  public List<RepairEvent> overtakenMoves(ClusterHealth health) {
+  /**
+   * Ends the moves that have completed, and those whose partitions became healthy on other
+   * replicas, as when a broker returns.
+   */
+  public List<RepairEvent> endedMoves(ClusterHealth health) {
     List<RepairEvent> events = new ArrayList<>();
     for (Moving move : moves.values()) {
       PartitionHealth now = health.partitions().get(move.id());
-      if (now != null
-          && !recreations.containsKey(move.id())
-          && health.reassignmentsKnown()
-          && now.down().isEmpty()
-          && !now.reassignment().inFlight()
-          && !now.replicas().containsAll(move.to())) {
+      if (now == null
+          || recreations.containsKey(move.id())
+          || !health.reassignmentsKnown()
+          || !now.down().isEmpty()
+          || now.reassignment().inFlight()) {
+        continue;
+      }
+      RepairResult planned = ReplicaMove.planned(move.id(), move.from(), move.to());
+      if (!now.replicas().containsAll(move.to())) {
         events.add(new RepairEvent.MoveClosed(move.id()));
         events.add(
             new RepairEvent.Reported(
-                ReplicaMove.planned(move.id(), move.from(), move.to())
-                    .skipped(
-                        "not completed: its replicas are %s, and all are live"
-                            .formatted(now.replicas()))));
+                planned.skipped(
+                    "not completed: its replicas are %s, and all are live"
+                        .formatted(now.replicas()))));
+      } else if (now.replicas().size() == move.to().size()
+          && now.served()
+          && !now.underReplicated()) {
+        events.add(new RepairEvent.Reported(planned.as(RepairResult.Status.NOT_NEEDED, "")));
       }
     }
     return events;
@@ -320,6 +329,12 @@ public final class RepairHistory {
   public boolean failed(RepairChange change) {
     Entry last = results.get(change);
     return last != null && last.result().status() == RepairResult.Status.FAILED;
+  }
+
+  /** Whether this change was sent and not seen since. */
+  public boolean unverified(RepairChange change) {
+    Entry last = results.get(change);
+    return last != null && last.result().status() == RepairResult.Status.UNVERIFIED;
   }
 
   public List<Entry> results() {

@@ -205,7 +205,13 @@ final class StartSigns {
   static List<StartFault> causes(Collection<StartFault> signs) {
     boolean underlying = signs.stream().anyMatch(one -> UNDERLYING.contains(one.cause()));
     boolean unregistered = signs.stream().anyMatch(one -> one.cause() == Cause.NO_QUORUM);
-    List<StartFault> lasting = signs.stream().filter(one -> unregistered || !retried(one)).toList();
+    // The controller gets that far only once the last session has expired.
+    boolean failing = signs.stream().anyMatch(one -> one.cause() == Cause.REGISTRATION);
+    List<StartFault> lasting =
+        signs.stream()
+            .filter(one -> unregistered || !retried(one))
+            .filter(one -> !(failing && one.cause() == Cause.ALREADY_REGISTERED))
+            .toList();
     Set<Cause> all = lasting.stream().map(StartFault::cause).collect(Collectors.toSet());
     Set<Cause> withPath =
         signs.stream()

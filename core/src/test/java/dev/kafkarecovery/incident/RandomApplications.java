@@ -211,7 +211,8 @@ final class RandomApplications {
     try {
       while (!stopped) {
         pause();
-        if (!positions.isEmpty()) {
+        // Kafka would retry it for half a minute, and set the offsets after the repair.
+        if (!positions.isEmpty() && shareStateIsLed(admin)) {
           RandomHistory.done(
               admin.alterShareGroupOffsets("share-" + group, Map.copyOf(positions), options).all());
         }
@@ -219,6 +220,20 @@ final class RandomApplications {
     } finally {
       admin.close(Duration.ZERO);
     }
+  }
+
+  private static boolean shareStateIsLed(Admin admin) {
+    return new Topics(admin)
+        .describe()
+        .filter(
+            all ->
+                all.entrySet().stream()
+                    .noneMatch(
+                        one ->
+                            one.getKey().topic().equals("__share_group_state")
+                                && (one.getValue().leader() == null
+                                    || one.getValue().leader().isEmpty())))
+        .isPresent();
   }
 
   /** A share consumer gets records of every partition in which its group has a start offset. */

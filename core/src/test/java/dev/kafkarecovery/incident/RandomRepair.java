@@ -3,6 +3,7 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.execute.ExecutionSettings;
@@ -47,6 +48,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import org.apache.kafka.clients.admin.OffsetSpec;
+import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.common.TopicPartition;
 
 /** Finishes the recovery of a random incident, and holds each all-clear against stock clients. */
@@ -276,6 +279,11 @@ final class RandomRepair {
   private Findings check() throws Exception {
     RepairCheck check = new RepairCheck(context(cluster));
     Findings found = watching ? check.watched() : check.confirmed();
+    if (found.coordinators().stream().anyMatch(id -> id.topic().equals(ClusterHealth.OFFSETS))) {
+      history.say("", "coordinators stand still: " + found.coordinators());
+      commitAsAdvised(found);
+      found = check.confirmed();
+    }
     history.say("", "check: " + found.rows());
     found.rows().forEach(row -> seen.add(row.kind()));
     if (found.applicationsWork()) {
@@ -283,6 +291,33 @@ final class RandomRepair {
       confirm(found);
     }
     return found;
+  }
+
+  private void commitAsAdvised(Findings found) throws Exception {
+    var any =
+        RandomHistory.kafka(
+            found.health().where(one -> one.served() && !one.id().internal()).get(0).id());
+    long end =
+        history
+            .admin
+            .listOffsets(Map.of(any, OffsetSpec.latest()))
+            .partitionResult(any)
+            .get()
+            .offset();
+    found
+        .health()
+        .probes(
+            found.coordinators().stream()
+                .filter(id -> id.topic().equals(ClusterHealth.OFFSETS))
+                .toList())
+        .keySet()
+        .forEach(
+            group ->
+                RandomHistory.done(
+                    history
+                        .admin
+                        .alterConsumerGroupOffsets(group, Map.of(any, new OffsetAndMetadata(end)))
+                        .all()));
   }
 
   private void confirm(Findings allClear) throws Exception {

@@ -57,6 +57,7 @@ final class FailedStartTest {
         "INFO Unable to register broker 2 because the controller returned error UNKNOWN_SERVER_ERROR";
     assertThat(
             faults(
+                REFUSED,
                 failed,
                 "ERROR Shutting down because we were unable to register with the controller quorum."))
         .extracting(StartFault::cause)

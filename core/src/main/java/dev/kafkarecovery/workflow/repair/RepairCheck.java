@@ -150,7 +150,7 @@ public final class RepairCheck {
     unknown(unknown, "Committed offsets could not be compared with the logs of", commits.unread());
 
     record(commits.evidence(), unknown);
-    record(past.overtakenMoves(health), unknown);
+    record(past.endedMoves(health), unknown);
 
     List<String> limits = new ArrayList<>();
     TransactionCheck transactions = new TransactionCheck(context, health, past, salvaged(incident));
@@ -204,6 +204,8 @@ public final class RepairCheck {
             .filter(RepairResult::movedOn)
             .toList();
     record(storedGroups(health, groups, past), unknown);
+    List<RepairEvent.Setting> settings = TemporarySettings.inForce(context, health, past);
+    record(TemporarySettings.restoredUnseen(health, past, settings), unknown);
     Findings found =
         new Findings(
             health,
@@ -213,7 +215,7 @@ public final class RepairCheck {
             unchecked,
             blocking.getOrDefault(true, List.of()),
             open.stuck().stream().filter(id -> !past.abandoned(id)).toList(),
-            TemporarySettings.inForce(context, health, past),
+            settings,
             incident.unrestored().stream()
                 .sorted(Comparator.comparing(Unrestored::directory))
                 .toList(),

@@ -28,6 +28,7 @@ import java.util.Set;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Changes settings after journalling their previous values, and restores them. */
 final class TemporarySettings {
@@ -56,6 +57,23 @@ final class TemporarySettings {
                     .map(now -> !Throttle.undone(one, now).equals(now))
                     .asOptional()
                     .orElse(true))
+        .toList();
+  }
+
+  /** Closes the settings whose restoration a run did not live to see. */
+  static List<RepairEvent> restoredUnseen(
+      ClusterHealth health, RepairHistory history, List<Setting> inForce) {
+    return history.settings().values().stream()
+        .filter(
+            one ->
+                reachable(one.key(), health)
+                    && !inForce.contains(one)
+                    && history.unverified(restoring(one).what()))
+        .<RepairEvent>flatMap(
+            one ->
+                Stream.of(
+                    new RepairEvent.Reported(restoring(one).as(Status.NOT_NEEDED, "")),
+                    new RepairEvent.SettingClosed(one.key())))
         .toList();
   }
 

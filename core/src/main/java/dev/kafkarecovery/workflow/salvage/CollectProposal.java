@@ -112,6 +112,31 @@ public record CollectProposal(
             gap -> gap.kind() == Gap.Kind.LOG_DIRS && gap.subject().equals(String.valueOf(broker)));
   }
 
+  /**
+   * The same without the logs of offline partitions, which a start does not truncate, unless their
+   * brokers are lost.
+   */
+  public CollectProposal untilElections(Set<Integer> lost) {
+    Set<TopicPartition> offline =
+        snapshot.partitions().stream()
+            .filter(PartitionState::offline)
+            .map(PartitionState::id)
+            .collect(Collectors.toSet());
+    return new CollectProposal(
+        snapshot,
+        brokers,
+        removals,
+        unsaved.stream()
+            .filter(tail -> lost.contains(tail.broker()) || !offline.contains(tail.id()))
+            .toList(),
+        saved,
+        unreadable,
+        withHoles,
+        undecided,
+        alone,
+        offloaded);
+  }
+
   /** The same without the replicas that are saved already. */
   public CollectProposal onlyUnsaved() {
     Map<TopicPartition, Set<Integer>> wanted =
