@@ -65,7 +65,7 @@ final class LoadPace {
       }
     }
     double perLog = (double) lastLog.steps() / logs;
-    double left = logsLeft * perLog - Math.min(steps - lastLog.steps(), perLog);
+    double left = logsLeft * perLog - Math.min((double) (steps - lastLog.steps()), perLog);
     // While the last, large logs are loaded, what has taken this long can take as long again.
     return Observed.known(
         Duration.ofMillis(

@@ -17,8 +17,8 @@ final class LogLine {
   LogLine(String text) {
     this.text = text;
     int hash = 0;
-    for (char letter : text.toCharArray()) {
-      hash = next(hash, letter);
+    for (int i = 0; i < text.length(); i++) {
+      hash = next(hash, text.charAt(i));
       seen[hash / Long.SIZE] |= 1L << hash;
     }
   }
