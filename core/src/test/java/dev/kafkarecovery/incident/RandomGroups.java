@@ -30,6 +30,8 @@ final class RandomGroups {
   private final Map<TopicPartition, List<List<LogBatch>>> replicas = new HashMap<>();
   private final Set<RepairChange.Reset> resets = new HashSet<>();
 
+  private Set<Integer> live = Set.of();
+
   RandomGroups(Lab lab) {
     this.lab = lab;
   }
@@ -42,7 +44,8 @@ final class RandomGroups {
   }
 
   /** Notes every replica's history, before elections truncate some. */
-  void readReplicas() {
+  void readReplicas(Set<Integer> up) {
+    live = Set.copyOf(up);
     for (Group group : groups.values()) {
       for (TopicPartition id : group.partitions()) {
         replicas.computeIfAbsent(
@@ -85,6 +88,7 @@ final class RandomGroups {
         long commit = entry.getValue();
         NavigableMap<Long, String> unread = new TreeMap<>(logs.get(id));
         unread.values().removeAll(groups.get(name).read());
+        unread.keySet().removeIf(offset -> droppedUnseen(id, offset));
         long next = unread.isEmpty() ? ends.get(id) : unread.firstKey();
         assertThat(commit).as("%s skips nothing in %s", name, id).isLessThanOrEqualTo(next);
         for (RepairChange.Reset reset : resets) {
@@ -140,5 +144,26 @@ final class RandomGroups {
       }
     }
     return forks.stream().min(Long::compare).orElseThrow();
+  }
+
+  /**
+   * Whether a live replica kept a record at this offset that a later leader had dropped, and only
+   * brokers that are down show that. The product cannot know it (docs/repair.md, "Offsets").
+   */
+  private boolean droppedUnseen(TopicPartition id, long offset) {
+    Set<Integer> seen = new HashSet<>();
+    int newestUnseen = -1;
+    for (int n = 0; n < RandomHistory.BROKERS.size(); n++) {
+      for (LogBatch batch : replicas.get(id).get(n)) {
+        if (batch.baseOffset() <= offset && offset <= batch.lastOffset()) {
+          if (live.contains(RandomHistory.BROKERS.get(n))) {
+            seen.add(batch.leaderEpoch());
+          } else {
+            newestUnseen = Math.max(newestUnseen, batch.leaderEpoch());
+          }
+        }
+      }
+    }
+    return seen.size() == 1 && seen.iterator().next() < newestUnseen;
   }
 }

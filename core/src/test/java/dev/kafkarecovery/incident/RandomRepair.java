@@ -110,7 +110,7 @@ final class RandomRepair {
   String run(Random random) throws Exception {
     StockAdmin admin = new StockAdmin(history.admin);
     Set<String> settings = admin.settings();
-    applications.groups.readReplicas();
+    applications.groups.readReplicas(history.up);
     check();
     electRemaining();
     Findings found = check();
