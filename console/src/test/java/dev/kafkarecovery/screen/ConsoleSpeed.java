@@ -37,13 +37,12 @@ final class ConsoleSpeed extends ConsoleRig {
   private final List<String> figures = new ArrayList<>();
   private long lastFrame;
 
-  private ConsoleSpeed() {
-    super(Path.of("."), /* live= */ true, "", /* ascii= */ false);
+  private ConsoleSpeed(Path folder) { super(folder, /* live= */ true, "", /* ascii= */ false);
   }
 
-  /** Arguments: how many partitions, and the file for the figures. */
+  /** Arguments: how many partitions, and the file for the figures. The journal goes beside it. */
   public static void main(String[] arguments) throws Exception {
-    ConsoleSpeed speed = new ConsoleSpeed();
+    ConsoleSpeed speed = new ConsoleSpeed(Path.of(arguments[1]).toAbsolutePath().getParent());
     speed.loop.setUncaughtExceptionHandler(
         (thread, failure) -> {
           failure.printStackTrace();
