@@ -67,8 +67,15 @@ record Contexts(
         settings);
   }
 
-  /** The same after asking the cluster for its ID. */
+  /** The same after a first snapshot, which also finds a broker whose metadata is current. */
   RecoveryContext connect(Cluster cluster) throws InterruptedException {
     return open(cluster, cluster.snapshot(Targets.of(Set.of()), CONNECT).clusterId());
+  }
+
+  /**
+   * The same after asking only for the ID, for a command that begins with a snapshot of its own.
+   */
+  RecoveryContext identify(Cluster cluster) throws InterruptedException {
+    return open(cluster, cluster.clusterId(CONNECT));
   }
 }

@@ -348,7 +348,7 @@ final class RepairTool {
                         directory ->
                             new SalvageTarget(
                                 directory, /* folderPerRun= */ true, /* bestEffort= */ false)))
-            .connect(cluster);
+            .identify(cluster);
     clusterId = context.log().clusterId();
     context
         .log()

@@ -20,6 +20,9 @@ public interface Cluster extends AutoCloseable {
    */
   ClusterSnapshot snapshot(Targets targets, Duration timeLimit) throws InterruptedException;
 
+  /** The cluster's ID, by the first broker that answers. It does not wait for a controller. */
+  String clusterId(Duration timeLimit) throws InterruptedException;
+
   /** The leader epoch of every partition without a leader, by the metadata alone. */
   Map<TopicPartition, Integer> offline(Duration timeLimit) throws InterruptedException;
 

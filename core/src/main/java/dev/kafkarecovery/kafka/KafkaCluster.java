@@ -116,6 +116,17 @@ public final class KafkaCluster implements Cluster {
     return snapshots.read(targets, timeLimit);
   }
 
+  @Override
+  public String clusterId(Duration timeLimit) throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    return String.valueOf(
+        brokers
+            .askAny(
+                broker -> new MetadataReader(broker, deadline).metadata(Optional.of(Set.of())),
+                deadline)
+            .clusterId());
+  }
+
   private void remember(ClusterMetadata metadata) {
     source = Optional.of(metadata.source());
     live = metadata.liveNodes();

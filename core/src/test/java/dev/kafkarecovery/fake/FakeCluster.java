@@ -233,6 +233,11 @@ public final class FakeCluster implements Cluster {
     }
   }
 
+  @Override
+  public String clusterId(Duration timeLimit) {
+    return snapshot(Targets.of(Set.of()), timeLimit).clusterId();
+  }
+
   private static String noAnswer(Duration timeLimit) {
     return "no response within %d ms".formatted(timeLimit.toMillis());
   }
