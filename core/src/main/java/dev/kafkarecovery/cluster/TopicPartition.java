@@ -1,5 +1,7 @@
 package dev.kafkarecovery.cluster;
 
+import java.util.Optional;
+
 /** A partition by name. Ordered by topic, then numerically by partition: 2 comes before 10. */
 public record TopicPartition(String topic, int partition) implements Comparable<TopicPartition> {
   public TopicPartition {
@@ -8,6 +10,20 @@ public record TopicPartition(String topic, int partition) implements Comparable<
     }
     if (partition < 0) {
       throw new IllegalArgumentException("a partition must not be negative: " + partition);
+    }
+  }
+
+  /** Reads what {@link #toString} gives; empty for any other text. */
+  public static Optional<TopicPartition> parse(String name) {
+    int dash = name.lastIndexOf('-');
+    try {
+      return dash > 0 && !name.startsWith("+", dash + 1)
+          ? Optional.of(
+              new TopicPartition(
+                  name.substring(0, dash), Integer.parseInt(name, dash + 1, name.length(), 10)))
+          : Optional.empty();
+    } catch (NumberFormatException e) {
+      return Optional.empty();
     }
   }
 

@@ -13,8 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Finds the replica orders that runs left changed, from what {@link FileJournal} wrote. A line that
@@ -27,18 +25,14 @@ public final class JournalReader {
   /** The name of the events that hold what was last seen and chosen. */
   public static final String MEMORY = "memory";
 
+  /** The events about the requests of repairs. Only people read them. */
+  public static final Set<String> REASSIGNMENTS =
+      Set.of("replicas-sent", "replicas-answered", "cancel-sent", "cancel-answered");
+
   private static final int VERSION = 2;
-  private static final Pattern PARTITION = Pattern.compile("(.+)-(\\d{1,9})");
+
   private static final Set<String> NO_ORDER_CHANGE =
-      Set.of(
-          "election-sent",
-          "election-answered",
-          "replicas-sent",
-          "replicas-answered",
-          "cancel-sent",
-          "cancel-answered",
-          HISTORY,
-          MEMORY);
+      Set.of("election-sent", "election-answered", HISTORY, MEMORY);
 
   /**
    * What a journal says.
@@ -197,7 +191,7 @@ public final class JournalReader {
       // The end names the orders that stay changed.
       case "run-ended" -> run.orders.keySet().retainAll(partitions(line).keySet());
       default -> {
-        if (!NO_ORDER_CHANGE.contains(event)) {
+        if (!NO_ORDER_CHANGE.contains(event) && !REASSIGNMENTS.contains(event)) {
           throw new IllegalArgumentException("unknown event '%.60s'".formatted(event));
         }
       }
@@ -268,10 +262,8 @@ public final class JournalReader {
    * @throws IllegalArgumentException if it is none
    */
   public static TopicPartition partition(String text) {
-    Matcher name = PARTITION.matcher(text);
-    if (!name.matches()) {
-      throw new IllegalArgumentException("'%.60s' is not a partition".formatted(text));
-    }
-    return new TopicPartition(name.group(1), Integer.parseInt(name.group(2)));
+    return TopicPartition.parse(text)
+        .orElseThrow(
+            () -> new IllegalArgumentException("'%.60s' is not a partition".formatted(text)));
   }
 }

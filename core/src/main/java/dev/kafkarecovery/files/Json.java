@@ -276,6 +276,10 @@ public final class Json {
   public static <T> Optional<JsonNode> outline(
       String line, String list, Class<T> type, Consumer<T> entries) {
     try (JsonParser parser = MAPPER.createParser(line)) {
+      if (JournalSeal.isSealed(line)) {
+        // Its checksum shows any edit, at less cost.
+        parser.disable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
+      }
       if (parser.nextToken() != JsonToken.START_OBJECT) {
         return Optional.empty();
       }

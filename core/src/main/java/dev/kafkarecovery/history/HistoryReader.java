@@ -162,7 +162,7 @@ final class HistoryReader {
       if (head.isEmpty()
           || broken.isPresent()
           || !JournalSeal.isSealed(text)
-          || !skips(head.get())) {
+          || !skips(head.get(), text)) {
         parse(text, head.map(LineHead::event).orElse(""));
       }
       foreign |=
@@ -177,13 +177,17 @@ final class HistoryReader {
   }
 
   /** Whether a line that is known to be intact need not be parsed. */
-  private boolean skips(LineHead head) {
+  private boolean skips(LineHead head, String text) {
     head.clusterId().ifPresent(clusters::add);
     boolean own =
         head.clusterId().stream().allMatch(clusterId::equals) && head.at().isAfter(skipUntil);
     if (head.event().equals(JournalReader.MEMORY)) {
       memory |= own;
       return true;
+    }
+    if (JournalReader.REASSIGNMENTS.contains(head.event())) {
+      // The first line of a run names its user.
+      return !text.contains("\"user\":");
     }
     return !own && head.event().equals(JournalReader.HISTORY);
   }

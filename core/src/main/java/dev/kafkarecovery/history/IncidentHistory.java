@@ -48,7 +48,7 @@ public final class IncidentHistory {
   /** The last event of each earlier incident, and the time a day before the next incident. */
   private final NavigableMap<Instant, Instant> breaks = new TreeMap<>();
 
-  private final Map<TopicPartition, List<OutageTracker>> outages = new TreeMap<>();
+  private final Map<TopicPartition, List<OutageTracker>> outages = new HashMap<>();
   private final SalvageLedger salvage = new SalvageLedger();
   private final Map<TopicPartition, OrderResult> orders = new TreeMap<>();
   private final Set<Note> notes = new LinkedHashSet<>();
@@ -245,6 +245,7 @@ public final class IncidentHistory {
   public List<TopicPartition> open() {
     return outages.keySet().stream()
         .filter(id -> current(id).orElseThrow().state().open())
+        .sorted()
         .toList();
   }
 
@@ -285,10 +286,6 @@ public final class IncidentHistory {
   /** What could not be read of the journals, and was not dismissed. */
   public List<String> unreadable() {
     return unreadable.stream().filter(what -> !dismissedFaults.contains(what)).toList();
-  }
-
-  public Uptimes uptimes() {
-    return uptimes;
   }
 
   /** When the incident was first seen, if this snapshot is still about it. */
@@ -343,7 +340,8 @@ public final class IncidentHistory {
                         new ArrayList<>(),
                         new ArrayList<>(),
                         new ArrayList<>()));
-    outages.forEach((id, all) -> all.forEach(one -> topic.apply(id).outages().add(one.outage())));
+    new TreeMap<>(outages)
+        .forEach((id, all) -> all.forEach(one -> topic.apply(id).outages().add(one.outage())));
     Set<TopicPartition> concerned = new TreeSet<>(outages.keySet());
     concerned.addAll(salvage.partitions());
     for (TopicPartition id : concerned) {

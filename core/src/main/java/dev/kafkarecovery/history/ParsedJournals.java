@@ -1,5 +1,6 @@
 package dev.kafkarecovery.history;
 
+import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.files.JournalFolder;
 import dev.kafkarecovery.files.JournalSeal;
 import dev.kafkarecovery.files.JournalStore;
@@ -14,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +29,9 @@ public final class ParsedJournals {
 
   /** Opening a file costs as much as reading this much. */
   private static final long FILE_BYTES = 4 * 1024;
+
+  /** So many journals are parsed side by side. Each needs memory for its longest line. */
+  private static final int AT_ONCE = 2;
 
   /** The journals at one moment. */
   private record Reading(
@@ -78,6 +84,19 @@ public final class ParsedJournals {
         .toList();
   }
 
+  /** When brokers went down and came back. Much cheaper than the whole {@link #history}. */
+  public synchronized Uptimes uptimes(JournalStore store) {
+    Uptimes uptimes = new Uptimes();
+    for (HistoryReader.Line line : read(store).lines()) {
+      for (IncidentEvent event : line.events()) {
+        if (event instanceof IncidentEvent.BrokerSeen seen) {
+          var unused = uptimes.take(seen.change());
+        }
+      }
+    }
+    return uptimes;
+  }
+
   /** What earlier runs saw and chose. */
   public synchronized Recollection recollect(JournalStore store) {
     Reading reading = read(store);
@@ -117,25 +136,26 @@ public final class ParsedJournals {
     known.files().forEach(one -> covered.put(one.path(), one));
     List<JournalDigest.Covered> skipped = new ArrayList<>();
     List<HistoryReader> read = new ArrayList<>();
-    boolean valid = true;
+    Map<Path, Integer> linesBefore = new HashMap<>();
     for (Path journal : store.all(unread::add)) {
       Optional<JournalDigest.Covered> before = Optional.ofNullable(covered.remove(name(journal)));
       if (before
           .filter(one -> one.whole() && one.stamp().equals(JournalDigest.Stamp.of(journal)))
           .isPresent()) {
         skipped.add(before.get());
-
       } else {
-        HistoryReader reader =
+        read.add(
             Optional.ofNullable(readers.get(journal))
                 .map(SoftReference::get)
-                .orElseGet(() -> new HistoryReader(journal, clusterId, known.until()))
-                .read();
-        read.add(reader);
-        unread.addAll(reader.unread());
-        valid &=
-            reader.linesUntil(known.until()) == before.map(JournalDigest.Covered::lines).orElse(0);
+                .orElseGet(() -> new HistoryReader(journal, clusterId, known.until())));
+        before.ifPresent(one -> linesBefore.put(journal, one.lines()));
       }
+    }
+    update(read);
+    boolean valid = true;
+    for (HistoryReader reader : read) {
+      unread.addAll(reader.unread());
+      valid &= reader.linesUntil(known.until()) == linesBefore.getOrDefault(reader.journal(), 0);
     }
     readers.clear();
     if (!known.until().equals(Instant.EPOCH)
@@ -145,6 +165,19 @@ public final class ParsedJournals {
     }
     read.forEach(reader -> readers.put(reader.journal(), new SoftReference<>(reader)));
     return new Reading(known, skipped, read, merged(read), unread);
+  }
+
+  /** Replaces each reader with one that is up to date. */
+  private static void update(List<HistoryReader> readers) {
+    AtomicInteger next = new AtomicInteger();
+    IntStream.range(0, Math.min(AT_ONCE, readers.size()))
+        .parallel()
+        .forEach(
+            worker -> {
+              for (int i = next.getAndIncrement(); i < readers.size(); i = next.getAndIncrement()) {
+                readers.set(i, readers.get(i).read());
+              }
+            });
   }
 
   /** In the order of their time. A line that a copy of its journal has too counts once. */

@@ -58,7 +58,7 @@ public final class SalvageLedger {
           .filter(one -> one.equals(named) || root(one).equals(named))
           .forEach(dismissed::add);
     } else if (event instanceof IncidentEvent.Decided decided && !decided.impact().loss().none()) {
-      of(decided.id()).elected();
+      Optional.ofNullable(partitions.get(decided.id())).ifPresent(PartitionLedger::elected);
       Optional.ofNullable(earlier.get(decided.id())).ifPresent(PartitionLedger::elected);
     } else if (event instanceof IncidentEvent.Collected disk) {
       disk.complete().forEach(id -> open(id).collected(disk.broker()));

@@ -3,12 +3,12 @@ package dev.kafkarecovery.repair;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.RepairResult.Action;
 import dev.kafkarecovery.repair.RepairResult.Status;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Writes and reads the strings by which journals and JSON output name repairs. Released journals
@@ -18,11 +18,7 @@ final class RepairCodec {
   /** How the detail of a rewind begins if the group committed again first. */
   static final String MOVED_ON = "the group moved on";
 
-  private static final String ID = "(\\S+)-(\\d{1,10})";
-  private static final String BROKERS = "\\d{1,10}(?:,\\d{1,10}){0,99}";
-  private static final Pattern PARTITION = Pattern.compile(ID);
-  private static final Pattern GROUP = Pattern.compile("(?s)group (.*) on " + ID);
-  private static final Pattern REPLICAS = Pattern.compile("(" + BROKERS + ") -> (" + BROKERS + ")");
+  private static final Pattern GROUP = Pattern.compile("(?s)group (.*) on (\\S+)");
   private static final Pattern OFFSETS = Pattern.compile("(\\d{1,18}) -> (\\d{1,18})");
 
   /** A result as JSON has it. */
@@ -82,51 +78,59 @@ final class RepairCodec {
 
   private static Optional<RepairChange> typed(Stored stored) {
     return switch (stored.action()) {
-      case MOVE ->
-          match(PARTITION, stored.subject()).map(id -> move(partition(id, 1), stored.change()));
-      case REWIND ->
-          match(GROUP, stored.subject())
-              .flatMap(
-                  group ->
-                      match(OFFSETS, stored.change())
-                          .map(
-                              offsets ->
-                                  new RepairChange.Reset(
-                                      group.group(1),
-                                      partition(group, 2),
-                                      Long.parseLong(offsets.group(1)),
-                                      Long.parseLong(offsets.group(2)))));
-      case ADVANCE ->
-          match(PARTITION, stored.subject()).map(id -> new RepairChange.Advance(partition(id, 1)));
+      case MOVE -> TopicPartition.parse(stored.subject()).map(id -> move(id, stored.change()));
+      case REWIND -> match(GROUP, stored.subject()).flatMap(group -> reset(group, stored.change()));
+      case ADVANCE -> TopicPartition.parse(stored.subject()).map(RepairChange.Advance::new);
       case ABANDON -> Optional.of(new RepairChange.Abandon(stored.subject()));
       case SET, RESTORE_SETTING, KEEP, ABORT, FENCE, DISMISS -> Optional.empty();
     };
   }
 
+  /** Without a pattern, because a journal has thousands. */
   private static RepairChange move(TopicPartition id, String change) {
-    return match(REPLICAS, change)
-        .map(sides -> new RepairChange.Move(id, brokers(sides.group(1)), brokers(sides.group(2))))
-        .orElseGet(() -> new RepairChange.Move(id, List.of(), List.of()));
+    int arrow = change.indexOf(" -> ");
+    return arrow < 0
+        ? new RepairChange.Move(id, List.of(), List.of())
+        : new RepairChange.Move(
+            id,
+            brokers(change.substring(0, arrow)),
+            brokers(change.substring(arrow + " -> ".length())));
+  }
+
+  private static Optional<RepairChange> reset(Matcher group, String change) {
+    return TopicPartition.parse(group.group(2))
+        .flatMap(
+            id ->
+                match(OFFSETS, change)
+                    .map(
+                        offsets ->
+                            new RepairChange.Reset(
+                                group.group(1),
+                                id,
+                                Long.parseLong(offsets.group(1)),
+                                Long.parseLong(offsets.group(2)))));
   }
 
   private static Optional<Matcher> match(Pattern pattern, String text) {
     return Optional.of(pattern.matcher(text)).filter(Matcher::matches);
   }
 
-  private static TopicPartition partition(Matcher found, int group) {
-    return new TopicPartition(found.group(group), number(found.group(group + 1)));
-  }
-
+  /** Empty for anything else, which then fails the comparison in {@link #decode}. */
   private static List<Integer> brokers(String list) {
-    return Stream.of(list.split(",", -1)).map(RepairCodec::number).toList();
+    List<Integer> brokers = new ArrayList<>();
+    try {
+      for (String id : list.split(",", -1)) {
+        brokers.add(Integer.parseUnsignedInt(id));
+      }
+      return List.copyOf(brokers);
+    } catch (NumberFormatException e) {
+      return List.of();
+    }
   }
 
   private static String list(List<Integer> brokers) {
-    return brokers.stream().map(String::valueOf).collect(Collectors.joining(","));
-  }
-
-  /** One that is too large changes, and so fails the comparison in {@link #decode}. */
-  private static int number(String digits) {
-    return (int) Math.min(Integer.MAX_VALUE, Long.parseLong(digits));
+    StringJoiner list = new StringJoiner(",");
+    brokers.forEach(id -> list.add(id.toString()));
+    return list.toString();
   }
 }

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Leadership;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.files.JournalFolder;
@@ -130,6 +131,10 @@ public final class IncidentLog {
 
   public Witness witness() {
     return witness;
+  }
+
+  Uptimes uptimes() {
+    return parsed.uptimes(journals());
   }
 
   Recollection recollect() {

@@ -77,7 +77,7 @@ public final class Witness {
   /** Takes in only the state of the brokers. */
   public synchronized ClusterSnapshot brokers(ClusterSnapshot snapshot) {
     if (uptimes == null) {
-      uptimes = log.history().uptimes();
+      uptimes = log.uptimes();
     }
     eventful |=
         !uptimes.allServing() || snapshot.partitions().stream().anyMatch(PartitionState::offline);
