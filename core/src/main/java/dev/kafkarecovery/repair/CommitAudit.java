@@ -14,6 +14,7 @@ import dev.kafkarecovery.repair.RepairHistory.Election;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +23,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiConsumer;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -116,15 +118,24 @@ public final class CommitAudit {
                   .map(Group::name)
                   .filter(name -> !left.contains(name))
                   .collect(Collectors.toCollection(TreeSet::new));
+          // Thousands of elections share their examinations, so each set of those is judged once.
+          IdentityHashMap<RepairEvent.Examined, Integer> numbers = new IdentityHashMap<>();
+          Map<List<Integer>, Boolean> covered = new HashMap<>();
+          Predicate<Election> known =
+              election ->
+                  covered.computeIfAbsent(
+                      election.examined().stream()
+                          .map(one -> numbers.computeIfAbsent(one, any -> numbers.size()))
+                          .toList(),
+                      any ->
+                          (!all || election.fullyExamined())
+                              && examined.stream().allMatch(election::examined));
           List<TopicPartition> fresh =
               partitions.stream()
                   .filter(
                       id ->
-                          history.elections(health.partition(id).orElseThrow()).stream()
-                              .anyMatch(
-                                  election ->
-                                      (all && !election.fullyExamined())
-                                          || !examined.stream().allMatch(election::examined)))
+                          !history.elections(health.partition(id).orElseThrow()).stream()
+                              .allMatch(known))
                   .toList();
           if (!fresh.isEmpty()) {
             evidence.add(new RepairEvent.Examined(fresh, all ? left : examined, all));
