@@ -28,6 +28,7 @@ import java.util.Set;
   @JsonSubTypes.Type(name = "move-closed", value = RepairEvent.MoveClosed.class),
   @JsonSubTypes.Type(name = "swapping", value = RepairEvent.Swapping.class),
   @JsonSubTypes.Type(name = "recreating", value = RepairEvent.Recreating.class),
+  @JsonSubTypes.Type(name = "readded", value = RepairEvent.Readded.class),
   @JsonSubTypes.Type(name = "result", value = RepairEvent.Reported.class),
   @JsonSubTypes.Type(name = "checked", value = RepairEvent.Checked.class)
 })
@@ -99,7 +100,10 @@ public sealed interface RepairEvent {
     }
   }
 
-  /** Nothing more will be sent for that reassignment, or that recreation. */
+  /** The replica of that recreation is assigned again. A move that it held up stays open. */
+  record Readded(TopicPartition id) implements RepairEvent {}
+
+  /** Nothing more will be sent for that reassignment. */
   record MoveClosed(TopicPartition id) implements RepairEvent {}
 
   /** The last two replicas of this assignment are about to be swapped for a moment. */

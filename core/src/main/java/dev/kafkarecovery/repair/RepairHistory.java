@@ -113,6 +113,7 @@ public final class RepairHistory {
           by);
     } else if (event instanceof RepairEvent.MoveClosed one) {
       moves.remove(one.id());
+    } else if (event instanceof RepairEvent.Readded one) {
       recreations.remove(one.id());
     } else if (event instanceof RepairEvent.Recreating one) {
       recreations.put(one.id(), one);
@@ -286,7 +287,7 @@ public final class RepairHistory {
     for (Moving move : moves.values()) {
       PartitionHealth now = health.partitions().get(move.id());
       if (now == null
-          || recreations.containsKey(move.id())
+          || recreating(now).isPresent()
           || !health.reassignmentsKnown()
           || !now.down().isEmpty()
           || now.reassignment().inFlight()) {
@@ -300,9 +301,7 @@ public final class RepairHistory {
                 planned.skipped(
                     "not completed: its replicas are %s, and all are live"
                         .formatted(now.replicas()))));
-      } else if (now.replicas().size() == move.to().size()
-          && now.served()
-          && !now.underReplicated()) {
+      } else if (now.served() && ReplicaMove.completed(now, move.to())) {
         events.add(new RepairEvent.Reported(planned.as(RepairResult.Status.NOT_NEEDED, "")));
       }
     }

@@ -149,9 +149,12 @@ public record ReplicaMove(
 
   /** Whether an earlier run sent it, and it completed while nothing followed it. */
   public boolean completed() {
-    return resumed
-        && !partition.reassignment().inFlight()
-        && Set.copyOf(partition.replicas()).equals(Set.copyOf(to))
-        && partition.isr().containsAll(to);
+    return resumed && completed(partition, to);
+  }
+
+  static boolean completed(PartitionHealth now, List<Integer> to) {
+    return !now.reassignment().inFlight()
+        && Set.copyOf(now.replicas()).equals(Set.copyOf(to))
+        && now.isr().containsAll(to);
   }
 }

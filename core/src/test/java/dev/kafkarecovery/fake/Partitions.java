@@ -249,4 +249,14 @@ public final class Partitions {
     replicas.add(change.apply(replicas.remove(replicas.size() - 1)));
     return this;
   }
+
+  /** A log directory that is in use. */
+  public static LogDirectory directory(String path, long totalBytes, long usableBytes) {
+    return new LogDirectory(
+        path,
+        /* offline= */ false,
+        /* cordoned= */ false,
+        OptionalLong.of(totalBytes),
+        OptionalLong.of(usableBytes));
+  }
 }

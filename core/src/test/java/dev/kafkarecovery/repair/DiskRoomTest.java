@@ -1,5 +1,6 @@
 package dev.kafkarecovery.repair;
 
+import static dev.kafkarecovery.fake.Partitions.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.DiskUsage;
@@ -8,20 +9,10 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 final class DiskRoomTest {
   private static final TopicPartition MOVING = new TopicPartition("moving", 0);
-
-  private static LogDirectory directory(String path, long total, long free) {
-    return new LogDirectory(
-        path,
-        /* offline= */ false,
-        /* cordoned= */ false,
-        OptionalLong.of(total),
-        OptionalLong.of(free));
-  }
 
   @Test
   void a_copy_to_another_directory_takes_its_place_and_its_room() {

@@ -8,7 +8,6 @@ import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.DiskRoom;
 import dev.kafkarecovery.repair.Findings;
-import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.StillReplica;
@@ -16,7 +15,6 @@ import dev.kafkarecovery.workflow.Consent;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -26,7 +24,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
  * Removes followers that stand still from their partitions and adds them again, so that they are
@@ -36,9 +33,6 @@ public final class RecreateWorkflow implements Repair {
   private final RecoveryContext context;
   private final Map<TopicPartition, RepairEvent.Recreating> planned = new TreeMap<>();
   private final List<RepairResult> changes = new ArrayList<>();
-
-  /** This tool's moves that wait for one of the followers. */
-  private final Map<TopicPartition, RepairChange> heldUp = new HashMap<>();
 
   private RecreateWorkflow(RecoveryContext context) {
     this.context = context;
@@ -75,14 +69,7 @@ public final class RecreateWorkflow implements Repair {
       workflow.changes.add(obstacle.map(planned(event)::skipped).orElse(planned(event)));
       if (obstacle.isEmpty()) {
         workflow.planned.put(one.id(), event);
-        found
-            .history()
-            .move(one.id())
-            .filter(move -> Set.copyOf(move.to()).equals(Set.copyOf(event.before())))
-            .ifPresent(
-                move ->
-                    workflow.heldUp.put(
-                        one.id(), new RepairChange.Move(one.id(), move.from(), move.to())));
+
         Optional.ofNullable(room).ifPresent(known -> known.take(size));
       }
     }
@@ -146,8 +133,8 @@ public final class RecreateWorkflow implements Repair {
             awaitDeleted(run, open);
             assign(run, open, RepairEvent.Recreating::before, RepairEvent.Recreating::without);
           }
-          run.report(List.of(), open.keySet().stream().map(RepairEvent.MoveClosed::new).toList());
-          Set<TopicPartition> copied = new HashSet<>(open.keySet());
+          run.report(List.of(), open.keySet().stream().map(RepairEvent.Readded::new).toList());
+
           run.await(
               () -> {
                 ClusterHealth now = run.assignments(open.keySet());
@@ -160,13 +147,7 @@ public final class RecreateWorkflow implements Repair {
                             .map(any -> planned(event).done()));
                 return open.isEmpty() || stop.getAsBoolean();
               });
-          copied.removeAll(open.keySet());
-          run.report(
-              List.of(),
-              copied.stream()
-                  .flatMap(id -> Stream.ofNullable(heldUp.get(id)))
-                  .map(move -> new RepairEvent.Reported(RepairResult.planned(move).done()))
-                  .toList());
+
           end(
               run,
               open,

@@ -1,9 +1,11 @@
 package dev.kafkarecovery.workflow.repair;
 
+import static dev.kafkarecovery.fake.Partitions.directory;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static dev.kafkarecovery.workflow.repair.RepairRig.ORDERS;
 import static dev.kafkarecovery.workflow.repair.RepairRig.apply;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -13,10 +15,12 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairRequest;
 import dev.kafkarecovery.repair.ReplicaMove;
 import java.nio.file.Path;
@@ -512,15 +516,6 @@ final class MoveWorkflowTest {
     assertThat(sent()).isEmpty();
   }
 
-  private static LogDirectory dir(String path, long total, long usable) {
-    return new LogDirectory(
-        path,
-        /* offline= */ false,
-        /* cordoned= */ false,
-        OptionalLong.of(total),
-        OptionalLong.of(usable));
-  }
-
   /** Each of eight logs needs 110 KiB with its growth, and each volume has room for three. */
   @ParameterizedTest
   @CsvSource({"1, 3", "12, 8"})
@@ -534,11 +529,11 @@ final class MoveWorkflowTest {
     rig.kafka.directories.put(
         2,
         Map.of(
-            dir("/a", 400_000, 380_000),
+            directory("/a", 400_000, 380_000),
             logsOnFirst,
-            dir("/b", 500_000, 390_000),
+            directory("/b", 500_000, 390_000),
             12,
-            dir("/c", 600_000, 400_000),
+            directory("/c", 600_000, 400_000),
             12));
     assertThat(rig.move(false, UNTHROTTLED).plan().moves()).hasSize((int) planned);
   }
@@ -570,7 +565,7 @@ final class MoveWorkflowTest {
     rig.kafka.directories.put(
         7,
         Map.of(
-            dir("/good", 1 << 30, 1 << 29),
+            directory("/good", 1 << 30, 1 << 29),
             0,
             new LogDirectory(
                 "/bad",
@@ -606,5 +601,85 @@ final class MoveWorkflowTest {
     rig.kafka.copies = true;
     assertThat(apply(next)).containsExactly("DONE orders-0 3,4,1 -> 1,2,3");
     assertThat(rig.check().finished()).isTrue();
+  }
+
+  @Test
+  void a_copy_that_cannot_be_cancelled_is_reported_when_its_volume_fills()
+      throws InterruptedException {
+    rig.patience = Duration.ofSeconds(5);
+    stopAfterFirstStep(UNTHROTTLED);
+    rig.kafka.copies = false;
+    rig.cluster.put(
+        partition("orders", 0).alive(1, "0:100").alive(5, "0:1").dead(3).isr(1).leader(1));
+    MoveWorkflow rest = rig.move(false, UNTHROTTLED);
+    rig.kafka.freeBytes.put(5, 1_000L);
+    assertThat(apply(rest))
+        .singleElement()
+        .asString()
+        .startsWith("UNVERIFIED")
+        .contains("/logs", "broker 5");
+    assertThat(rig.kafka.sent).isEmpty();
+  }
+
+  private List<String> journalled() {
+    return RepairRig.lines(
+        rig.context().history().repairs().results().stream()
+            .map(RepairHistory.Entry::result)
+            .toList());
+  }
+
+  @Test
+  void a_check_records_the_move_that_completed_while_nothing_followed_it()
+      throws InterruptedException {
+    apply(rig.move(false, UNTHROTTLED));
+    rig.check();
+    assertThat(journalled()).singleElement().asString().startsWith("UNVERIFIED");
+    rig.kafka.copies = true;
+    rig.check();
+    assertThat(journalled()).containsExactly("DONE orders-0 3,4,1 -> 1,2,5");
+  }
+
+  @Test
+  void a_move_that_a_follower_held_up_is_done_once_that_is_recreated() throws InterruptedException {
+    rig.cluster.put(
+        partition("orders", 0).alive(1, "0:100").alive(2, "0:10").dead(4).isr(1).leader(1),
+        partition("other", 0).alive(1, "0:1").alive(2, "0:1").isr(1, 2).leader(1));
+    apply(rig.move(false, UNTHROTTLED));
+    rig.cluster.put(
+        partition("orders", 0)
+            .alive(1, "0:100")
+            .alive(2, "0:10")
+            .alive(5, "0:100")
+            .dead(4)
+            .isr(1, 5)
+            .leader(1)
+            .reassigning(List.of(), List.of(4)));
+    // The copy outlasts the run.
+    assertThat(apply(rig.step(Finding.Kind.REPLICAS_OUT_OF_SYNC)))
+        .singleElement()
+        .asString()
+        .startsWith("UNVERIFIED");
+    rig.kafka.copies = true;
+    rig.check();
+    assertThat(journalled()).contains("DONE orders-0 1,2,4 -> 1,2,5");
+  }
+
+  @Test
+  void a_check_records_the_setting_that_a_killed_run_had_restored() throws InterruptedException {
+    apply(rig.minIsr());
+    rig.cluster.put(partition("orders", 0).alive(1, "0:100").alive(2, "0:100").isr(1, 2).leader(1));
+    SettingsWorkflow restore = rig.restore();
+    rig.kafka.step =
+        () -> {
+          if (rig.kafka.settings.isEmpty()) {
+            throw new FakeRepairs.Killed();
+          }
+        };
+    assertThatThrownBy(() -> apply(restore)).isInstanceOf(FakeRepairs.Killed.class);
+    rig.kafka.step = () -> {};
+    assertThat(journalled()).last().asString().startsWith("UNVERIFIED");
+    rig.check();
+    assertThat(journalled()).hasSize(2).allMatch(line -> line.startsWith("DONE"));
+    assertThat(rig.context().history().repairs().settings()).isEmpty();
   }
 }
