@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -265,7 +266,7 @@ public record FindingText(NextStep step, Findings all) {
                   : "Too few replicas are live. %s, or move the replicas if they are lost. If copying takes too long, lower min ISR meanwhile."
                       .formatted(new SymptomText(all).restart());
       case COORDINATOR_UNAVAILABLE ->
-          "These partitions have leaders, but their coordinators are loading or not responding. If it lasts, read those brokers' logs. From Kafka 4.0 a group coordinator can also stand still after an election until its next write; its log then says \"timed out after 5000ms\". Keep its groups stopped, and commit for the unused group below: kafka-consumer-groups.sh --reset-offsets --to-latest --execute --topic ANY --group GROUP.";
+          "These partitions have leaders, but their coordinators are loading or not responding. If it lasts, read those brokers' logs. From Kafka 4.0 a group coordinator can also stand still after an election until its next write; its log then says \"timed out after 5000ms\". Keep its groups stopped, and run its command below, which commits for an unused group. Add --command-config if the cluster needs it.";
       case GROUPS_WILL_SKIP ->
           "These commits belong to truncated records, so new records at those offsets would be skipped. Rewind before the consumers restart."
               + stop();
@@ -351,10 +352,27 @@ public record FindingText(NextStep step, Findings all) {
         : all.transactions(finding().kind() == Kind.HANGING_TRANSACTIONS);
   }
 
+  /** A group coordinator comes with a command that writes to it. */
   private String coordinator(TopicPartition id) {
-    return id.topic().equals(ClusterHealth.OFFSETS)
-        ? "%s (unused group: %s)"
-            .formatted(id, String.join("", all.health().probes(List.of(id)).keySet()))
-        : id.toString();
+    ClusterHealth health = all.health();
+    Optional<Broker> leader =
+        health.partition(id).flatMap(one -> health.cluster().broker(one.leader()));
+    if (!id.topic().equals(ClusterHealth.OFFSETS)
+        || leader.isEmpty()
+        || health.silent().contains(leader.get().id())) {
+      return id.toString();
+    }
+    TopicPartition any =
+        health.partitions().values().stream()
+            .filter(one -> one.served() && !one.id().internal())
+            .map(PartitionHealth::id)
+            .findFirst()
+            .orElse(id);
+    return "%s: kafka-consumer-groups.sh --bootstrap-server %s --reset-offsets --to-latest --execute --topic=%s --group %s"
+        .formatted(
+            id,
+            Words.shell(leader.get().address()),
+            Words.shell(any.topic() + ":" + any.partition()),
+            String.join("", health.probes(List.of(id)).keySet()));
   }
 }

@@ -7,11 +7,13 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -242,5 +244,19 @@ final class RepairCommandTest {
     assertThat(repair("report").out())
         .containsSubsequence("## orders", "Groups rewound afterwards: billing.")
         .containsOnlyOnce("Groups rewound");
+  }
+
+  @Test
+  void a_group_coordinator_that_stands_still_gets_a_command_that_writes_to_it() {
+    TopicPartition offsets = new TopicPartition("__consumer_offsets", 0);
+    rig.recover();
+    rig.cluster.repairs().standing.add(offsets);
+    String leader =
+        rig.cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO).broker(2).orElseThrow().address();
+    assertThat(repair("check").out())
+        .contains(
+            "kafka-consumer-groups.sh --bootstrap-server "
+                + leader
+                + " --reset-offsets --to-latest --execute --topic=orders:0 --group kafka-recovery-console.check-0\n");
   }
 }

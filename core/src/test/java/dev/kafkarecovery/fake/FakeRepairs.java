@@ -68,6 +68,9 @@ public final class FakeRepairs implements ClusterRepairs {
 
   public final Set<String> shares = new TreeSet<>();
 
+  /** Group coordinators that have a leader and do not answer. */
+  public final Set<TopicPartition> standing = new TreeSet<>();
+
   /** Transactional IDs whose commit markers do not arrive. */
   public final Set<String> lateCommits = new TreeSet<>();
 
@@ -275,7 +278,7 @@ public final class FakeRepairs implements ClusterRepairs {
             .toList(),
         unchecked,
         health.topic(ClusterHealth.OFFSETS).stream()
-            .filter(PartitionHealth::offline)
+            .filter(one -> one.offline() || standing.contains(one.id()))
             .map(PartitionHealth::id)
             .collect(Collectors.toSet()),
         List.of());

@@ -1,0 +1,137 @@
+package dev.kafkarecovery.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.Reassignment;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.io.IOException;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Properties;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.requests.AbstractRequest;
+import org.apache.kafka.common.requests.DescribeTransactionsRequest;
+import org.apache.kafka.common.requests.OffsetFetchRequest;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Coordinators that answer, and have stopped working. Broker 1 leads everything. */
+final class CoordinatorReadsTest {
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Instant NOW = Instant.parse("2026-11-30T04:00:00Z");
+
+  private final FakeBroker broker = new FakeBroker();
+  private FakePort port;
+  private KafkaCluster cluster;
+
+  private ClusterHealth start(String topic) throws IOException {
+    port = new FakePort(broker);
+    Properties properties = new Properties();
+    properties.setProperty("bootstrap.servers", "127.0.0.1:" + port.number());
+    cluster = KafkaCluster.open(properties, Optional.empty(), Clock.systemUTC());
+    TopicPartition id = new TopicPartition(topic, 0);
+    Broker leader = new Broker(1, "127.0.0.1", port.number(), "", Broker.State.LIVE);
+    return new ClusterHealth(
+        new ClusterSnapshot("c", NOW, List.of(leader), 1, List.of(), List.of()),
+        Map.of(
+            id,
+            new PartitionHealth(
+                id,
+                "id",
+                1,
+                0,
+                List.of(1),
+                List.of(1),
+                List.of(),
+                Reassignment.NONE,
+                OptionalInt.of(1),
+                /* capped= */ true,
+                PartitionHealth.Service.READABLE)),
+        /* reassignmentsKnown= */ true,
+        Set.of(),
+        List.of());
+  }
+
+  @AfterEach
+  void stop() {
+    cluster.close();
+    port.close();
+  }
+
+  @Test
+  void a_group_coordinator_that_has_no_stable_offsets_is_unavailable() throws Exception {
+    broker
+        .on(
+            ApiKeys.DESCRIBE_GROUPS,
+            AbstractRequest.class,
+            request -> request.getErrorResponse(Errors.GROUP_ID_NOT_FOUND.exception()).data())
+        .on(
+            ApiKeys.OFFSET_FETCH,
+            OffsetFetchRequest.class,
+            request ->
+                request
+                    .getErrorResponse(
+                        (request.requireStable() ? Errors.NOT_COORDINATOR : Errors.NONE)
+                            .exception())
+                    .data());
+    ClusterHealth health = start(ClusterHealth.OFFSETS);
+    assertThat(cluster.repairs().groups(health, LIMIT).unavailable())
+        .containsExactly(new TopicPartition(ClusterHealth.OFFSETS, 0));
+  }
+
+  /** No partition shows a newer epoch, as after a marker that was fenced under protocol 2. */
+  @ParameterizedTest
+  @CsvSource({"PrepareAbort, 60, true", "CompleteAbort, 60, false", "PrepareAbort, 1, false"})
+  void an_old_transaction_whose_markers_stay_unwritten_is_stuck(
+      String later, int ageSeconds, boolean stuck) throws Exception {
+    AtomicInteger reads = new AtomicInteger();
+    broker
+        .on(
+            ApiKeys.LIST_TRANSACTIONS,
+            AbstractRequest.class,
+            any ->
+                new ListTransactionsResponseData()
+                    .setTransactionStates(
+                        List.of(
+                            new ListTransactionsResponseData.TransactionState()
+                                .setTransactionalId("app")
+                                .setProducerId(7)
+                                .setTransactionState("PrepareAbort"))))
+        .on(
+            ApiKeys.DESCRIBE_TRANSACTIONS,
+            DescribeTransactionsRequest.class,
+            request ->
+                !request.data().transactionalIds().contains("app")
+                    ? request.getErrorResponse(Errors.TRANSACTIONAL_ID_NOT_FOUND.exception()).data()
+                    : new DescribeTransactionsResponseData()
+                        .setTransactionStates(
+                            List.of(
+                                new DescribeTransactionsResponseData.TransactionState()
+                                    .setTransactionalId("app")
+                                    .setProducerId(7)
+                                    .setProducerEpoch((short) 3)
+                                    .setTransactionState(
+                                        reads.getAndIncrement() == 0 ? "PrepareAbort" : later)
+                                    .setTransactionStartTimeMs(
+                                        NOW.minusSeconds(ageSeconds).toEpochMilli()))));
+    ClusterHealth health = start(ClusterHealth.TRANSACTIONS);
+    assertThat(cluster.repairs().transactions(health, Set.of(), LIMIT).stuck())
+        .isEqualTo(stuck ? Set.of("app") : Set.of());
+  }
+}
