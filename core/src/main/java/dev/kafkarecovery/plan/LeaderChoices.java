@@ -103,10 +103,7 @@ public final class LeaderChoices {
   /** A review shows this leader; gives the plan or review that named another. */
   public Optional<LeaderChoice.Named> review(PartitionState partition, int leader) {
     LeaderChoice old = of(partition);
-    if (!old.reviewed().equals(OptionalInt.of(leader))
-        || old.leaderEpoch() != partition.leaderEpoch()) {
-      put(partition, old.designated(), old.agreed(), OptionalInt.of(leader), old.note());
-    }
+    put(partition, old.designated(), old.agreed(), OptionalInt.of(leader), old.note());
     return old.replacedBy(leader);
   }
 

@@ -122,19 +122,11 @@ public record CollectProposal(
             .filter(PartitionState::offline)
             .map(PartitionState::id)
             .collect(Collectors.toSet());
-    return new CollectProposal(
-        snapshot,
-        brokers,
+    return with(
         removals,
         unsaved.stream()
             .filter(tail -> lost.contains(tail.broker()) || !offline.contains(tail.id()))
-            .toList(),
-        saved,
-        unreadable,
-        withHoles,
-        undecided,
-        alone,
-        offloaded);
+            .toList());
   }
 
   /** The same without the replicas that are saved already. */
@@ -156,11 +148,15 @@ public record CollectProposal(
                       .toList()),
               removal.election()));
     }
+    return with(rest, unsaved);
+  }
+
+  private CollectProposal with(List<Removal> compared, List<Tail> tails) {
     return new CollectProposal(
         snapshot,
         brokers,
-        rest,
-        unsaved,
+        compared,
+        tails,
         saved,
         unreadable,
         withHoles,
