@@ -37,7 +37,8 @@ final class ConsoleSpeed extends ConsoleRig {
   private final List<String> figures = new ArrayList<>();
   private long lastFrame;
 
-  private ConsoleSpeed(Path folder) { super(folder, /* live= */ true, "", /* ascii= */ false);
+  private ConsoleSpeed(Path folder) {
+    super(folder, /* live= */ true, "", /* ascii= */ false);
   }
 
   /** Arguments: how many partitions, and the file for the figures. The journal goes beside it. */
