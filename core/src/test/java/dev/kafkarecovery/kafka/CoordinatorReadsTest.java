@@ -20,16 +20,20 @@ import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
+import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
+import org.apache.kafka.common.message.MetadataResponseData;
+import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
+import org.apache.kafka.common.message.OffsetFetchResponseData;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.DescribeTransactionsRequest;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Coordinators that answer, and have stopped working. Broker 1 leads everything. */
 final class CoordinatorReadsTest {
@@ -74,9 +78,13 @@ final class CoordinatorReadsTest {
     port.close();
   }
 
-  @Test
-  void a_group_coordinator_that_has_no_stable_offsets_is_unavailable() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void a_group_coordinator_is_unavailable_while_it_has_no_stable_offsets(boolean behind)
+      throws Exception {
     broker
+        .on(ApiKeys.METADATA, AbstractRequest.class, any -> metadata())
+        .on(ApiKeys.LIST_GROUPS, AbstractRequest.class, any -> new ListGroupsResponseData())
         .on(
             ApiKeys.DESCRIBE_GROUPS,
             AbstractRequest.class,
@@ -85,14 +93,20 @@ final class CoordinatorReadsTest {
             ApiKeys.OFFSET_FETCH,
             OffsetFetchRequest.class,
             request ->
-                request
-                    .getErrorResponse(
-                        (request.requireStable() ? Errors.NOT_COORDINATOR : Errors.NONE)
-                            .exception())
-                    .data());
+                behind && request.requireStable()
+                    ? request.getErrorResponse(Errors.NOT_COORDINATOR.exception()).data()
+                    : new OffsetFetchResponseData());
     ClusterHealth health = start(ClusterHealth.OFFSETS);
     assertThat(cluster.repairs().groups(health, LIMIT).unavailable())
-        .containsExactly(new TopicPartition(ClusterHealth.OFFSETS, 0));
+        .isEqualTo(behind ? health.partitions().keySet() : Set.of());
+  }
+
+  private MetadataResponseData metadata() {
+    var answer = new MetadataResponseData().setClusterId("c").setControllerId(1);
+    answer
+        .brokers()
+        .add(new MetadataResponseBroker().setNodeId(1).setHost("127.0.0.1").setPort(port.number()));
+    return answer;
   }
 
   /** No partition shows a newer epoch, as after a marker that was fenced under protocol 2. */

@@ -9,10 +9,12 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairRequest.Uncertain;
 import dev.kafkarecovery.repair.Rewind;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -297,5 +299,19 @@ final class OffsetsWorkflowTest {
     rig.kafka.shares.add("g");
     rig.elect();
     assertThat(rig.check().rewinds()).noneMatch(one -> one.to() < 110);
+  }
+
+  @Test
+  void a_later_election_is_examined_although_an_earlier_one_was() throws InterruptedException {
+    TopicPartition later = new TopicPartition("orders", 1);
+    rig.elect();
+    rig.check();
+    rig.cluster.put(partition("orders", 1).alive(1, "0:120").onDisk(3, "0:100 2:150").isr(3));
+    rig.elect();
+    rig.check();
+    RepairHistory history = rig.context().history().repairs();
+    assertThat(List.of(ORDERS, later))
+        .extracting(id -> history.elections(id).get(0).examined().size())
+        .containsExactly(1, 1);
   }
 }
