@@ -61,6 +61,10 @@ public final class RepairHistory {
   private final Map<TopicPartition, RepairEvent.Swapping> swaps = new HashMap<>();
   private final Map<TopicPartition, Set<String>> storedGroups = new HashMap<>();
   private final Map<TopicPartition, RepairEvent.Recreating> recreations = new HashMap<>();
+
+  /** Finished recreations. A check that read the cluster before the journal can still see them. */
+  private final Map<TopicPartition, List<Integer>> reduced = new HashMap<>();
+
   private Optional<LastCheck> lastCheck = Optional.empty();
 
   public void take(RepairEvent event, Instant at, String by) {
@@ -105,6 +109,7 @@ public final class RepairHistory {
     } else if (event instanceof Moving one) {
       moves.put(one.id(), one);
       earlierMoves.remove(one.id());
+      reduced.remove(one.id());
 
       report(
           ReplicaMove.planned(one.id(), one.from(), one.to())
@@ -114,7 +119,8 @@ public final class RepairHistory {
     } else if (event instanceof RepairEvent.MoveClosed one) {
       moves.remove(one.id());
     } else if (event instanceof RepairEvent.Readded one) {
-      recreations.remove(one.id());
+      Optional.ofNullable(recreations.remove(one.id()))
+          .ifPresent(done -> reduced.put(one.id(), done.without()));
     } else if (event instanceof RepairEvent.Recreating one) {
       recreations.put(one.id(), one);
     } else if (event instanceof RepairEvent.Swapping one) {
@@ -288,6 +294,7 @@ public final class RepairHistory {
       PartitionHealth now = health.partitions().get(move.id());
       if (now == null
           || recreating(now).isPresent()
+          || now.replicas().equals(reduced.get(move.id()))
           || !health.reassignmentsKnown()
           || !now.down().isEmpty()
           || now.reassignment().inFlight()) {

@@ -143,8 +143,8 @@ final class StepChoice {
   /** Whether this tool's reassignments cover all the partitions, and any of them can go on. */
   private boolean moving() {
     Set<TopicPartition> heldUp =
-        all.symptoms().still(/* adding= */ false).stream()
-            .filter(this::holdsUpMove)
+        all.symptoms().still().stream()
+            .filter(one -> one.adding() || holdsUpMove(one))
             .map(StillReplica::id)
             .collect(Collectors.toSet());
     return !partitions.stream().map(PartitionHealth::id).allMatch(heldUp::contains)

@@ -63,10 +63,10 @@ final class Laggards {
     List<Follower> followers = new ArrayList<>();
     for (PartitionHealth one :
         health.where(one -> health.reassignmentsKnown() && one.served() && one.underReplicated())) {
-      // A move of this tool has its own progress.
+      // A move of this tool has its own progress, and a finding as long as a replica is offline.
       Stream.concat(
               one.outOfSync().stream(),
-              history.move(one.id()).isPresent()
+              history.move(one.id()).isPresent() && !one.down().isEmpty()
                   ? Stream.empty()
                   : one.reassignment().adding().stream()
                       .filter(id -> !one.isr().contains(id) && !one.down().contains(id)))

@@ -69,7 +69,6 @@ public final class RecreateWorkflow implements Repair {
       workflow.changes.add(obstacle.map(planned(event)::skipped).orElse(planned(event)));
       if (obstacle.isEmpty()) {
         workflow.planned.put(one.id(), event);
-
         Optional.ofNullable(room).ifPresent(known -> known.take(size));
       }
     }

@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.LogDirectory;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.SettingKey;
@@ -19,6 +20,8 @@ import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.NextStep;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairRequest;
@@ -639,8 +642,8 @@ final class MoveWorkflowTest {
     assertThat(journalled()).containsExactly("DONE orders-0 3,4,1 -> 1,2,5");
   }
 
-  @Test
-  void a_move_that_a_follower_held_up_is_done_once_that_is_recreated() throws InterruptedException {
+  /** Broker 2 holds up a move, and its new copy outlasts the run that recreates it. */
+  private void recreateFollowerOfMove() throws InterruptedException {
     rig.cluster.put(
         partition("orders", 0).alive(1, "0:100").alive(2, "0:10").dead(4).isr(1).leader(1),
         partition("other", 0).alive(1, "0:1").alive(2, "0:1").isr(1, 2).leader(1));
@@ -654,14 +657,33 @@ final class MoveWorkflowTest {
             .isr(1, 5)
             .leader(1)
             .reassigning(List.of(), List.of(4)));
-    // The copy outlasts the run.
     assertThat(apply(rig.step(Finding.Kind.REPLICAS_OUT_OF_SYNC)))
         .singleElement()
         .asString()
         .startsWith("UNVERIFIED");
+  }
+
+  @Test
+  void a_move_that_a_follower_held_up_is_done_once_that_is_recreated() throws InterruptedException {
+    recreateFollowerOfMove();
+    PartitionState readded = rig.cluster.state(ORDERS);
+    // Metadata from between the two steps.
+    rig.cluster.put(partition("orders", 0).alive(1, "0:100").alive(5, "0:100").isr(1, 5).leader(1));
+    rig.check();
+    rig.cluster.change(ORDERS, any -> readded);
     rig.kafka.copies = true;
     rig.check();
     assertThat(journalled()).contains("DONE orders-0 1,2,4 -> 1,2,5");
+  }
+
+  @Test
+  void a_recreated_follower_that_stands_still_again_is_a_finding() throws InterruptedException {
+    recreateFollowerOfMove();
+    rig.kafka.defaultMinIsr = OptionalInt.of(3);
+    Findings found = rig.watched();
+    assertThat(List.of(Finding.Kind.REASSIGNMENTS_STALLED, Finding.Kind.BELOW_MIN_ISR))
+        .extracting(kind -> RepairRig.step(found, kind).action())
+        .containsOnly(NextStep.Action.FIX_FOLLOWERS);
   }
 
   @Test
