@@ -352,7 +352,9 @@ public record FindingText(NextStep step, Findings all) {
         : all.transactions(finding().kind() == Kind.HANGING_TRANSACTIONS);
   }
 
-  /** A group coordinator comes with a command that writes to it. */
+  /**
+   * A group coordinator comes with a command that writes to it. A stalled log has no latest offset.
+   */
   private String coordinator(TopicPartition id) {
     ClusterHealth health = all.health();
     Optional<Broker> leader =
@@ -368,7 +370,7 @@ public record FindingText(NextStep step, Findings all) {
             .map(PartitionHealth::id)
             .findFirst()
             .orElse(id);
-    return "%s: kafka-consumer-groups.sh --bootstrap-server %s --reset-offsets --to-latest --execute --topic=%s --group %s"
+    return "%s: kafka-consumer-groups.sh --bootstrap-server %s --reset-offsets --to-earliest --execute --topic=%s --group %s"
         .formatted(
             id,
             Words.shell(leader.get().address()),

@@ -250,6 +250,7 @@ final class RepairCommandTest {
   void a_group_coordinator_that_stands_still_gets_a_command_that_writes_to_it() {
     TopicPartition offsets = new TopicPartition("__consumer_offsets", 0);
     rig.recover();
+    rig.cluster.repairs().defaultMinIsr = OptionalInt.of(1);
     rig.cluster.repairs().standing.add(offsets);
     String leader =
         rig.cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO).broker(2).orElseThrow().address();
@@ -257,6 +258,6 @@ final class RepairCommandTest {
         .contains(
             "kafka-consumer-groups.sh --bootstrap-server "
                 + leader
-                + " --reset-offsets --to-latest --execute --topic=orders:0 --group kafka-recovery-console.check-0\n");
+                + " --reset-offsets --to-earliest --execute --topic=orders:0 --group kafka-recovery-console.check-0\n");
   }
 }

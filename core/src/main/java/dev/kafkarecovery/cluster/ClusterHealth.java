@@ -24,6 +24,9 @@ public record ClusterHealth(
     boolean reassignmentsKnown,
     Set<Integer> silent,
     List<String> unknown) {
+  /** How the names of {@link #probes} begin. */
+  public static final String PROBE = "kafka-recovery-console.check-";
+
   public static final String OFFSETS = "__consumer_offsets";
   public static final String TRANSACTIONS = "__transaction_state";
   public static final String SHARE_STATE = "__share_group_state";
@@ -75,7 +78,7 @@ public record ClusterHealth(
     Set<TopicPartition> left = new HashSet<>(ids);
     Map<String, TopicPartition> probes = new HashMap<>();
     for (int n = 0; !left.isEmpty(); n++) {
-      String name = "kafka-recovery-console.check-" + n;
+      String name = PROBE + n;
       TopicPartition id = new TopicPartition(topic, coordinatorIndex(name, count));
       if (left.remove(id)) {
         probes.put(name, id);

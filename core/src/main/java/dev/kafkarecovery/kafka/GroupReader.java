@@ -65,6 +65,10 @@ record GroupReader(Leaders leaders, AdminCalls calls, Duration timeLimit) {
                     .add("Some consumer groups could not be listed (%s).".formatted(why)));
     List<GroupListing> readable = new ArrayList<>();
     for (GroupListing group : listed.asOptional().orElse(List.of())) {
+      if (group.groupId().startsWith(ClusterHealth.PROBE)) {
+        // It has no consumers, and commits only to get a coordinator going.
+        continue;
+      }
       GroupType type = group.type().orElse(GroupType.CLASSIC);
       if (type == GroupType.UNKNOWN) {
         found.unchecked().put(group.groupId(), type.toString().toLowerCase(Locale.ROOT));

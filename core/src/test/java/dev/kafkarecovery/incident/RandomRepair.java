@@ -297,10 +297,10 @@ final class RandomRepair {
     var any =
         RandomHistory.kafka(
             found.health().where(one -> one.served() && !one.id().internal()).get(0).id());
-    long end =
+    long start =
         history
             .admin
-            .listOffsets(Map.of(any, OffsetSpec.latest()))
+            .listOffsets(Map.of(any, OffsetSpec.earliest()))
             .partitionResult(any)
             .get()
             .offset();
@@ -316,7 +316,7 @@ final class RandomRepair {
                 RandomHistory.done(
                     history
                         .admin
-                        .alterConsumerGroupOffsets(group, Map.of(any, new OffsetAndMetadata(end)))
+                        .alterConsumerGroupOffsets(group, Map.of(any, new OffsetAndMetadata(start)))
                         .all()));
   }
 

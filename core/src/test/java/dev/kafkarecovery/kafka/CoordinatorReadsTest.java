@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -84,7 +85,16 @@ final class CoordinatorReadsTest {
       throws Exception {
     broker
         .on(ApiKeys.METADATA, AbstractRequest.class, any -> metadata())
-        .on(ApiKeys.LIST_GROUPS, AbstractRequest.class, any -> new ListGroupsResponseData())
+        .on(
+            ApiKeys.LIST_GROUPS,
+            AbstractRequest.class,
+            any ->
+                new ListGroupsResponseData()
+                    .setGroups(
+                        List.of(
+                            new ListGroupsResponseData.ListedGroup()
+                                .setGroupId(ClusterHealth.PROBE + 0)
+                                .setGroupType("future"))))
         .on(
             ApiKeys.DESCRIBE_GROUPS,
             AbstractRequest.class,
@@ -97,8 +107,9 @@ final class CoordinatorReadsTest {
                     ? request.getErrorResponse(Errors.NOT_COORDINATOR.exception()).data()
                     : new OffsetFetchResponseData());
     ClusterHealth health = start(ClusterHealth.OFFSETS);
-    assertThat(cluster.repairs().groups(health, LIMIT).unavailable())
-        .isEqualTo(behind ? health.partitions().keySet() : Set.of());
+    ConsumerGroups groups = cluster.repairs().groups(health, LIMIT);
+    assertThat(groups.unavailable()).isEqualTo(behind ? health.partitions().keySet() : Set.of());
+    assertThat(groups.unchecked()).as("the group that got it going").isEmpty();
   }
 
   private MetadataResponseData metadata() {
