@@ -454,10 +454,11 @@ public final class CommitAudit {
         return rewind(log.endOffset(), /* certain= */ false, /* estimated= */ true);
       }
       long to = epochEnd.orElse(leaderStart.get());
+      // Every restart begins a leader epoch, so a commit without one needs a missing replica too.
+      boolean takenOver = to == log.endOffset() && !partition.down().isEmpty();
       return rewind(
           to,
-          lacksEpoch
-              || (to == leaderStart.get() && (epochEnd.isPresent() || to == log.endOffset())),
+          lacksEpoch || (to == leaderStart.get() && (epochEnd.isPresent() || takenOver)),
           /* estimated= */ true);
     }
 

@@ -219,6 +219,17 @@ final class OffsetsWorkflowTest {
         .containsExactly(tuple(50_000L, false, 0L));
   }
 
+  @Test
+  void a_change_of_leader_on_an_idle_log_is_no_evidence_of_a_truncation()
+      throws InterruptedException {
+    rig.cluster.put(partition("orders", 0).alive(1, "0:200").alive(2, "0:200").isr(1, 2).leader(1));
+    rig.cluster.lead(ORDERS, OptionalInt.of(2));
+    rig.kafka.committed("g", ORDERS, 230);
+    assertThat(rig.check().rewinds())
+        .extracting(Rewind::to, Rewind::certain)
+        .containsExactly(tuple(200L, false));
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void a_stale_epoch_neither_moves_the_divergence_nor_hides_it(boolean active)
