@@ -266,7 +266,10 @@ public record FindingText(NextStep step, Findings all) {
                   : "Too few replicas are live. %s, or move the replicas if they are lost. If copying takes too long, lower min ISR meanwhile."
                       .formatted(new SymptomText(all).restart());
       case COORDINATOR_UNAVAILABLE ->
-          "These partitions have leaders, but their coordinators are loading or not responding. If it lasts, read those brokers' logs. From Kafka 4.0 a group coordinator can also stand still after an election until its next write; its log then says \"timed out after 5000ms\". Keep its groups stopped, and run its command below, which commits for an unused group. Add --command-config if the cluster needs it.";
+          "These partitions have leaders, but their coordinators are loading or not responding. If it lasts, read those brokers' logs."
+              + (concerns(ClusterHealth.OFFSETS)
+                  ? " From Kafka 4.0 a group coordinator can also stand still after an election until its next write; its log then says \"timed out after 5000ms\". Keep its groups stopped, and run its command below, which commits for an unused group. Add --command-config if the cluster needs it."
+                  : "");
       case GROUPS_WILL_SKIP ->
           "These commits belong to truncated records, so new records at those offsets would be skipped. Rewind before the consumers restart."
               + stop();
