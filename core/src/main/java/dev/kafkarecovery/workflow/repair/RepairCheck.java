@@ -77,7 +77,12 @@ public final class RepairCheck {
    * Checks, and again for a moment while the findings may only come from a change of leadership.
    */
   public Findings confirmed() throws InterruptedException {
-    AtomicReference<Findings> found = new AtomicReference<>();
+    // On a busy machine, the first check alone can take as long as the moment.
+    Findings first = run();
+    if (!first.mayPass()) {
+      return first;
+    }
+    AtomicReference<Findings> found = new AtomicReference<>(first);
     context
         .ticker()
         .after(context.settings().readTimeout())

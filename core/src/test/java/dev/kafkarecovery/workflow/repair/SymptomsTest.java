@@ -4,6 +4,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static dev.kafkarecovery.workflow.repair.RepairRig.ORDERS;
 import static dev.kafkarecovery.workflow.repair.RepairRig.apply;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
@@ -24,6 +25,7 @@ import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.StillReplica;
 import dev.kafkarecovery.repair.Throttle;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -188,6 +190,21 @@ final class SymptomsTest {
           }
         };
     assertThat(rig.watched().rows()).isEmpty();
+  }
+
+  @Test
+  void a_slow_first_check_is_confirmed_too() throws InterruptedException {
+    rig.kafka.errors.put(ORDERS, "NOT_LEADER_OR_FOLLOWER");
+    AtomicInteger calls = new AtomicInteger();
+    rig.kafka.step =
+        () -> {
+          if (calls.incrementAndGet() == 2) {
+            assertThatCode(() -> rig.cluster.ticker().sleep(Duration.ofMinutes(1)))
+                .doesNotThrowAnyException();
+            rig.kafka.errors.clear();
+          }
+        };
+    assertThat(new RepairCheck(rig.context()).confirmed().rows()).isEmpty();
   }
 
   @ParameterizedTest
