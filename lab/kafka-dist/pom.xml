@@ -52,8 +52,8 @@
           <artifactId>maven-dependency-plugin</artifactId>
           <version>3.9.0</version>
           <configuration>
-            <!-- Kafka 3's own binding; logback is the one that is used. -->
-            <excludeArtifactIds>slf4j-reload4j</excludeArtifactIds>
+            <!-- Tools that are run by hand use Logback. The nodes get Kafka's own binding from logging.xml. -->
+            <excludeArtifactIds>slf4j-reload4j,slf4j-log4j12</excludeArtifactIds>
           </configuration>
         </plugin>
       </plugins>

@@ -316,7 +316,8 @@ final class WillNotStartIT {
     broker.sh("rm logs-?/.kafka_cleanshutdown; " + IMPATIENT.replace("4000", "12000"));
 
     PrintedRemedy remedy = byLog(Cause.REGISTRATION);
-    assertThat(Tool.text(lab.serverLog(Lab.CONTROLLER_ID)))
+    Path controllerLog = lab.serverLog(Lab.CONTROLLER_ID);
+    assertThat(Tool.text(controllerLog) + Tool.text(controllerLog.resolveSibling("other.log")))
         .contains("existed in isrMembers, but not in the topics map");
     Path tool =
         Files.writeString(

@@ -30,7 +30,7 @@ final class ClassArchive {
 
   /** Where the archive for these jars and this Java is. */
   static Path of(Path jars) {
-    return jars.resolveSibling(jars.getFileName() + "-java-" + Runtime.version() + ".jsa");
+    return jars.resolveSibling(jars.getFileName() + "-log4j-java-" + Runtime.version() + ".jsa");
   }
 
   /** Runs a node once and keeps the classes that it loads; nothing when it does not start. */

@@ -31,7 +31,12 @@ final class Jvm {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     command.addAll(SMALL);
-    command.add("-Dlogback.configurationFile=" + Jvm.class.getResource("logback-node.xml"));
+    if (KafkaDistribution.usesLog4j2(jars)) {
+      command.add("-Dlog4j2.configurationFile=" + Jvm.class.getResource("log4j2-node.properties"));
+    } else {
+      command.add("-Dlog4j.configuration=" + Jvm.class.getResource("log4j-node.properties"));
+    }
+    command.add("-Dlog.other=" + logFile.resolveSibling("other.log"));
     command.add("-Dlog.file=" + logFile);
     command.add("-Dlog.level=" + level);
     if (Files.exists(ClassArchive.of(jars))) {
@@ -40,7 +45,7 @@ final class Jvm {
     }
     command.addAll(options);
     command.add("-cp");
-    command.add(jars + "/*");
+    command.add(KafkaDistribution.logging(jars) + "/*" + File.pathSeparator + jars + "/*");
     command.add(main);
     command.addAll(Arrays.asList(args));
     ProcessBuilder builder = new ProcessBuilder(command);

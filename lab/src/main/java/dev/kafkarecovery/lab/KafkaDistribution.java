@@ -1,9 +1,12 @@
 package dev.kafkarecovery.lab;
 
 import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 
 /** The jars of Kafka releases, which run in other processes and never in this one. */
 public final class KafkaDistribution {
@@ -35,13 +38,46 @@ public final class KafkaDistribution {
         false,
         beside -> {
           progress.say("Fetching the jars of Kafka " + version + " with Maven (once) ...");
-          fetch(version, beside);
+          fetch("pom.xml", version, List.of(), beside);
         });
+    MadeOnce.ensure(
+        logging(jars),
+        false,
+        beside -> fetch("logging.xml", version, loggingOptions(jars), beside));
     MadeOnce.ensure(ClassArchive.of(jars), false, beside -> ClassArchive.make(jars, beside));
     return jars;
   }
 
-  private static void fetch(String version, Path folder) throws IOException {
+  /**
+   * The logging library that the release ships, with its SLF4J. It must come first on the class
+   * path: the release's own folder has Logback, for tools that are run by hand.
+   */
+  static Path logging(Path jars) {
+    return jars.resolve("logging");
+  }
+
+  static boolean usesLog4j2(Path jars) {
+    String version = String.valueOf(jars.getFileName());
+    return !version.startsWith("2.") && !version.startsWith("3.");
+  }
+
+  /** Kafka's POMs name its logging library in full before 4.0, and since then at most its core. */
+  private static List<String> loggingOptions(Path jars) throws IOException {
+    List<String> options = new ArrayList<>();
+    if (usesLog4j2(jars)) {
+      options.add("-Plog4j2");
+      try (DirectoryStream<Path> cores = Files.newDirectoryStream(jars, "log4j-core-*.jar")) {
+        for (Path core : cores) {
+          String name = String.valueOf(core.getFileName());
+          options.add("-Dlog4j2.version=" + name.replace("log4j-core-", "").replace(".jar", ""));
+        }
+      }
+    }
+    return options;
+  }
+
+  private static void fetch(String pom, String version, List<String> options, Path folder)
+      throws IOException {
     Files.createDirectories(folder);
     ProcessBuilder maven =
         new ProcessBuilder(
@@ -50,10 +86,11 @@ public final class KafkaDistribution {
             "-q",
             "-ntp",
             "-f",
-            home().resolve("lab/kafka-dist/pom.xml").toString(),
+            home().resolve("lab/kafka-dist").resolve(pom).toString(),
             "-Dkafka.version=" + version,
             "dependency:copy-dependencies",
             "-DoutputDirectory=" + folder);
+    maven.command().addAll(options);
     ToolResult result = Command.run(maven, folder, Duration.ofMinutes(10));
     if (result.status() != 0) {
       String why =
