@@ -18,15 +18,26 @@ final class BrokerLog {
   private static final int LONGEST_LINE = 16 * 1024;
   private static final int RUNS_KEPT = 50;
 
+  /**
+   * A path that ends a message. It may hold spaces, so it ends where a layout's suffix begins: the
+   * logger or another field in brackets, the end of a JSON string, or a colour code.
+   */
+  private static final String LAST_PATH =
+      "(/.*?)(?= with uuid | \\([\\w.$:]+\\)(?:[\\s\"\\e]|$)| [\\[{|]|[\"\\t\\r\\n\\e]|$)";
+
+  /** The path ends at the parenthesis that closes the count. */
   private static final Pattern COMPLETED =
-      Pattern.compile("\\((\\d{1,9})/(\\d{1,9}) (?:completed|loaded) in ([^\"]*)\\)");
+      Pattern.compile(
+          "\\((\\d{1,9})/(\\d{1,9}) (?:completed|loaded) in ((?:[^()\"]++|\\([^()\"]*+\\)){1,20}+)\\)");
+
   private static final Pattern LOG =
       Pattern.compile("topic=([\\w.-]+), partition=(\\d{1,9}),.*?logEndOffset=(\\d{1,18})");
   private static final Pattern DIRECTORY =
       Pattern.compile("(?:Recovering|Skipping recovery of) (\\d{1,9}) logs from (.*?) since ");
   private static final Pattern UNLOADED =
       Pattern.compile("Error while loading logs in (/.*?) in \\d+ms");
-  private static final Pattern EMPTY = Pattern.compile("No logs found to be loaded in (\\S+)");
+  private static final Pattern EMPTY =
+      Pattern.compile("No logs found to be loaded in " + LAST_PATH);
   private static final Pattern SEGMENT =
       Pattern.compile(
           "partition=([\\w.-]+)-(\\d{1,9}), dir=(.*?)].*Recovering unflushed segment (\\d{1,18})");
@@ -39,7 +50,8 @@ final class BrokerLog {
       Pattern.compile("num\\.recovery\\.threads\\.per\\.data\\.dir = (\\d{1,4})");
   private static final Pattern FAILED =
       Pattern.compile(
-          "(?:Stopping serving logs in dir|Stopping serving replicas in dir|Error while loading log dir) (/[^\\s\"]+)");
+          "(?:Stopping serving logs in dir|Stopping serving replicas in dir|Error while loading log dir) "
+              + LAST_PATH);
   private static final Pattern EXCEPTION =
       Pattern.compile("\\b[a-z]+\\.[\\w.$]+(?:Exception|Error)\\b");
   private static final List<String> FATAL =

@@ -33,6 +33,8 @@ import java.util.Random;
 import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 final class BrokerLogTest {
   private static final String LAUNCH = "Registered kafka:type=kafka.Log4jController MBean";
@@ -136,6 +138,31 @@ final class BrokerLogTest {
               done);
       assertThat(found.start().loadedEnds())
           .containsEntry(new TopicPartition("t", done), 10L * done);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"", " (kafka.log.LogManager)", " [main] (x)", " {a=(b)}", "\033[m", "\r"})
+  void what_follows_a_message_is_not_part_of_a_directory(String suffix) {
+    for (String directory : List.of("/d", "/data (old)/kafka logs")) {
+      List<String> messages =
+          List.of(
+              "Loading logs from log dirs [%s, /empty 1, /empty 2]".formatted(directory),
+              "No logs found to be loaded in /empty 1",
+              "No logs found to be loaded in /empty 2",
+              "Recovering 4 logs from %s since no clean shutdown file was found"
+                  .formatted(directory),
+              "Completed load of Log(topic=t) in 5ms (3/4 completed in %s)".formatted(directory));
+      String text = String.join(suffix + "\n", messages) + suffix + "\n";
+      String failed =
+          "ERROR Error while loading log dir %s%s\njava.io.IOException: No space left on device\n%s\n"
+              .formatted(directory, suffix, EXIT);
+
+      assertThat(read(text).logsTotal()).hasValue(4);
+      assertThat(read(text).logsLeft()).hasValue(1);
+      assertThat(read(text + failed).start().faults())
+          .extracting(StartFault::path)
+          .containsExactly(directory);
     }
   }
 
