@@ -42,10 +42,16 @@ record LogRecoveryRun(
     ClusterSnapshot next() throws InterruptedException;
   }
 
-  /** Takes readings until the time left is known. With --yes nobody reads how long it takes. */
-  Map<Integer, BrokerRecovery> estimate(ClusterSnapshot snapshot) throws InterruptedException {
+  /**
+   * Takes readings until the time left is known. With --yes nobody reads how long it takes.
+   *
+   * @param waits whether the readings decide what --wait holds back
+   */
+  Map<Integer, BrokerRecovery> estimate(ClusterSnapshot snapshot, boolean waits)
+      throws InterruptedException {
     return read(
         snapshot,
+        waits,
         broker ->
             options.yes()
                 || (broker.comingBack()
@@ -54,13 +60,15 @@ record LogRecoveryRun(
   }
 
   private Map<Integer, BrokerRecovery> read(
-      ClusterSnapshot snapshot, Predicate<BrokerRecovery> enough) throws InterruptedException {
+      ClusterSnapshot snapshot, boolean waits, Predicate<BrokerRecovery> enough)
+      throws InterruptedException {
     if (watch == null) {
       return Map.of();
     }
     watch.watch(snapshot.brokers().stream().filter(broker -> !broker.live()).toList());
+    boolean needsLogs = waits || !options.yes();
     var unused =
-        watch.await(one -> options.yes() || !one.start().pending(), DownBrokers.FIRST_READING);
+        watch.await(one -> !needsLogs || !one.start().pending(), DownBrokers.FIRST_READING);
     Map<Integer, BrokerRecovery> known = watch.awaitAll(enough, ESTIMATE);
     // A sound disk tells nothing about a broker's recovery.
     known.values().removeIf(one -> !sourced && !one.willNotStart());
@@ -69,7 +77,7 @@ record LogRecoveryRun(
 
   /** Prints one report; returns the exit status. */
   int once(ClusterSnapshot snapshot) throws InterruptedException {
-    Object document = report(snapshot, estimate(snapshot), Optional.empty());
+    Object document = report(snapshot, estimate(snapshot, /* waits= */ false), Optional.empty());
     output.document(() -> document);
     return status(snapshot);
   }
@@ -81,7 +89,7 @@ record LogRecoveryRun(
     ClusterSnapshot snapshot = first;
     Optional<String> failure = Optional.empty();
     while (!environment.stop().requested()) {
-      Object document = report(snapshot, read(snapshot, any -> true), failure);
+      Object document = report(snapshot, read(snapshot, /* waits= */ false, any -> true), failure);
       output.line("");
       boolean hasReader =
           options.format() == Output.Format.json

@@ -267,7 +267,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       Recall recall =
           new Recall(automated || createEmpty ? elections.admit(context) : context, seen, targets);
       ClusterSnapshot snapshot = recall.snapshot();
-      Map<Integer, BrokerRecovery> recovery = logRecovery.estimate(snapshot);
+      Map<Integer, BrokerRecovery> recovery = logRecovery.estimate(snapshot, wait != null);
       List<Decision> decisions = decide(snapshot, recovery);
       Runnable print =
           () -> {

@@ -14,7 +14,9 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -140,12 +142,29 @@ final class ProgressSourceTest {
   }
 
   @Test
-  void closed_port_is_a_broker_that_is_down() {
+  void closed_port_does_not_show_that_the_process_has_ended() {
     exporter.stop(0);
     Rig.Run run = waitFor("--metrics-url", url());
     assertThat(run.out() + run.err())
-        .contains("broker 3: down", "refuses connections")
-        .doesNotContain("Waiting at most");
+        .contains("broker 3: down", "refuses connections", "Waiting at most");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "3, INFO Loading logs from log dirs [/d], 0, broker 3: recovering, true",
+    "3, INFO Loading logs from log dirs [/d], 600, broker 3: state unknown, true",
+    "3, ERROR Exiting Kafka due to fatal exception, 0, broker 3: will not start, false",
+    "9, INFO Loading logs from log dirs [/d], 0, broker 3: down or starting, false"
+  })
+  void wait_with_yes_reads_the_log_first(
+      int broker, String line, int silentSeconds, String shown, boolean waits) throws IOException {
+    Path log = Files.writeString(folder.resolve("server.log"), line + "\n");
+    Files.setLastModifiedTime(log, FileTime.from(Instant.now().minusSeconds(silentSeconds)));
+
+    Rig.Run run = waitFor("--broker-log=%d=%s".formatted(broker, log));
+
+    assertThat(run.out()).contains(shown);
+    assertThat(run.err().contains("Waiting at most")).as(run.err()).isEqualTo(waits);
   }
 
   @Test

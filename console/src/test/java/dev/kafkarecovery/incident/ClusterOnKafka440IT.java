@@ -158,7 +158,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
     lab.startBroker(RETURNING);
     lab.slowBroker(RETURNING, 2);
     lab.suspendBroker(RETURNING);
-    Tool.Running ended = waiting();
+    Tool.Running ended = waiting("--jmx=4=127.0.0.1:" + lab.jmxPort(RETURNING));
     ended.process().destroy();
     Tool.Run run = ended.await();
     assertThat(run.status()).as(run.err()).isEqualTo(143);
@@ -170,7 +170,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
     }
     assertThat(leaders().keySet()).doesNotContainAnyElementsOf(results.get("NOT_STARTED"));
 
-    Tool.Running running = waiting();
+    Tool.Running running = waiting("--broker-log=4=" + lab.serverLog(RETURNING));
     lab.resumeBroker(RETURNING);
     Set<TopicPartition> back = results(running.await().json()).get("CAME_BACK");
     assertThat(back).containsAll(results.get("NOT_STARTED"));
@@ -242,7 +242,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
   }
 
   /** A run that has elected what it can, and waits. */
-  private Tool.Running waiting() throws Exception {
+  private Tool.Running waiting(String source) throws Exception {
     Tool.Running running =
         start(
             RECOVERY,
@@ -251,7 +251,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
             "--wait=5m",
             "--yes",
             "--output=json",
-            "--jmx=4=127.0.0.1:" + lab.jmxPort(RETURNING));
+            source);
     assertThat(
             running.awaitWhileRunning(() -> Tool.text(running.err()).contains("Waiting at most")))
         .as(Tool.text(running.err()))

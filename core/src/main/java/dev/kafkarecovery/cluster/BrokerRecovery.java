@@ -66,6 +66,29 @@ public record BrokerRecovery(
   }
 
   /**
+   * True unless something shows that its process has ended or is ending, or nothing looks at this
+   * broker at all. Silence, a closed port and a reading that is still pending show nothing.
+   */
+  public boolean mayComeBack() {
+    if (comingBack() || state == State.SERVING || sourceFailed() || start.pending()) {
+      return true;
+    }
+    if (willNotStart()) {
+      return start.faults().stream().anyMatch(fault -> fault.cause() == StartFault.Cause.LOCK);
+    }
+    if (timeLeft.isUnknown(Observed.Reason.NOT_REQUESTED)) {
+      boolean hostWasRead = !start.equals(BrokerStart.NONE);
+      return hostWasRead;
+    }
+    return timeLeft.isUnknown(Observed.Reason.UNREACHABLE);
+  }
+
+  /** True if its log can be read, and does not tell whether the start is still going on. */
+  public boolean silent() {
+    return state == State.UNKNOWN && timeLeft.isUnknown(Observed.Reason.RECOVERING);
+  }
+
+  /**
    * Until all these brokers have loaded their logs; empty unless each is starting and has an
    * estimate.
    */
@@ -94,6 +117,9 @@ public record BrokerRecovery(
 
   /** True if its source gave an error or no answer, which does not show that the broker is down. */
   public boolean sourceFailed() {
+    if (silent()) {
+      return true;
+    }
     return timeLeft
         .why()
         .filter(

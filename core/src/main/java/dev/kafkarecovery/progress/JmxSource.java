@@ -88,13 +88,12 @@ public final class JmxSource implements RecoverySource {
     try (JMXConnector connector = connect(server)) {
       return Observed.known(gauges(connector.getMBeanServerConnection()));
     } catch (IOException | JMException | RuntimeException e) {
-      Observed<RecoveryGauges> failure = failure(address, e);
-      return failure.isUnknown(Reason.UNREACHABLE)
+      return NetworkFailure.noConnection(e)
           ? Observed.unknown(
               Reason.FAILED,
               "JMX port %s:%d answers, but its RMI port is unreachable; set com.sun.management.jmxremote.rmi.port to the same port"
                   .formatted(address.getHostString(), address.getPort()))
-          : failure;
+          : failure(address, e);
     }
   }
 

@@ -24,12 +24,11 @@ final class NetworkFailure {
       if (cause instanceof SocketTimeoutException) {
         return Observed.unknown(Reason.NOT_RESPONDING, "timed out waiting for " + peer);
       }
-      if (cause instanceof UnknownHostException || cause instanceof java.rmi.UnknownHostException) {
-        return Observed.unknown(
-            Reason.UNREACHABLE, peer + " has a host name that cannot be resolved");
+      if (unknownHost(cause)) {
+        return Observed.unknown(Reason.FAILED, peer + " has a host name that cannot be resolved");
       }
       if (cause instanceof NoRouteToHostException) {
-        return Observed.unknown(Reason.UNREACHABLE, "no route to " + peer);
+        return Observed.unknown(Reason.FAILED, "no route to " + peer);
       }
       if (cause instanceof ConnectException) {
         return Observed.unknown(
@@ -44,6 +43,22 @@ final class NetworkFailure {
       }
     }
     return Observed.unknown(Reason.FAILED, peer + " " + otherwise);
+  }
+
+  /** Whether no connection was made: an unknown host, no route, or a refusal. */
+  static boolean noConnection(Exception failure) {
+    for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+      if (unknownHost(cause)
+          || cause instanceof NoRouteToHostException
+          || cause instanceof ConnectException) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  private static boolean unknownHost(Throwable cause) {
+    return cause instanceof UnknownHostException || cause instanceof java.rmi.UnknownHostException;
   }
 
   private static String innermost(Throwable failure) {

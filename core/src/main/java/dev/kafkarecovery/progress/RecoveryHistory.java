@@ -30,6 +30,7 @@ final class RecoveryHistory {
   // Of Kafka's BrokerState.
   private static final int RUNNING = 3;
   private static final int PENDING_CONTROLLED_SHUTDOWN = 6;
+  private static final int SHUTTING_DOWN = 7;
 
   private BrokerProcess process = new BrokerProcess();
   private int restarts;
@@ -109,7 +110,7 @@ final class RecoveryHistory {
           gauges.logsLeft() + gauges.segmentsLeft() > 0 ? "a recovery metric is stale" : "";
       return recovery(broker, State.SERVING, Observed.known(Duration.ZERO), detail);
     }
-    if (state >= PENDING_CONTROLLED_SHUTDOWN) {
+    if (state == PENDING_CONTROLLED_SHUTDOWN || state == SHUTTING_DOWN) {
       return recovery(
           broker, State.SHUTTING_DOWN, Observed.unknown(Reason.NOT_LIVE, "shutting down"), "");
     }

@@ -28,7 +28,7 @@ public record SourceTrial(SourceAddresses addresses, List<BrokerRecovery> readin
   public boolean works() {
     return addresses.kind().gauges()
         ? anyState(readings)
-        : readings.stream().anyMatch(one -> !one.sourceFailed());
+        : readings.stream().anyMatch(one -> !one.sourceFailed() || one.silent());
   }
 
   /** Takes a first reading of logs or disks, and closes the inspector. */

@@ -45,7 +45,7 @@ final class BrokerLog {
   private static final Pattern STARTED =
       Pattern.compile("Kafka Server started|\\[KafkaServer id=\\d+] started");
   private static final Pattern NODE =
-      Pattern.compile("\\[(?:BrokerServer|KafkaServer) id=(\\d{1,9})]");
+      Pattern.compile("\\[(?:BrokerServer|ControllerServer|KafkaServer) id=(\\d{1,9})]");
   private static final Pattern THREADS =
       Pattern.compile("num\\.recovery\\.threads\\.per\\.data\\.dir = (\\d{1,4})");
   private static final Pattern FAILED =
@@ -138,7 +138,7 @@ final class BrokerLog {
     return whole;
   }
 
-  /** The broker IDs that its lines name. */
+  /** The node IDs that its lines name. */
   Set<Integer> nodes() {
     return nodes;
   }
@@ -167,6 +167,37 @@ final class BrokerLog {
     return runs.get(runs.size() - 1);
   }
 
+  /**
+   * The process that has written a line about loading logs. That is not the newest one if a second
+   * start was tried while the first still loads.
+   */
+  private BrokerRun loader() {
+    BrokerRun newest = run();
+    int index = runs.size() - 1;
+    while (index >= 0 && runs.get(index).stage().compareTo(Stage.LOADING) < 0) {
+      index--;
+    }
+    boolean earlierGoesOn =
+        index >= 0
+            && index < runs.size() - 1
+            && runs.get(index).stage() != Stage.STARTED
+            && !runs.get(index).ending();
+    if (earlierGoesOn) {
+      List<BrokerRun> later = runs.subList(index + 1, runs.size());
+      later.forEach(BrokerRun::overlap);
+      if (newest.goneBy(now())) {
+        later.clear();
+      }
+      runs.get(index).seen(now());
+      return runs.get(index);
+    }
+    if (newest.goneBy(now()) && newest.failedOn(StartFault.Cause.LOCK)) {
+      // The holder of the lock began before the part of the log that was read.
+      runs.set(runs.size() - 1, new BrokerRun(now()));
+    }
+    return run();
+  }
+
   /** A process that has passed this stage, or has ended, cannot write the line. */
   private void begin(Stage stage, String text) {
     if (!runs.isEmpty()
@@ -177,7 +208,9 @@ final class BrokerLog {
       if (runs.size() > RUNS_KEPT) {
         runs.remove(0);
       }
-      runs.get(runs.size() - 2).ends().clear();
+    }
+    if (stage == Stage.LOADING) {
+      runs.forEach(earlier -> earlier.ends().clear());
     }
     untimed = text;
     unloaded.clear();
@@ -246,52 +279,48 @@ final class BrokerLog {
       line.find("Error while", UNLOADED)
           .filter(any -> unloaded.size() < 2)
           .ifPresent(unloaded::add);
-      Optional<MatchResult> log = line.find("topic=", LOG);
-      line.find(" in ", COMPLETED)
-          .ifPresent(
-              count -> {
-                run()
-                    .count(
-                        count.group(3),
-                        Integer.parseInt(count.group(1)),
-                        Integer.parseInt(count.group(2)),
-                        log.map(BrokerLog::partition),
-                        now());
-                // A stray or future folder has the same partition, and another end.
-                log.filter(
-                        any ->
-                            !line.contains("-stray,")
-                                && !line.contains("-future,")
-                                && !line.contains("-delete,"))
-                    .ifPresent(
-                        found -> run().ends().put(partition(found), Long.valueOf(found.group(3))));
-              });
+      line.find(" in ", COMPLETED).ifPresent(count -> completed(line, count));
       return true;
     }
-    line.find("Recovering unflushed segment", SEGMENT)
-        .ifPresent(
-            found ->
-                run()
-                    .recovering(
-                        found.group(3), partition(found), Long.parseLong(found.group(4)), now()));
+    line.find("Recovering unflushed segment", SEGMENT).ifPresent(this::recovering);
     line.find(" logs from ", DIRECTORY)
-        .ifPresent(
-            found ->
-                run()
-                    .count(
-                        found.group(2),
-                        0,
-                        Integer.parseInt(found.group(1)),
-                        Optional.empty(),
-                        now()));
-    line.find("No logs found", EMPTY)
-        .ifPresent(found -> run().count(found.group(1), 0, 0, Optional.empty(), now()));
+        .ifPresent(found -> directory(found.group(2), Integer.parseInt(found.group(1))));
+    line.find("No logs found", EMPTY).ifPresent(found -> directory(found.group(1), 0));
     return false;
   }
 
+  private void directory(String path, int logs) {
+    run().count(path, 0, logs, Optional.empty(), now());
+  }
+
+  private void recovering(MatchResult segment) {
+    // Every process loads its metadata log, before it announces the others.
+    if (!segment.group(1).equals("__cluster_metadata")) {
+      long baseOffset = Long.parseLong(segment.group(4));
+      loader().recovering(segment.group(3), partition(segment), baseOffset, now());
+    }
+  }
+
+  private void completed(LogLine line, MatchResult count) {
+    BrokerRun run = loader();
+    Optional<MatchResult> log = line.find("topic=", LOG);
+    run.count(
+        count.group(3),
+        Integer.parseInt(count.group(1)),
+        Integer.parseInt(count.group(2)),
+        log.map(BrokerLog::partition),
+        now());
+    // A stray or future folder has the same partition, and another end.
+    boolean setAside =
+        line.contains("-stray,") || line.contains("-future,") || line.contains("-delete,");
+    if (log.isPresent() && !setAside) {
+      run.ends().put(partition(log.get()), Long.valueOf(log.get().group(3)));
+    }
+  }
+
   private void stage(LogLine line) {
-    line.find("Loaded ", LOADED).ifPresent(any -> run().reach(Stage.LOADED, now()));
-    line.find(" started", STARTED).ifPresent(any -> run().reach(Stage.STARTED, now()));
+    line.find("Loaded ", LOADED).ifPresent(any -> loader().reach(Stage.LOADED, now()));
+    line.find(" started", STARTED).ifPresent(any -> loader().reach(Stage.STARTED, now()));
     line.find("Server id=", NODE).ifPresent(found -> nodes.add(Integer.valueOf(found.group(1))));
     line.find("num.recovery", THREADS)
         .ifPresent(found -> run().threads(Integer.parseInt(found.group(1))));

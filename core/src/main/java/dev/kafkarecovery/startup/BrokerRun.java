@@ -80,6 +80,7 @@ final class BrokerRun {
   private int announced;
   private boolean terminated;
   private boolean shutDown;
+  private boolean overlapped;
   private String fatal = "";
   private double died;
   private String error = "";
@@ -268,6 +269,30 @@ final class BrokerRun {
                     ? one.with(Fact.PATH, failedDirectory)
                     : one)
         .toList();
+  }
+
+  /** It has said that it gives up, has shut down, or was told to. */
+  boolean ending() {
+    return dead() || shutDown || terminated;
+  }
+
+  /** Whether its last words are over, so that a line at this time is another process's. */
+  boolean goneBy(double second) {
+    return dead() && second - died > 5;
+  }
+
+  /** An earlier process has written to the log since this one was launched. */
+  void overlap() {
+    overlapped = true;
+  }
+
+  /** Whether another process of the broker is known to have run at the same time. */
+  boolean besideAnother() {
+    return overlapped || failedOn(Cause.LOCK);
+  }
+
+  boolean failedOn(Cause cause) {
+    return dead() && signs.values().stream().anyMatch(one -> one.fault().cause() == cause);
   }
 
   /** It began to load its logs, and neither finished nor gave a reason. */

@@ -19,11 +19,16 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 
-/** What a broker's log means for its start. */
+/**
+ * What a broker's log means for its start. A process has ended only if it says so. Silence proves
+ * nothing: a segment can be large, and the log's clock can differ from ours. Neither does a lock
+ * that looks free, since a lock is invisible from another PID namespace.
+ */
 final class LogVerdict {
   /** One large segment can take this long. */
   private static final Duration QUIET = Duration.ofSeconds(30);
 
+  /** After this a start no longer counts as going on, nor as ended. */
   private static final Duration STOPPED = Duration.ofMinutes(3);
 
   private final int broker;
@@ -34,9 +39,20 @@ final class LogVerdict {
 
   private LogVerdict(int broker, LogFeed.Reading reading, Optional<DiskCheck> disk) {
     this.broker = broker;
-    this.runs = reading.log().runs();
-    this.silence = reading.silence();
     this.disk = disk;
+    List<BrokerRun> all = reading.log().runs();
+    this.runs = withoutSecondStarts(all, lockHeld());
+    if (runs.size() == all.size()) {
+      this.silence = reading.silence();
+      return;
+    }
+    // The lines of a second start are no sign of life from the first.
+    BrokerRun second = all.get(all.size() - 1);
+    double earlier = Math.max(0, second.last() - runs.get(runs.size() - 1).last());
+    this.silence = reading.silence().plusSeconds((long) earlier);
+    if (!second.faults().isEmpty()) {
+      notes.add("A second start failed: %s.".formatted(second.faults().get(0).clause()));
+    }
   }
 
   static BrokerRecovery of(int broker, LogFeed.Reading reading, Optional<DiskCheck> disk) {
@@ -47,7 +63,32 @@ final class LogVerdict {
           Reason.FAILED,
           "its log is that of broker %d: correct --broker-log".formatted(nodes.iterator().next()));
     }
+    for (int node : nodes) {
+      if (node != broker) {
+        return unknown(
+            broker,
+            Reason.FAILED,
+            "its log also has lines of node %d: supply the lines of broker %d alone"
+                .formatted(node, broker));
+      }
+    }
     return new LogVerdict(broker, reading, disk).verdict(reading.log().whole());
+  }
+
+  /** Leaves out the last starts if they were tried while an earlier one was going on. */
+  private static List<BrokerRun> withoutSecondStarts(List<BrokerRun> runs, boolean lockHeld) {
+    boolean concurrent = false;
+    for (int i = runs.size() - 1; i >= 0; i--) {
+      BrokerRun run = runs.get(i);
+      boolean beforeLoading = run.stage().compareTo(Stage.LOADING) < 0;
+      if (beforeLoading && (run.dead() || run.besideAnother())) {
+        concurrent |= run.besideAnother() || lockHeld;
+      } else {
+        boolean goesOn = concurrent && !run.ending() && run.stage() != Stage.STARTED;
+        return goesOn ? runs.subList(0, i + 1) : runs;
+      }
+    }
+    return runs;
   }
 
   static BrokerRecovery unknown(int broker, Reason reason, String detail) {
@@ -63,57 +104,69 @@ final class LogVerdict {
 
   private BrokerRecovery verdict(boolean whole) {
     BrokerRun run = runs.isEmpty() ? new BrokerRun(0) : runs.get(runs.size() - 1);
-    if (!run.faults().isEmpty()) {
-      return down("", run.faults());
+    List<StartFault> faults = run.faults();
+    if (!faults.isEmpty()) {
+      return lockHeld() && !run.failedOn(Cause.LOCK)
+          ? inDoubt(
+              "its log ends with a failure (%s), but a process holds its lock"
+                  .formatted(faults.get(0).clause()))
+          : down("", faults);
     }
-    if (!whole && run.stage() == Stage.LAUNCHED && !run.isShutDown()) {
-      return unknown(
-          broker,
-          silent() ? Reason.NOT_LIVE : Reason.UNSUPPORTED,
-          silent()
-              ? "its log ended %s ago without an error".formatted(ago())
-              : "the end of its log shows no start: it needs the level INFO, and must be the broker's server.log");
+    if (run.isShutDown()
+        || (run.terminated() && (silence.compareTo(QUIET) > 0 || run.stage() == Stage.STARTED))) {
+      return stopped(run);
     }
-    if (run.isShutDown() && !run.interrupted()) {
-      return down("it was shut down %s ago".formatted(ago()), List.of());
+    if (!whole && run.stage() == Stage.LAUNCHED) {
+      return silent()
+          ? notHeardFrom("its log ended %s ago without an error".formatted(ago()))
+          : unknown(
+              broker,
+              Reason.UNSUPPORTED,
+              "the end of its log shows no start: it needs the level INFO, and must be the broker's server.log");
     }
     if (run.stage() == Stage.STARTED) {
-      return down(
+      return notHeardFrom(
           silence.compareTo(QUIET) > 0
               ? "its log ended %s ago without an error".formatted(ago())
-              : "its log shows no error since it started",
-          List.of());
+              : "its log shows no error since it started");
     }
     List<BrokerRun> ended = interrupted();
-    if (silent() || run.isShutDown()) {
-      if (!run.interrupted() || (disk.isEmpty() && !run.terminated() && ended.isEmpty())) {
-        return down(
-            "its log stopped %s ago, during its start: it was killed, or it hangs".formatted(ago()),
-            List.of());
-      }
-      ended.add(run);
-      return down("", List.of(StartFault.of(Cause.KILLED, "").with(Fact.FINDING, killer(ended))));
-    }
     if (!ended.isEmpty()) {
       notes.add(killer(ended));
-    } else if (runs.size() > 1) {
-      runs.get(runs.size() - 2).faults().stream()
-          .findFirst()
-          .filter(any -> run.stage().compareTo(Stage.LOADING) < 0)
-          .ifPresent(
-              fault -> notes.add("Its previous start failed: %s.".formatted(fault.clause())));
+    } else if (runs.size() > 1 && run.stage().compareTo(Stage.LOADING) < 0) {
+      List<StartFault> previous = runs.get(runs.size() - 2).faults();
+      if (!previous.isEmpty()) {
+        notes.add("Its previous start failed: %s.".formatted(previous.get(0).clause()));
+      }
+    }
+    if (silent()) {
+      return inDoubt(
+          "its start has logged nothing for about %s: it may be busy, hang, or have been killed"
+              .formatted(ago()));
     }
     return starting(run);
   }
 
-  /** The lock shows that it runs. A free one proves less: the disk may be mounted elsewhere. */
-  private boolean silent() {
-    return disk.filter(DiskCheck::running).isEmpty()
-        && silence.compareTo(disk.isPresent() && loading() ? QUIET : STOPPED) > 0;
+  /** It got SIGTERM, or has shut down. */
+  private BrokerRecovery stopped(BrokerRun run) {
+    if (lockHeld()) {
+      return inDoubt("its log ends with a shutdown, but a process holds its lock");
+    }
+    if (run.interrupted() && run.terminated()) {
+      List<BrokerRun> ended = interrupted();
+      ended.add(run);
+      return down("", List.of(StartFault.of(Cause.KILLED, "").with(Fact.FINDING, killer(ended))));
+    }
+    String what = run.isShutDown() ? "it was shut down" : "it got SIGTERM, and its log ended";
+    return down("%s %s ago".formatted(what, ago()), List.of());
   }
 
-  private boolean loading() {
-    return !runs.isEmpty() && runs.get(runs.size() - 1).stage().compareTo(Stage.LOADING) >= 0;
+  private boolean lockHeld() {
+    return disk.isPresent() && disk.get().running();
+  }
+
+  private boolean silent() {
+    return silence.compareTo(STOPPED) > 0 && !lockHeld();
   }
 
   private BrokerRecovery starting(BrokerRun run) {
@@ -151,12 +204,26 @@ final class LogVerdict {
   }
 
   private BrokerRecovery down(String detail, List<StartFault> faults) {
+    return notStarting(Reason.NOT_LIVE, detail, faults);
+  }
+
+  /** The log shows neither a start that is going on nor the end of the process. */
+  private BrokerRecovery notHeardFrom(String detail) {
+    return notStarting(Reason.UNREACHABLE, detail, List.of());
+  }
+
+  /** A start may be going on. See {@link BrokerRecovery#silent}. */
+  private BrokerRecovery inDoubt(String detail) {
+    return notStarting(Reason.RECOVERING, detail, List.of());
+  }
+
+  private BrokerRecovery notStarting(Reason reason, String detail, List<StartFault> faults) {
     return new BrokerRecovery(
         broker,
         State.UNKNOWN,
         OptionalInt.empty(),
         OptionalInt.empty(),
-        Observed.unknown(Reason.NOT_LIVE, detail),
+        Observed.unknown(reason, detail),
         interrupted().size(),
         detail,
         new BrokerStart(faults, Map.of(), notes, false, false));
@@ -166,7 +233,11 @@ final class LogVerdict {
   private List<BrokerRun> interrupted() {
     List<BrokerRun> ended = new ArrayList<>();
     for (int i = runs.size() - 2; i >= 0 && runs.get(i).interrupted(); i--) {
-      ended.add(0, runs.get(i));
+      // Only a process that loads logs has the lock, and so shows that the one before is gone.
+      boolean replaced = runs.get(i + 1).stage().compareTo(Stage.LOADING) >= 0;
+      if (replaced || runs.get(i).ending()) {
+        ended.add(0, runs.get(i));
+      }
     }
     return ended;
   }

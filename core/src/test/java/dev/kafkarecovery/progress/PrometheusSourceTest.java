@@ -113,7 +113,7 @@ final class PrometheusSourceTest {
     assertUnknown(page(401, ""), Reason.NOT_AUTHORIZED, "rejected the user");
     assertUnknown(page(404, ""), Reason.UNSUPPORTED, "HTTP 404");
     assertUnknown(page(302, ""), Reason.FAILED, "HTTP 302");
-    assertUnknown(read("http://no.such.host.invalid/"), Reason.UNREACHABLE, "host name");
+    assertUnknown(read("http://no.such.host.invalid/"), Reason.FAILED, "host name");
     assertUnknown(
         read("https://{host}:" + ports.answering("no", 1)),
         Reason.FAILED,

@@ -87,6 +87,9 @@ final class RecoveryHistoryTest {
   void the_brokers_own_state_counts_more_than_metadata_that_lags() {
     assertThat(first(LIVE, gauges(dir("/a", 9))).state()).isEqualTo(State.RECOVERING);
     assertThat(first(LIVE, gauges(7, STARTED)).state()).isEqualTo(State.SHUTTING_DOWN);
+    assertThat(first(FENCED, gauges(7, STARTED)).mayComeBack()).isFalse();
+    assertThat(first(FENCED, gauges(127, STARTED)).mayComeBack()).isTrue();
+    assertThat(first(FENCED, gauges(3, STARTED)).mayComeBack()).isTrue();
     assertThat(first(FENCED, gauges(3, STARTED)).state()).isEqualTo(State.SERVING);
   }
 

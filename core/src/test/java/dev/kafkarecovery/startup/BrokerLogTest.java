@@ -42,6 +42,10 @@ final class BrokerLogTest {
   private static final String FOREIGN =
       "org.apache.kafka.common.KafkaException: Found directory /d/old, 'old' is not in the form of topic-partition";
 
+  private static final String SHUT_DOWN = "[BrokerServer id=3] shut down completed";
+  private static final String LOCKED =
+      "org.apache.kafka.common.KafkaException: Failed to acquire lock on file .lock in /d. A Kafka instance in another process or thread is using this directory.\n";
+
   @TempDir private Path folder;
 
   private static String line(int layout, int second, String message) {
@@ -84,6 +88,11 @@ final class BrokerLogTest {
 
   private static BrokerRecovery read(String text) {
     return read(text, 0, Optional.empty());
+  }
+
+  private static Optional<DiskCheck> disk(boolean running) {
+    return Optional.of(
+        new DiskCheck(List.of(), running, List.of(), Map.of(), Map.of(), false, List.of()));
   }
 
   private static List<Cause> causes(BrokerRecovery recovery) {
@@ -190,8 +199,88 @@ final class BrokerLogTest {
 
     assertThat(read(text, 60, Optional.empty()).timeLeft().isKnown()).isFalse();
     assertThat(read(text, 600, Optional.empty()).comingBack()).isFalse();
-    assertThat(causes(read(text + start(0, 100, 40, 100), 600, Optional.empty())))
-        .containsExactly(Cause.KILLED);
+  }
+
+  @Test
+  void silence_does_not_show_that_the_process_has_ended() {
+    String loading = start(0, 0, 40, 100);
+    for (Optional<DiskCheck> disk : List.of(Optional.<DiskCheck>empty(), disk(false))) {
+      BrokerRecovery once = read(loading, 600, disk);
+      BrokerRecovery again = read(loading + start(0, 100, 40, 100), 600, disk);
+      BrokerRecovery started = read(loading + line(0, 50, "Kafka Server started"), 600, disk);
+      BrokerRecovery noStart = read(line(0, 0, "Rolled new log segment: 20"), 600, disk);
+
+      assertThat(read(loading, 35, disk).state()).isEqualTo(State.RECOVERING);
+      assertThat(List.of(once, again, started, noStart))
+          .allMatch(one -> one.mayComeBack() && !one.comingBack() && !one.willNotStart());
+      assertThat(once.silent()).isTrue();
+      assertThat(once.start().notes()).isEmpty();
+      assertThat(again.start().notes()).singleElement().asString().startsWith("It was ended once");
+    }
+    assertThat(read(loading, 600, disk(true)).state()).isEqualTo(State.RECOVERING);
+  }
+
+  @Test
+  void process_that_says_it_ends_is_not_waited_for_unless_its_lock_is_held() {
+    String loading = start(0, 0, 40, 100);
+    String terminated = loading + line(0, 41, "Terminating process due to signal SIGTERM");
+    String failed = loading + line(0, 41, EXIT);
+    String shutDown = loading + line(0, 41, "Kafka Server started") + line(0, 90, SHUT_DOWN);
+
+    assertThat(causes(read(terminated, 600, disk(false)))).containsExactly(Cause.KILLED);
+    for (String text : List.of(terminated, failed, shutDown)) {
+      assertThat(read(text, 600, disk(false)).mayComeBack()).as(text).isFalse();
+      assertThat(read(text, 600, disk(true)).mayComeBack()).as(text).isTrue();
+    }
+  }
+
+  @Test
+  void second_start_that_fails_on_the_lock_does_not_end_the_first() {
+    List<String> first = start(0, 0, 60, 100).lines().map(line -> line + "\n").toList();
+    String before = String.join("", first.subList(0, 42));
+    String second = line(0, 40, LAUNCH) + line(0, 41, EXIT) + LOCKED + line(0, 41, SHUT_DOWN);
+    String after = String.join("", first.subList(42, 62));
+
+    BrokerRecovery launched = read(before + line(0, 40, LAUNCH));
+    BrokerRecovery quiet = read(before + second);
+    BrokerRecovery goesOn = read(before + second + after);
+    BrokerRecovery failsLater = read(before + second + after + line(0, 61, EXIT) + FOREIGN + "\n");
+
+    assertThat(List.of(launched, quiet, goesOn))
+        .allMatch(one -> one.comingBack() && one.restarts() == 0);
+    assertThat(launched.start().notes()).isEmpty();
+    assertThat(quiet.start().notes())
+        .containsExactly("A second start failed: another process has locked /d.");
+    assertThat(read(before + line(0, 600, LAUNCH) + line(0, 601, EXIT) + LOCKED).silent()).isTrue();
+    assertThat(quiet.logsLeft()).hasValue(60);
+    assertThat(goesOn.logsLeft()).hasValue(40);
+    assertThat(goesOn.start().loadedEnds()).hasSize(60);
+    assertThat(causes(failsLater)).containsExactly(Cause.FOREIGN_FOLDER);
+    assertThat(causes(read(second))).containsExactly(Cause.LOCK);
+    assertThat(read(second).mayComeBack()).isTrue();
+    assertThat(read(second + after).logsLeft()).hasValue(40);
+  }
+
+  @Test
+  void failure_of_a_later_start_counts_unless_the_earlier_one_goes_on() {
+    List<String> first = start(0, 0, 42, 100).lines().map(line -> line + "\n").toList();
+    String failed = String.join("", first.subList(0, 42)) + line(0, 40, LAUNCH) + line(0, 41, EXIT);
+
+    assertThat(causes(read(failed))).containsExactly(Cause.UNKNOWN);
+    assertThat(read(failed + first.get(42)).logsLeft()).hasValue(59);
+  }
+
+  @Test
+  void failure_in_a_log_that_brokers_share_is_not_blamed_on_one() {
+    BrokerRecovery found =
+        read(
+            start(0, 0, 5, 9)
+                + line(0, 6, "[BrokerServer id=3] Waiting")
+                + line(0, 7, "[BrokerServer id=4] Fatal error during broker startup"));
+
+    assertThat(causes(found)).isEmpty();
+    assertThat(found.mayComeBack()).isTrue();
+    assertThat(found.detail()).startsWith("its log also has lines of node 4");
   }
 
   @Test

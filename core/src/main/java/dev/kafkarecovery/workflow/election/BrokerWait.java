@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 
 /**
  * Holds elections back while brokers that are starting may bring their partitions back by
- * themselves.
+ * themselves. Only evidence that a broker's process has ended stops the wait before its limit.
  *
  * @param recovery the latest that is known of starting brokers
  */
@@ -45,18 +45,23 @@ public record BrokerWait(
   public static Set<TopicPartition> worthwhile(
       Collection<Decision> decisions, Map<Integer, BrokerRecovery> recovery) {
     return decisions.stream()
-        .filter(one -> coming(one, recovery))
+        .filter(one -> recovery.keySet().containsAll(one.brokers()) && coming(one, recovery))
         .map(Decision::id)
         .collect(Collectors.toSet());
   }
 
-  /** Whether each broker that a partition needs is starting, or may be: its source failed. */
+  /** Whether each broker that a partition needs may come back. One without a reading may. */
   private static boolean coming(Decision decision, Map<Integer, BrokerRecovery> recovery) {
-    return decision.kind() != Decision.Kind.ELECT_IN_SYNC
-        && !decision.brokers().isEmpty()
-        && decision.brokers().stream()
-            .map(recovery::get)
-            .allMatch(known -> known != null && (known.comingBack() || known.sourceFailed()));
+    if (decision.kind() == Decision.Kind.ELECT_IN_SYNC || decision.brokers().isEmpty()) {
+      return false;
+    }
+    for (int broker : decision.brokers()) {
+      BrokerRecovery known = recovery.get(broker);
+      if (known != null && !known.mayComeBack()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   /**
