@@ -3,8 +3,6 @@ package dev.kafkarecovery.cli;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.Words;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -64,14 +62,15 @@ final class PrintedWordsTest {
         .doesNotContain("GROUPS_UNCHECKED");
   }
 
-  private static String command(WorkflowRig rig) throws IOException {
-    String findings = rig.tools.run(RepairCommand::new, "check", "--output=json").out();
-    return new ObjectMapper()
-        .readTree(findings).findValuesAsText("command").stream()
-            .filter(one -> one.contains("--group"))
-            .map(Sanitizer::ascii)
-            .findFirst()
-            .orElseThrow();
+  private static String command(WorkflowRig rig) {
+    return rig.tools
+        .run(RepairCommand::new, "check")
+        .out()
+        .lines()
+        .filter(line -> line.contains("--group"))
+        .map(line -> line.substring(line.indexOf("bin/kafka-repair")))
+        .findFirst()
+        .orElseThrow();
   }
 
   @Test

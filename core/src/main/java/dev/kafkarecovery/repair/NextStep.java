@@ -85,15 +85,9 @@ public record NextStep(
         };
   }
 
-  /** The repair without declaring any producer gone, or any record unwanted. */
+  /** The repair as a script may run it unread; empty if there is none, or it needs the operator. */
   public Optional<RepairRequest> unattended() {
-    return repair
-        .map(
-            request ->
-                request instanceof RepairRequest.Transactions
-                    ? new RepairRequest.Transactions(Set.of())
-                    : request)
-        .filter(request -> !(request instanceof RepairRequest.Reset));
+    return repair.flatMap(RepairRequest::unattended);
   }
 
   /**
