@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class MutatedFilesTest {
   private static final long SEED = Long.getLong("mutation.seed", 1275);
   private static final int TRIES = Integer.getInteger("mutation.tries", 200);
+  private static final String SEALED_JOURNAL = "journals/journal-20261226T123500Z-12621.jsonl";
   private static final Pattern VALUE =
       Pattern.compile("\"[^\"]*\"|\\d+|true|false|\\[[\\d, ]*]|\\{[^{}]*}(?=[,\\]])");
   private static final List<String> VALUES =
@@ -93,8 +94,9 @@ final class MutatedFilesTest {
   @ParameterizedTest
   @MethodSource("releases")
   void a_killed_journal_is_no_all_clear_while_it_has_the_answer(Path release) throws IOException {
-    forMutations(release, "journal.jsonl", JournalReader::unfinished);
-    String answer = Files.readAllLines(release.resolve("journal-killed.jsonl")).get(2);
+    boolean sealed = Files.exists(release.resolve("journals"));
+    forMutations(release, sealed ? SEALED_JOURNAL : "journal.jsonl", JournalReader::unfinished);
+    String answer = Files.readAllLines(release.resolve("journal-killed.jsonl")).get(sealed ? 4 : 2);
     forMutations(
         release,
         "journal-killed.jsonl",
@@ -123,7 +125,7 @@ final class MutatedFilesTest {
     String segment =
         files.stream()
             .map(Path::toString)
-            .filter(name -> name.matches(".*broker-2/billing.*log"))
+            .filter(name -> name.matches(".*(broker-2/billing|broker-3/orders).*log"))
             .findFirst()
             .orElseThrow();
     forMutations(release, segment, file -> assertThat(records()).isEqualTo(saved));
@@ -142,6 +144,7 @@ final class MutatedFilesTest {
   private void forMutations(Path release, String name, Consumer<Path> read) throws IOException {
     String original = Files.readString(release.resolve(name), StandardCharsets.ISO_8859_1);
     Path file = folder.resolve(name);
+    Files.createDirectories(file.getParent());
     Random random = new Random(SEED);
     int refused = 0;
     for (int attempt = 0; attempt < TRIES; attempt++) {

@@ -2,19 +2,24 @@ package dev.kafkarecovery.cli;
 
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.fake.FakeTopics;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.files.SnapshotFile;
+import dev.kafkarecovery.host.Tunnel;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.screen.ConsoleProgram;
@@ -119,9 +124,9 @@ record ReleaseCase(Path release, String line) {
   }
 
   void runOnFakeCluster(Path folder, int metricsPort) throws Exception {
-    Rig rig =
-        variable("AFTER").isPresent() ? new Rig(folder, ReleasedIncident.CLOCK) : new Rig(folder);
+    Rig rig = new Rig(folder, ReleasedIncident.CLOCK);
     copyTo(folder);
+    Files.createDirectories(folder.resolve(ReleasedIncident.STATE));
     List<TopicPartition> partitions = prepare(rig, folder);
     List<String> effects = new ArrayList<>();
     rig.clusters =
@@ -130,7 +135,11 @@ record ReleaseCase(Path release, String line) {
           addOns.ifPresent(
               all ->
                   all.client().forEach((key, value) -> effects.add("add-on " + key + "=" + value)));
+          if (line.contains("--broker-shell ")) {
+            locate(disks, rig.fake);
+          }
           effects.add("disks=" + disks.brokers());
+          effects.add("tunnel=" + Tunnel.of(client).isPresent());
           return rig.fake;
         };
     Rig.Run run = run(rig, folder, SERVERS, metricsPort);
@@ -166,6 +175,12 @@ record ReleaseCase(Path release, String line) {
                     .toList()));
   }
 
+  /** A real cluster does this when it is read. */
+  private static void locate(BrokerDisks disks, FakeCluster fake) {
+    List<Broker> brokers = fake.snapshot(Targets.ALL_OFFLINE, Duration.ZERO).brokers();
+    assertThatCode(() -> disks.locate(brokers, Duration.ofSeconds(30))).doesNotThrowAnyException();
+  }
+
   private Optional<String> variable(String name) {
     return Stream.of(line.split(" ", -1))
         .filter(word -> word.startsWith(name + "="))
@@ -177,8 +192,8 @@ record ReleaseCase(Path release, String line) {
   private List<TopicPartition> prepare(Rig rig, Path folder) throws Exception {
     Optional<String> after = variable("AFTER");
     if (after.isPresent()) {
-      ReleasedIncident incident = new ReleasedIncident(rig.fake, folder);
-      incident.replay(after.get());
+      ReleasedIncident incident = new ReleasedIncident(rig.fake, release, folder, after.get());
+      incident.replay();
       incident.complicate(line);
     } else {
       prepareElections(rig);
@@ -207,18 +222,32 @@ record ReleaseCase(Path release, String line) {
     return partitions;
   }
 
-  private void prepareElections(Rig rig) {
-    rig.fake.load(SnapshotFile.read(release.resolve(variable("STATE").orElse("snapshot.json"))));
-    if (variable("STATE").isEmpty()) {
-      rig.fake.put(
-          partition("lost", 0).dead(4).isr(4), partition("clean", 0).alive(1, "0:5").isr(1));
+  /** Adds intact partitions on broker 4 for those that the snapshot only counts. */
+  static void loadWhole(FakeCluster fake, ClusterSnapshot snapshot) {
+    fake.load(snapshot);
+    for (int number = snapshot.partitions().size(); number < snapshot.totalPartitions(); number++) {
+      fake.put(partition("intact-" + number, 0).alive(4, "0:1").leader(4).isr(4));
     }
+  }
+
+  private void addSmallTopics(FakeCluster fake) {
+    fake.put(partition("lost", 0).dead(4).isr(4), partition("clean", 0).alive(1, "0:5").isr(1));
     for (int number = 0; number < 4; number++) {
       Partitions one = partition("accounts.balances", number);
-      rig.fake.put(
+      fake.put(
           line.contains("GIVEN=killed-run")
               ? one.alive(3, "0:9").alive(2, "0:8").alive(1, "0:7").dead(4).isr(3).leader(3)
               : one.dead(4).alive(1, "0:7").alive(2, "0:8").alive(3, "0:9").isr(4));
+    }
+  }
+
+  private void prepareElections(Rig rig) {
+    Optional<String> state = variable("STATE");
+    if (state.isPresent()) {
+      loadWhole(rig.fake, SnapshotFile.read(release.resolve(state.get())));
+    } else {
+      rig.fake.load(SnapshotFile.read(release.resolve("snapshot.json")));
+      addSmallTopics(rig.fake);
     }
     rig.fake.logs((id, broker, offset, size) -> savedLog(rig.fake.state(id), broker, offset));
     if (line.contains("GIVEN=frozen-broker")) {
@@ -290,7 +319,10 @@ record ReleaseCase(Path release, String line) {
             .replace("$B", "--bootstrap-server " + servers)
             .replace("$PORT", "" + metricsPort)
             .replace(" ./", " @");
-    Deque<String> words = new ArrayDeque<>(List.of(typed.split(" ", -1)));
+    Deque<String> words = new ArrayDeque<>();
+    for (String word : typed.split(" ", -1)) {
+      words.add(word.replace("$_", " ").replace(" ./", " @").replace("=./", "=" + folder + "/"));
+    }
     rig.variables.putAll(Map.of("BARE", "", "TERM", "xterm", "HOME", folder.toString()));
     while (words.element().contains("=")) {
       String[] variable = words.remove().split("=", 2);
@@ -298,7 +330,8 @@ record ReleaseCase(Path release, String line) {
     }
     if (rig.variables.containsKey("CONFIG")) {
       rig.file(
-          "config/kafka-recovery-console/config.properties", rig.read(rig.variables.get("CONFIG")));
+          "config/kafka-recovery-console/config.properties",
+          onThisMachine(rig.read(rig.variables.get("CONFIG"))));
     }
     rig.terminal = words.element().equals("kafka-recovery-console");
     Rig.Run run = rig.run(command(words.remove()), words.toArray(String[]::new));
@@ -310,6 +343,14 @@ record ReleaseCase(Path release, String line) {
       }
     }
     return run;
+  }
+
+  /** Replaces SSH by a local shell, and the broker's log by its copy. */
+  private static String onThisMachine(String config) {
+    return config
+        .replace("ssh -F /var/lib/recovery/ssh/config ", "env SSH_HOST=")
+        .replace("/var/lib/kafka/broker-3/server.log", "@broker-3-server.log")
+        .replace("/var/lib/recovery/", "@");
   }
 
   List<String> columns() {
@@ -349,7 +390,8 @@ record ReleaseCase(Path release, String line) {
   }
 
   private static String read(Path folder, String name) throws IOException {
-    return Files.readString(folder.resolve(name)).replace(folder + "/", "");
+    String text = Files.readString(folder.resolve(name)).replace(folder + "/", "");
+    return ReleasedIncident.relocated(text, "", name.startsWith("repair/") ? "repair/" : "");
   }
 
   /** The numbers in each table row of a Markdown text. */

@@ -1,17 +1,24 @@
 package dev.kafkarecovery.cli;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.ProducerEpochs;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.files.SnapshotFile;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
@@ -21,99 +28,242 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import java.util.zip.CRC32;
 
 /**
  * Puts the fake cluster into the state that a release's repair journals describe. It reads them as
  * plain JSON, so that a fault in the product's reader cannot cancel out.
  */
 final class ReleasedIncident {
-  /** Soon after the incident: elections are evidence for 14 days. */
-  static final Clock CLOCK = Clock.fixed(Instant.parse("2026-12-25T20:00:00Z"), ZoneOffset.UTC);
+  /** Soon after the incidents: elections are evidence for 14 days. */
+  static final Clock CLOCK = Clock.fixed(Instant.parse("2026-12-26T13:00:00Z"), ZoneOffset.UTC);
 
-  private static final String STATE = "state/kafka-recovery-console/";
-  private static final Set<Integer> LIVE = Set.of(1, 2);
+  static final String STATE = "state/kafka-recovery-console/";
   private static final TopicPartition ORDERS = new TopicPartition("orders.events", 2);
+  private static final Pattern SEALED =
+      Pattern.compile("(.*,\"after\":\")(\\w{8})\",\"sum\":\"(\\w{8})\"}");
 
-  /** The moves of the killed run that Kafka completed before the next check. */
-  private static final Set<String> COPIED =
-      Set.of(
-          "accounts.balances-2",
-          "clicks.history-2",
-          "payments.transfers-2",
-          "payments.transfers-3");
+  /**
+   * What the journals of an incident do not say.
+   *
+   * @param copied the moves of a killed run that Kafka completed before the next check
+   * @param minIsrOfThree the topics that need three replicas in sync
+   */
+  private record Facts(
+      Set<Integer> live, List<String> groups, Set<String> copied, Set<String> minIsrOfThree) {}
+
+  private static final Map<String, Facts> INCIDENTS =
+      Map.of(
+          "abb2cce/repair",
+          new Facts(
+              Set.of(1, 2),
+              List.of("analytics-1", "audit-3"),
+              Set.of(
+                  "accounts.balances-2",
+                  "clicks.history-2",
+                  "payments.transfers-2",
+                  "payments.transfers-3"),
+              Set.of()),
+          "654577f0",
+          new Facts(Set.of(1, 2, 4), List.of(), Set.of(), Set.of()),
+          "654577f0/repair",
+          new Facts(
+              Set.of(1, 2),
+              List.of("analytics-1", "audit-3"),
+              Set.of(
+                  "accounts.balances-2",
+                  "accounts.balances-3",
+                  "clicks.history-0",
+                  "clicks.history-1",
+                  "clicks.history-2",
+                  "clicks.history-3",
+                  "metrics.archive-0",
+                  "metrics.archive-1",
+                  "metrics.archive-3",
+                  "payments.transfers-2",
+                  "payments.transfers-3"),
+              Set.of("clicks.history", "metrics.archive")));
+
+  /** A partition that has a leader, before any move. */
+  private record Led(
+      String topicId,
+      int leader,
+      int leaderEpoch,
+      List<Integer> replicas,
+      int lastEpoch,
+      long end) {}
 
   private final FakeCluster fake;
   private final FakeRepairs kafka;
   private final Path folder;
-  private final Map<TopicPartition, JsonNode> elections = new TreeMap<>();
+  private final String last;
+
+  /** The folder of this incident's files: empty, or {@code repair/}. */
+  private final String home;
+
+  private final Facts facts;
+  private final Map<TopicPartition, PartitionState> earlier = new TreeMap<>();
+  private final Map<TopicPartition, Led> led = new TreeMap<>();
   private final Map<String, List<Integer>> targets = new HashMap<>();
-  private final List<String> moved = new ArrayList<>(COPIED);
+  private final List<String> moved = new ArrayList<>();
   private String clusterId = "";
 
-  ReleasedIncident(FakeCluster fake, Path folder) {
+  /**
+   * Chooses the incident that has this journal.
+   *
+   * @param folder a copy of the release
+   * @param last the process ID of the last journal to install
+   */
+  ReleasedIncident(FakeCluster fake, Path release, Path folder, String last) throws IOException {
     this.fake = fake;
     this.kafka = fake.repairs();
     this.folder = folder;
+    this.last = last;
+    home = journals("repair/").stream().anyMatch(this::isLast) ? "repair/" : "";
+    facts = Objects.requireNonNull(INCIDENTS.get(release.getFileName().resolve(home).toString()));
+    moved.addAll(facts.copied());
   }
 
-  private String relocated(String text) {
-    return text.replace("/var/lib/recovery/journals/", folder + "/" + STATE)
-        .replace("/var/lib/recovery/", folder + "/repair/");
+  /**
+   * Gives a released text the paths that its incident has in the test.
+   *
+   * @param root the copy of the release with a slash, or empty for relative paths
+   */
+  static String relocated(String text, String root, String home) {
+    return text.replace("/var/lib/recovery/journals/", root + STATE)
+        .replace("/var/lib/recovery/", root + home);
   }
 
-  /** Installs the journals up to the one of this process ID. */
-  void replay(String last) throws IOException {
-    for (Path file : files("repair")) {
-      Files.writeString(file, relocated(Files.readString(file)));
-    }
+  private boolean isLast(Path journal) {
+    return journal.toString().endsWith("-" + last + ".jsonl");
+  }
+
+  /** Installs the journals, and gives the cluster the state after the last. */
+  void replay() throws IOException {
+    loadEarlierState();
     kafka.defaultMinIsr = OptionalInt.of(2);
-    kafka.committed("analytics-1", ORDERS, 0);
-    kafka.committed("audit-3", ORDERS, 0);
-    Files.createDirectories(folder.resolve(STATE));
-    for (Path journal : files("repair/journals")) {
-      String text = relocated(Files.readString(journal));
-      Files.writeString(folder.resolve(STATE + journal.getFileName()), text);
+    facts.minIsrOfThree().forEach(topic -> kafka.settings.put(SettingKey.minIsr(topic), "3"));
+    facts.groups().forEach(group -> kafka.committed(group, ORDERS, 0));
+    for (Path journal : journals(home)) {
+      install(journal);
       new ObjectMapper()
           .readerFor(JsonNode.class)
-          .<JsonNode>readValues(text)
+          .<JsonNode>readValues(Files.readString(journal))
           .forEachRemaining(this::line);
-      if (journal.toString().endsWith("-" + last + ".jsonl")) {
+      if (isLast(journal)) {
         break;
       }
     }
     List<PartitionState> states =
-        elections.entrySet().stream().map(one -> state(one.getKey(), one.getValue())).toList();
+        led.entrySet().stream().map(one -> state(one.getKey(), one.getValue())).toList();
     fake.load(
         new ClusterSnapshot(
             clusterId, CLOCK.instant(), List.of(), states.size(), states, List.of()));
   }
 
-  private List<Path> files(String name) throws IOException {
-    try (Stream<Path> files = Files.list(folder.resolve(name))) {
-      return files.filter(Files::isRegularFile).sorted().toList();
+  /** The partitions that no journal has elected so far. */
+  private void loadEarlierState() {
+    Path file = folder.resolve(home + "snapshot-before-journals.json");
+    if (!Files.exists(file)) {
+      return;
+    }
+    ClusterSnapshot snapshot = SnapshotFile.read(file);
+    ReleaseCase.loadWhole(fake, snapshot);
+    for (PartitionState state : snapshot.partitions()) {
+      earlier.put(state.id(), state);
+      if (!state.offline()) {
+        int leader = state.leader().orElseThrow();
+        ReplicaLog log = state.log(leader).orElseThrow();
+        led.put(
+            state.id(),
+            new Led(
+                state.topicId(),
+                leader,
+                state.leaderEpoch(),
+                state.assignment(),
+                log.lastEpoch(),
+                log.endOffset()));
+      }
+    }
+  }
+
+  /** Copies a journal into the state folder. New paths need new checksums, in the released form. */
+  private void install(Path journal) throws IOException {
+    Map<String, String> renewed = new HashMap<>();
+    List<String> lines = new ArrayList<>();
+    for (String released : Files.readAllLines(journal)) {
+      Matcher sealed = SEALED.matcher(released);
+      if (!sealed.matches()) {
+        lines.add(relocated(released, folder + "/", home));
+        continue;
+      }
+      String after = sealed.group(2);
+      assertThat(checksum(sealed.group(1) + after + "\"")).isEqualTo(sealed.group(3));
+      String open =
+          relocated(sealed.group(1), folder + "/", home)
+              + renewed.getOrDefault(after, after)
+              + "\"";
+      renewed.put(sealed.group(3), checksum(open));
+      lines.add(open + ",\"sum\":\"" + checksum(open) + "\"}");
+    }
+    Files.write(folder.resolve(STATE + journal.getFileName()), lines);
+    Path end = journal.resolveSibling("." + journal.getFileName() + ".end");
+    if (Files.exists(end)) {
+      Files.writeString(
+          folder.resolve(STATE + end.getFileName()), renewed.get(Files.readString(end)));
+    }
+  }
+
+  private static String checksum(String text) {
+    CRC32 checksum = new CRC32();
+    checksum.update(text.getBytes(StandardCharsets.UTF_8));
+    return "%08x".formatted(checksum.getValue());
+  }
+
+  private List<Path> journals(String incident) throws IOException {
+    try (Stream<Path> files = Files.list(folder.resolve(incident + "journals"))) {
+      return files.filter(file -> file.toString().endsWith(".jsonl")).sorted().toList();
     }
   }
 
   private void line(JsonNode line) {
     clusterId = line.path("clusterId").asText(clusterId);
     if (line.path("event").asText().equals("election-sent")) {
-      line.get("partitions").forEach(one -> elections.put(id(one), one));
+      line.get("partitions").forEach(one -> led.put(id(one), elected(one)));
     }
     line.path("events").forEach(one -> event(one.path("event")));
+  }
+
+  private Led elected(JsonNode election) {
+    int leader = election.get("leader").asInt();
+    JsonNode basis = election.get("basis");
+    if (basis == null) {
+      PartitionState emptied = earlier.get(id(election));
+      return new Led(emptied.topicId(), leader, emptied.leaderEpoch() + 1, List.of(leader), 0, 0);
+    }
+    return new Led(
+        basis.get("topicId").asText(),
+        leader,
+        basis.get("leaderEpoch").asInt() + 1,
+        brokers(basis.get("replicas")),
+        basis.get("lastEpoch").asInt(),
+        basis.get("endOffset").asLong());
   }
 
   private void event(JsonNode event) {
     String group = event.path("group").asText();
     switch (event.path("type").asText()) {
       case "commit-seen" -> kafka.committed(group, id(event), event.get("offset").asLong());
-      case "commit-closed" ->
-          kafka.committed(
-              group, id(event), elections.get(id(event)).at("/basis/endOffset").asLong());
+      case "commit-closed" -> kafka.committed(group, id(event), led.get(id(event)).end());
       case "setting" ->
           kafka.settings.put(
               key(event), event.get("values").get(event.get("values").size() - 1).asText());
@@ -128,21 +278,20 @@ final class ReleasedIncident {
     }
   }
 
-  private PartitionState state(TopicPartition id, JsonNode election) {
-    JsonNode basis = election.get("basis");
+  private PartitionState state(TopicPartition id, Led election) {
     List<Integer> target = targets.get(id.toString());
     Partitions partition = Partitions.partition(id.topic(), id.partition());
-    List<Integer> before = brokers(basis.get("replicas"));
+    List<Integer> before = election.replicas();
     boolean done = target != null && moved.contains(id.toString());
     List<Integer> replicas = done ? target : before;
-    List<Integer> isr = replicas.stream().filter(LIVE::contains).toList();
+    List<Integer> isr = replicas.stream().filter(facts.live()::contains).toList();
     if (target != null && !done) {
       replicas = Stream.concat(target.stream(), before.stream()).distinct().toList();
       partition.reassigning(without(target, before), without(before, target));
     }
     for (int broker : replicas) {
-      if (LIVE.contains(broker)) {
-        partition.alive(broker, basis.get("lastEpoch") + ":" + basis.get("endOffset"));
+      if (facts.live().contains(broker)) {
+        partition.alive(broker, election.lastEpoch() + ":" + election.end());
       } else {
         partition.dead(broker);
       }
@@ -150,10 +299,10 @@ final class ReleasedIncident {
     PartitionState built = partition.build();
     return new PartitionState(
         id,
-        basis.get("topicId").asText(),
-        OptionalInt.of(election.get("leader").asInt()),
+        election.topicId(),
+        OptionalInt.of(election.leader()),
         /* leaderHidden= */ false,
-        basis.get("leaderEpoch").asInt() + 1,
+        election.leaderEpoch(),
         built.replicas(),
         isr,
         built.elr(),
@@ -178,6 +327,33 @@ final class ReleasedIncident {
     if (line.contains("GIVEN=transactions")) {
       kafka.transaction("hanging", ORDERS, "CompleteAbort");
       kafka.transaction("ongoing", ORDERS, "Ongoing");
+    }
+    if (line.contains("GIVEN=killed-run")) {
+      fake.change(
+          ORDERS,
+          state ->
+              state.withReplicas(
+                  Stream.of(2, 1, 3).map(broker -> state.replica(broker).orElseThrow()).toList()));
+    }
+    if (line.contains("GIVEN=unreadable-commits")) {
+      fake.put(Partitions.partition("logs", 0).alive(1, 20, "0:50 1:90").leader(1).isr(1));
+      TopicPartition logs = new TopicPartition("logs", 0);
+      kafka.committed("expired", logs, 5);
+      kafka.committed("corrupt", logs, 30);
+      kafka.corrupt.put(1, new BatchCheck(logs, 30, /* corrupt= */ true, OptionalLong.of(37)));
+      kafka.committed("old-epoch", logs, 60, OptionalInt.of(0));
+    }
+    if (line.contains("GIVEN=failed-follower")) {
+      fake.put(Partitions.partition("logs", 0).alive(1, "0:10").alive(2, "0:3").leader(1).isr(1));
+      kafka.step = () -> kafka.copies = !fake.orders().isEmpty();
+    }
+    if (line.contains("GIVEN=set-back")) {
+      kafka.epochs.add(
+          new ProducerEpochs(
+              7,
+              new OpenTransaction.Coordinated(
+                  "payouts", "CompleteCommit", 2, 1, 1, Set.of(), /* stuck= */ false),
+              9));
     }
     if (line.contains("GIVEN=stuck")) {
       kafka.open.add(

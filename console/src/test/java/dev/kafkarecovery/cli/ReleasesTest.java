@@ -10,9 +10,11 @@ import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -26,6 +28,9 @@ final class ReleasesTest {
   /** An option where a help text lists it, not in a description or example. */
   private static final Pattern LISTED =
       Pattern.compile("(?m)^ {6}(--[a-z.-]+)(?:, (--[a-z-]+))?(?:=|  |$| [A-Z])");
+
+  private static final Set<String> USED_BY_THE_RIG =
+      Set.of("help", "journals", "snapshot-before-journals.json");
 
   private static ServerSocket metrics;
 
@@ -73,15 +78,16 @@ final class ReleasesTest {
 
   /** How a case names each file. */
   private static List<String> files(Path release) {
-    return Stream.of(
-            names(release).filter(name -> !name.endsWith(".txt") && !name.equals("help")),
-            names(release.resolve("repair"))
-                .filter(name -> !name.equals("journals"))
-                .map(name -> "repair/" + name),
-            names(release.resolve("repair/journals"))
-                .map(name -> name.replaceFirst(".*-(\\d+)\\.jsonl", "AFTER=$1")))
-        .flatMap(names -> names)
-        .toList();
+    List<String> files = new ArrayList<>();
+    for (String incident : List.of("", "repair/")) {
+      names(release.resolve(incident))
+          .filter(name -> !name.endsWith(".txt") && !USED_BY_THE_RIG.contains(name))
+          .forEach(name -> files.add(incident + name));
+      names(release.resolve(incident + "journals"))
+          .filter(name -> name.endsWith(".jsonl"))
+          .forEach(name -> files.add(name.replaceFirst(".*-(\\d+)\\.jsonl", "AFTER=$1")));
+    }
+    return files;
   }
 
   private static Stream<String> names(Path folder) {

@@ -21,15 +21,18 @@ record ReleasedExample(String release, List<String> imports) {
   record Result(Expected expected, ToolResult tool) {}
 
   /**
-   * Compiles it as a program that lists the topics. As printed it slows a broker that it has
+   * Compiles it as a program that lists the topics. Before 0.4.0 it slows a broker that it has
    * killed, which every release refuses, so the brokers are brought back first.
    */
   void compile(Path dir) throws IOException {
-    String body =
-        Files.readString(RELEASES.resolve(release).resolve("example.txt"))
-            .replace("lab.slowBroker", "lab.resumeBroker(2); lab.startBroker(3); lab.slowBroker")
-            .replace(
-                "...);", "lab.bootstrapServers(), \"--list\"); return List.of(expected, tool);");
+    String body = Files.readString(RELEASES.resolve(release).resolve("example.txt"));
+    if (!body.contains("lab.resumeBroker(2);")) {
+      body =
+          body.replace("lab.slowBroker", "lab.resumeBroker(2); lab.startBroker(3); lab.slowBroker");
+    }
+    body =
+        body.replace("...);", "lab.bootstrapServers(), \"--list\");")
+            .replace("\"--list\");", "\"--list\"); return List.of(expected, tool);");
     Path source =
         Files.writeString(
             dir.resolve("Example.java"),

@@ -20,7 +20,7 @@ class ReleasedLabIT {
 
   /** The third release has the example of the second. */
   @ParameterizedTest
-  @ValueSource(strings = {"d4ff8ef", "0f21550"})
+  @ValueSource(strings = {"d4ff8ef", "0f21550", "654577f0"})
   void documented_example_runs(String release, @TempDir Path dir) throws Exception {
     ReleasedExample.Result result = new ReleasedExample(release, List.of("lab.*")).run(dir);
     assertThat(result.expected().partitions()).hasSize(Scenario.LOST_ISR.defaultPartitions());

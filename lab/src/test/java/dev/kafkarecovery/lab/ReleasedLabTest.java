@@ -48,7 +48,10 @@ class ReleasedLabTest {
     "0f21550, lab.* lab.incident.Scenario",
     "0f21550, lab.* lab.incident.* lab.Scenario",
     "abb2cce, lab.*",
-    "abb2cce, lab.* lab.incident.* lab.incident.Scenario"
+    "abb2cce, lab.* lab.incident.* lab.incident.Scenario",
+    "654577f0, lab.*",
+    "654577f0, lab.* lab.incident.* lab.Scenario",
+    "654577f0, lab.* lab.incident.* lab.incident.Scenario"
   })
   void documented_example_compiles(String release, String imports, @TempDir Path dir)
       throws Exception {
