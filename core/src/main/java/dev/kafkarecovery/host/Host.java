@@ -37,6 +37,14 @@ public interface Host {
    */
   record Space(long usableBytes, long totalBytes, boolean outOfInodes) {}
 
+  /**
+   * Where a directory really is.
+   *
+   * @param path absolute, without symbolic links
+   * @param identity the same for all names of one directory, also through a bind mount
+   */
+  record Location(Path path, String identity) {}
+
   /** An open file. */
   interface Reader extends Closeable {
     long size();
@@ -57,6 +65,15 @@ public interface Host {
 
   /** Whether a process that can be seen from there has locked this file. */
   boolean locked(Path file) throws IOException;
+
+  /** Empty if there is no such directory. */
+  Optional<Location> locate(Path directory) throws IOException;
+
+  /** What {@code uname -n} prints there; empty if that is not known. */
+  String name() throws IOException;
+
+  /** The name of a file's owner; empty if the user has none. */
+  String owner(Path file) throws IOException;
 
   /** The clock by which files are stamped. */
   Instant now() throws IOException;

@@ -118,4 +118,28 @@ final class LocalHost implements Host {
   public Instant now() {
     return Instant.now();
   }
+
+  @Override
+  public Optional<Location> locate(Path directory) throws IOException {
+    if (stat(directory).filter(Stat::directory).isEmpty()) {
+      return Optional.empty();
+    }
+    Map<String, Object> read = Files.readAttributes(directory, "unix:dev,ino");
+    return Optional.of(
+        new Location(directory.toRealPath(), number(read, "dev") + " " + number(read, "ino")));
+  }
+
+  @Override
+  public String name() throws IOException {
+    Path kernel = Path.of("/proc/sys/kernel/hostname");
+    return Files.isReadable(kernel)
+        ? Files.readAllLines(kernel).get(0)
+        : System.getProperty("recovery.host", "");
+  }
+
+  @Override
+  public String owner(Path file) throws IOException {
+    String name = Files.getOwner(file).getName();
+    return name.matches("\\d+") ? "" : name;
+  }
 }

@@ -229,6 +229,33 @@ public final class ShellHost implements Host, AutoCloseable {
   }
 
   @Override
+  public Optional<Location> locate(Path directory) throws IOException {
+    try {
+      String script = "stat -L -c '%%d %%i' %s/. && cd %s && pwd -P";
+      String text =
+          succeed(directory, script.formatted(quote(directory), quote(directory)), 0).text();
+      int end = text.indexOf('\n');
+      return Optional.of(
+          new Location(
+              Path.of(text.substring(end + 1, text.length() - 1)), text.substring(0, end)));
+    } catch (NoSuchFileException e) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public String name() {
+    Shell.Reply reply = run("uname -n || :", 0);
+    return reply.text().strip();
+  }
+
+  @Override
+  public String owner(Path file) throws IOException {
+    String name = succeed(file, "stat -L -c %U " + quote(file), 0).text().strip();
+    return name.equals("UNKNOWN") ? "" : name;
+  }
+
+  @Override
   public Instant now() throws IOException {
     return Instant.ofEpochSecond(numbers(run("date +%s", 0).text(), 1)[0]);
   }

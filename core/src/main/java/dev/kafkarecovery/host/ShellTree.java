@@ -172,6 +172,21 @@ final class ShellTree implements Host {
   }
 
   @Override
+  public Optional<Location> locate(Path directory) throws IOException {
+    return host.locate(directory);
+  }
+
+  @Override
+  public String name() {
+    return host.name();
+  }
+
+  @Override
+  public String owner(Path file) throws IOException {
+    return host.owner(file);
+  }
+
+  @Override
   public Instant now() throws IOException {
     return host.now();
   }
