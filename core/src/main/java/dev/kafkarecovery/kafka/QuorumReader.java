@@ -1,5 +1,6 @@
 package dev.kafkarecovery.kafka;
 
+import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.MetadataLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
@@ -25,6 +26,7 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.apache.kafka.common.Node;
+import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.internals.Topic;
 import org.apache.kafka.common.message.ApiVersionsResponseData;
@@ -61,10 +63,7 @@ record QuorumReader(BrokerClient brokers, BrokerDisks disks) {
       throws InterruptedException {
     Deadline deadline = Deadline.after(LIMIT);
     Node source = metadata.source();
-    Optional<ApiVersionsResponseData> versions =
-        BrokerClient.await(
-                brokers.ask(source, broker -> broker.requestVersions(deadline).data()), deadline)
-            .asOptional();
+    Optional<ApiVersionsResponseData> versions = versions(source, deadline);
     if (versions.isEmpty() || AssignmentRules.completion(versions.get()) == Completion.ZOOKEEPER) {
       return Optional.empty();
     }
@@ -110,7 +109,38 @@ record QuorumReader(BrokerClient brokers, BrokerDisks disks) {
    * resign: it answers reads, but commits nothing.
    */
   boolean leaderIsAlone(Node source) throws InterruptedException {
-    Deadline deadline = Deadline.after(LEADER_LIMIT);
+    return describe(source, Deadline.after(LEADER_LIMIT)).filter(QuorumReader::stalled).isPresent();
+  }
+
+  /** See {@link dev.kafkarecovery.cluster.Cluster#controllers}. */
+  Optional<Controllers> controllers(Node source, Duration timeLimit) throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    Optional<ApiVersionsResponseData> versions = versions(source, deadline);
+    if (versions.isPresent()
+        && AssignmentRules.completion(versions.get()) == Completion.ZOOKEEPER) {
+      return Optional.of(Controllers.ZOOKEEPER);
+    }
+    Optional<DescribeQuorumResponseData.PartitionData> quorum = describe(source, deadline);
+    if (quorum.isEmpty() || quorum.get().currentVoters().isEmpty()) {
+      return Optional.empty();
+    }
+    Map<Integer, String> voters = new HashMap<>();
+    for (var voter : quorum.get().currentVoters()) {
+      Uuid directory = voter.replicaDirectoryId();
+      voters.put(voter.replicaId(), directory.equals(Uuid.ZERO_UUID) ? "" : directory.toString());
+    }
+    return Optional.of(new Controllers(/* zooKeeper= */ false, voters, quorum.get().leaderEpoch()));
+  }
+
+  private Optional<ApiVersionsResponseData> versions(Node source, Deadline deadline)
+      throws InterruptedException {
+    return BrokerClient.await(
+            brokers.ask(source, broker -> broker.requestVersions(deadline).data()), deadline)
+        .asOptional();
+  }
+
+  private Optional<DescribeQuorumResponseData.PartitionData> describe(
+      Node source, Deadline deadline) throws InterruptedException {
     DescribeQuorumRequest.Builder request =
         new DescribeQuorumRequest.Builder(
             DescribeQuorumRequest.singletonRequest(Topic.CLUSTER_METADATA_TOPIC_PARTITION));
@@ -123,7 +153,7 @@ record QuorumReader(BrokerClient brokers, BrokerDisks disks) {
         .stream()
         .flatMap(answer -> answer.topics().stream())
         .flatMap(topic -> topic.partitions().stream())
-        .anyMatch(QuorumReader::stalled);
+        .findFirst();
   }
 
   private static boolean stalled(DescribeQuorumResponseData.PartitionData quorum) {

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.Answer.Status;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Leadership;
@@ -231,6 +232,11 @@ public final class FakeCluster implements Cluster {
               .map(broker -> new Gap(Gap.Kind.BROKER_LOGS, "" + broker, noAnswer(timeLimit)))
               .toList());
     }
+  }
+
+  @Override
+  public Optional<Controllers> controllers(Duration timeLimit) {
+    return Optional.of(new Controllers(/* zooKeeper= */ false, Map.of(100, ""), 1_000));
   }
 
   @Override
