@@ -2,6 +2,7 @@ package dev.kafkarecovery.cluster;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * What the log and the disk of a broker that does not serve tell about its start.
@@ -11,15 +12,29 @@ import java.util.Map;
  * @param notes sentences of advice, and what could not be looked at
  * @param diskChecked its log directories were checked for faults
  * @param pending the first reading is not complete yet
+ * @param verdict by its disk as it is; empty if the disk was not read
+ * @param remedy for the faults of its disk, if each has one. It is rehearsed, but not yet approved
  */
 public record BrokerStart(
     List<StartFault> faults,
     Map<TopicPartition, Long> loadedEnds,
     List<String> notes,
     boolean diskChecked,
-    boolean pending) {
+    boolean pending,
+    Optional<StartVerdict> verdict,
+    Optional<Remedy> remedy) {
   public static final BrokerStart NONE =
       new BrokerStart(List.of(), Map.of(), List.of(), false, false);
+
+  /** Without a verdict. */
+  public BrokerStart(
+      List<StartFault> faults,
+      Map<TopicPartition, Long> loadedEnds,
+      List<String> notes,
+      boolean diskChecked,
+      boolean pending) {
+    this(faults, loadedEnds, notes, diskChecked, pending, Optional.empty(), Optional.empty());
+  }
 
   /** The first fault and how many more there are; empty if there is none. */
   public String why() {

@@ -1,0 +1,80 @@
+package dev.kafkarecovery.cluster;
+
+import java.util.List;
+
+/**
+ * One reason for a {@link StartVerdict}.
+ *
+ * @param partitions those that it concerns; may be empty
+ * @param brokers the other brokers that it concerns; may be empty
+ * @param detail a clause; may be empty
+ */
+public record StartRisk(
+    Kind kind, List<TopicPartition> partitions, List<Integer> brokers, String detail) {
+  /** The worst first. */
+  public enum Kind {
+    /** Kafka would elect it, and replicas with newer records would truncate to its log. */
+    TRUNCATES_OTHERS(StartVerdict.Kind.KEEP_DOWN),
+    /** The same for offline partitions that a snapshot does not list. */
+    TRUNCATES_UNLISTED(StartVerdict.Kind.KEEP_DOWN),
+
+    /** It is not in sync, and {@code unclean.leader.election.enable} would make it the leader. */
+    STALE_LEADER(StartVerdict.Kind.KEEP_DOWN),
+    /** Its return would make Kafka elect a live broker that lost its records. */
+    ELECTS_EMPTY_BROKER(StartVerdict.Kind.KEEP_DOWN),
+    /** It would remove its logs of offline partitions that were moved away from it. */
+    REMOVES_FORMER_REPLICA(StartVerdict.Kind.KEEP_DOWN),
+    /** It would remove logs of topics that the cluster may never have had. */
+    TOPICS_UNKNOWN(StartVerdict.Kind.KEEP_DOWN),
+    /** Logs or a log directory that it had are gone. */
+    DATA_MISSING(StartVerdict.Kind.KEEP_DOWN),
+    /** Its metadata log is missing, or is not this cluster's. */
+    HARMS_QUORUM(StartVerdict.Kind.KEEP_DOWN),
+    /** A remedy would set aside records that no remaining log has. */
+    SETS_RECORDS_ASIDE(StartVerdict.Kind.KEEP_DOWN),
+    /** Its disk has a fault. */
+    NOT_REPAIRED(StartVerdict.Kind.KEEP_DOWN),
+    BEING_READ(StartVerdict.Kind.UNKNOWN),
+    DISK_NOT_READ(StartVerdict.Kind.UNKNOWN),
+    /** A process holds its lock. */
+    RUNNING(StartVerdict.Kind.UNKNOWN),
+    /** The directories that were read may not be those that it uses. */
+    DIRECTORIES_UNCONFIRMED(StartVerdict.Kind.UNKNOWN),
+    /** Logs that it would lead with are in none of the directories that were read. */
+    LOGS_NOT_FOUND(StartVerdict.Kind.UNKNOWN),
+    /** Kafka would elect it without its log, which may be lost or on a volume that is not there. */
+    LEADS_EMPTY(StartVerdict.Kind.UNKNOWN),
+    /** Its log, or the one to compare it with, could not be read. */
+    NOT_COMPARED(StartVerdict.Kind.UNKNOWN),
+    /** Its log shows a fault that makes a start harmful, and nothing shows that it is repaired. */
+    REPAIR_NOT_VISIBLE(StartVerdict.Kind.UNKNOWN),
+    /** No broker answers, or no controller does. */
+    NO_CLUSTER(StartVerdict.Kind.UNKNOWN),
+    /** Another stopped broker has newer records, which its own verdict protects. */
+    OTHERS_ARE_NEWER(StartVerdict.Kind.SAFE),
+    /** Live replicas truncate records that an earlier leader had dropped already. */
+    DROPS_ABANDONED(StartVerdict.Kind.SAFE),
+    /** Segments that Kafka will recover were too large to be read in full. */
+    SEGMENTS_NOT_VERIFIED(StartVerdict.Kind.SAFE);
+
+    private final StartVerdict.Kind verdict;
+
+    Kind(StartVerdict.Kind verdict) {
+      this.verdict = verdict;
+    }
+
+    /** The best verdict that a node with this risk can get. */
+    public StartVerdict.Kind verdict() {
+      return verdict;
+    }
+  }
+
+  public StartRisk {
+    partitions = List.copyOf(partitions);
+    brokers = List.copyOf(brokers);
+  }
+
+  public static StartRisk of(Kind kind, String detail) {
+    return new StartRisk(kind, List.of(), List.of(), detail);
+  }
+}

@@ -1,0 +1,67 @@
+package dev.kafkarecovery.cluster;
+
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * What starting a stopped node would do to records and to other nodes.
+ *
+ * @param risks the worst first
+ * @param unsaved what the node would remove from its own logs
+ * @param offline the partitions of the node that had no leader when this was decided
+ */
+public record StartVerdict(
+    List<StartRisk> risks, List<LogTail> unsaved, Set<TopicPartition> offline) {
+  /** The best first. */
+  public enum Kind {
+    /** The disk was read, and a start removes no record and harms no other node. */
+    SAFE,
+    /** Evidence is missing. */
+    UNKNOWN,
+    /** The node would remove records that are not saved yet. */
+    SAVE_FIRST,
+    /** Other replicas would truncate to it, it would harm the quorum, or it is not repaired. */
+    KEEP_DOWN
+  }
+
+  public StartVerdict {
+    risks = risks.stream().sorted(Comparator.comparing(StartRisk::kind)).toList();
+    unsaved = List.copyOf(unsaved);
+    offline = Set.copyOf(offline);
+  }
+
+  public static StartVerdict of(StartRisk.Kind kind, String detail) {
+    return new StartVerdict(List.of(StartRisk.of(kind, detail)), List.of(), Set.of());
+  }
+
+  public Kind kind() {
+    Kind worst = unsaved.isEmpty() ? Kind.SAFE : Kind.SAVE_FIRST;
+    for (StartRisk risk : risks) {
+      if (risk.kind().verdict().compareTo(worst) > 0) {
+        worst = risk.kind().verdict();
+      }
+    }
+    return worst;
+  }
+
+  public boolean has(StartRisk.Kind kind) {
+    return risks.stream().anyMatch(risk -> risk.kind() == kind);
+  }
+
+  public StartVerdict with(List<StartRisk> more) {
+    Set<StartRisk> all = new LinkedHashSet<>(risks);
+    all.addAll(more);
+    return new StartVerdict(List.copyOf(all), unsaved, offline);
+  }
+
+  public StartVerdict without(StartRisk.Kind kind) {
+    return new StartVerdict(
+        risks.stream().filter(risk -> risk.kind() != kind).toList(), unsaved, offline);
+  }
+
+  public StartVerdict withUnsaved(List<LogTail> tails) {
+    return new StartVerdict(risks, tails, offline);
+  }
+}
