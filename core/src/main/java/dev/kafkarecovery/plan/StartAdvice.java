@@ -1,0 +1,140 @@
+package dev.kafkarecovery.plan;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Remedy;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The one decision about starting a stopped node. Every "start it" is worded from this value.
+ *
+ * @param verdict on a start as things are
+ * @param rehearsed the verdict on a start after the remedy; empty if there is no remedy
+ * @param remedy present only if its rehearsal allows it to be printed
+ * @param faulty something keeps the node from starting
+ */
+public record StartAdvice(
+    int node,
+    StartVerdict verdict,
+    Optional<StartVerdict> rehearsed,
+    Optional<Remedy> remedy,
+    boolean faulty) {
+  /** What comes first for a node, the worst last. */
+  public enum Step {
+    START,
+    /** The verdict is unknown. */
+    CHECK,
+    REPAIR,
+    SAVE,
+    KEEP_DOWN
+  }
+
+  /** For each node that is not live in the snapshot, or that a source tells of. */
+  public static Map<Integer, StartAdvice> of(
+      Optional<ClusterSnapshot> snapshot,
+      Map<Integer, BrokerRecovery> recovery,
+      UnsavedRecords unsaved) {
+    Set<Integer> nodes = new TreeSet<>(recovery.keySet());
+    for (Broker broker : snapshot.map(ClusterSnapshot::brokers).orElse(List.of())) {
+      if (broker.live()) {
+        nodes.remove(broker.id());
+      } else {
+        nodes.add(broker.id());
+      }
+    }
+    Map<Integer, StartAdvice> advice = new TreeMap<>();
+    for (int node : nodes) {
+      BrokerRecovery known = recovery.get(node);
+      BrokerStart start = known == null ? BrokerStart.NONE : known.start();
+      advice.put(node, of(node, snapshot, start, unsaved));
+    }
+    return advice;
+  }
+
+  private static StartAdvice of(
+      int node, Optional<ClusterSnapshot> snapshot, BrokerStart start, UnsavedRecords unsaved) {
+    StartVerdict verdict;
+    boolean running = start.verdict().filter(one -> one.has(StartRisk.Kind.RUNNING)).isPresent();
+    if (start.verdict().isPresent() && !running) {
+      verdict = unsaved.apply(start.verdict().get());
+    } else {
+      StartRisk.Kind missing =
+          start.pending() ? StartRisk.Kind.BEING_READ : StartRisk.Kind.DISK_NOT_READ;
+      missing = running ? StartRisk.Kind.RUNNING : missing;
+      verdict = StartVerdict.of(missing, "");
+      if (snapshot.isPresent()) {
+        verdict = StartRisks.of(node, snapshot.get(), Map.of()).with(verdict.risks());
+      }
+      verdict = verdict.withUnsaved(unsaved.of(node));
+    }
+    Optional<Remedy> remedy = start.remedy().map(one -> one.withAfter(unsaved.apply(one.after())));
+    return new StartAdvice(
+        node,
+        verdict,
+        remedy.map(Remedy::after),
+        remedy.filter(StartAdvice::harmless),
+        !start.faults().isEmpty());
+  }
+
+  /**
+   * Without a cluster no start can be shown to be safe, and the remedy may be the only way to get
+   * one. It is then enough that the disk alone shows no risk.
+   */
+  private static boolean harmless(Remedy remedy) {
+    return remedy.after().without(StartRisk.Kind.NO_CLUSTER).kind() == StartVerdict.Kind.SAFE;
+  }
+
+  /** The verdict that tells the operator what to do: the one after the remedy, if there is one. */
+  public StartVerdict outcome() {
+    return rehearsed.orElse(verdict);
+  }
+
+  public Step step() {
+    return switch (outcome().without(StartRisk.Kind.NOT_REPAIRED).kind()) {
+      case KEEP_DOWN -> Step.KEEP_DOWN;
+      case SAVE_FIRST -> Step.SAVE;
+      case UNKNOWN -> faulty ? Step.REPAIR : Step.CHECK;
+      case SAFE -> faulty ? Step.REPAIR : Step.START;
+    };
+  }
+
+  /** The step of each node. */
+  public static Map<Integer, Step> steps(Map<Integer, StartAdvice> advice) {
+    Map<Integer, Step> steps = new TreeMap<>();
+    advice.forEach((node, one) -> steps.put(node, one.step()));
+    return steps;
+  }
+
+  /**
+   * The same, unless the node's partitions have gained or lost leaders since its disk was compared.
+   *
+   * @param offline all partitions of the cluster that have no leader now
+   */
+  public StartAdvice asOf(Collection<PartitionState> offline) {
+    Set<TopicPartition> now = new HashSet<>();
+    for (PartitionState partition : offline) {
+      if (partition.offline() && partition.replica(node).isPresent()) {
+        now.add(partition.id());
+      }
+    }
+    if (now.equals(verdict.offline()) || verdict.has(StartRisk.Kind.NO_CLUSTER)) {
+      return this;
+    }
+    List<StartRisk> stale = List.of(StartRisk.of(StartRisk.Kind.BEING_READ, ""));
+    return new StartAdvice(
+        node, verdict.with(stale), rehearsed.map(one -> one.with(stale)), Optional.empty(), faulty);
+  }
+}
