@@ -27,9 +27,15 @@ final class MetadataLogScan {
   static final String FOLDER = "__cluster_metadata-0";
   private static final Pattern SNAPSHOT = Pattern.compile("(00\\d{18})-(0\\d{9})\\.checkpoint");
 
-  // API keys of metadata records, whose classes are not part of kafka-clients.
-  private static final int TOPIC_RECORD = 2;
-  private static final int REMOVE_TOPIC_RECORD = 9;
+  /**
+   * What a scan found.
+   *
+   * @param fatalDamage what a starting node cannot get past. It truncates a damaged end, and
+   *     fetches it again
+   */
+  record Result(Observed<MetadataLog.Content> content, Optional<String> fatalDamage) {}
+
+  private final Optional<MetadataRecords> records;
 
   private final Map<Integer, String> voters = new TreeMap<>();
   private int epoch;
@@ -37,25 +43,43 @@ final class MetadataLogScan {
   private int topics;
   private boolean footerSeen;
 
-  private MetadataLogScan() {}
+  private MetadataLogScan(Optional<MetadataRecords> records) {
+    this.records = records;
+  }
 
   /** Blocks while the disk hangs. */
   static Observed<MetadataLog.Content> read(DiskFile folder) {
-    MetadataLogScan scan = new MetadataLogScan();
+    return new MetadataLogScan(Optional.empty()).scan(folder).content();
+  }
+
+  /** The same, and it passes the records on. */
+  static Result read(DiskFile folder, MetadataRecords records) {
+    return new MetadataLogScan(Optional.of(records)).scan(folder);
+  }
+
+  private Result scan(DiskFile folder) {
+    Optional<String> fatal = Optional.empty();
     try {
-      Optional<String> damage = scan.readSnapshot(folder);
+      Optional<String> damage = readSnapshot(folder);
+      fatal = damage;
       if (damage.isEmpty()) {
-        damage = scan.readSegments(folder);
+        long first = SegmentFiles.list(folder).present().keySet().stream().findFirst().orElse(0L);
+        if (first > end) {
+          fatal = Optional.of("no snapshot covers the offsets before " + first);
+        }
+        damage = readSegments(folder);
       }
-      return damage.isPresent()
-          ? Observed.unknown(Reason.FAILED, damage.get())
-          : Observed.known(new MetadataLog.Content(scan.epoch, scan.end, scan.topics, scan.voters));
+      return new Result(
+          damage.isPresent()
+              ? Observed.unknown(Reason.FAILED, damage.get())
+              : Observed.known(new MetadataLog.Content(epoch, end, topics, voters)),
+          fatal);
     } catch (IOException
         | UncheckedIOException
         | KafkaException
         | BufferUnderflowException
         | IllegalArgumentException e) {
-      return Observed.unknown(Reason.FAILED, BrokerDisk.reason(e));
+      return new Result(Observed.unknown(Reason.FAILED, BrokerDisk.reason(e)), fatal);
     }
   }
 
@@ -122,11 +146,12 @@ final class MetadataLogScan {
         ByteBuffer value = record.value();
         int unusedFrameVersion = ByteUtils.readUnsignedVarint(value);
         int type = ByteUtils.readUnsignedVarint(value);
-        if (type == TOPIC_RECORD) {
+        if (type == MetadataRecords.TOPIC) {
           topics++;
-        } else if (type == REMOVE_TOPIC_RECORD) {
+        } else if (type == MetadataRecords.REMOVE_TOPIC) {
           topics--;
         }
+        records.ifPresent(wanted -> wanted.take(type, value));
       }
     }
   }
@@ -139,26 +164,6 @@ final class MetadataLogScan {
       ControlRecordUtils.deserializeVotersRecord(record)
           .voters()
           .forEach(voter -> voters.put(voter.voterId(), voter.voterDirectoryId().toString()));
-    }
-  }
-
-  /**
-   * Damage that a starting node cannot get past. It truncates a damaged end, and fetches it again.
-   */
-  static Optional<String> fatalDamage(DiskFile folder) {
-    MetadataLogScan scan = new MetadataLogScan();
-    try {
-      Optional<String> damage = scan.readSnapshot(folder);
-      long first = SegmentFiles.list(folder).present().keySet().stream().findFirst().orElse(0L);
-      return damage.isEmpty() && first > scan.end
-          ? Optional.of("no snapshot covers the offsets before " + first)
-          : damage;
-    } catch (IOException
-        | UncheckedIOException
-        | KafkaException
-        | BufferUnderflowException
-        | IllegalArgumentException e) {
-      return Optional.empty();
     }
   }
 }
