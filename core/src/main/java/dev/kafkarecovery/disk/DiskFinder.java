@@ -9,7 +9,6 @@ import dev.kafkarecovery.host.ShellCommand;
 import dev.kafkarecovery.host.ShellHost;
 import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
-import java.io.StringReader;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,7 +20,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Properties;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -150,28 +148,29 @@ final class DiskFinder {
         command.needsHost() && broker.host().isEmpty()
             ? amongBootstrapHosts(command, id, patterns(id, typed))
             : shells.host(command.of(id, broker.host()));
-    List<Path> directories;
+    List<String> patterns = patterns(id, typed);
+    boolean exact = named.containsKey(id) && typed.stream().noneMatch(one -> one.contains("*"));
+    Map<Path, Integer> all = exact ? Map.of() : survey(host, patterns);
+    List<Path> found =
+        exact
+            ? patterns.stream().map(Path::of).toList()
+            : all.keySet().stream().filter(one -> Objects.equals(all.get(one), id)).toList();
+    // A pattern can match a copy, so only a directory that is spelt out counts as named.
+    boolean spelledOut = !typed.isEmpty() && typed.stream().noneMatch(one -> one.contains("*"));
+    List<Path> configFiles = configFiles(host, patterns);
+    List<Path> directories = used(new BrokerSite(host, found, "", spelledOut, configFiles), id);
     String problem = "";
-    if (typed.isEmpty()
-        || typed.stream().anyMatch(one -> one.contains("*"))
-        || !named.containsKey(id)) {
-      Map<Path, Integer> all = survey(host, patterns(id, typed));
-      directories = all.keySet().stream().filter(one -> Objects.equals(all.get(one), id)).toList();
-      if (directories.isEmpty()) {
-        problem =
-            "no log directory of broker %d was found on its host%s: name it with --log-dirs %d=DIR, or log in as a user who may read it"
-                .formatted(
-                    id,
-                    all.entrySet().stream()
-                        .findFirst()
-                        .map(
-                            one ->
-                                " (%s belongs to node %d)".formatted(one.getKey(), one.getValue()))
-                        .orElse(""),
-                    id);
-      }
-    } else {
-      directories = patterns(id, typed).stream().map(Path::of).toList();
+    if (directories.isEmpty()) {
+      problem =
+          "no log directory of broker %d was found on its host%s: name it with --log-dirs %d=DIR, or log in as a user who may read it"
+              .formatted(
+                  id,
+                  all.entrySet().stream()
+                      .findFirst()
+                      .map(
+                          one -> " (%s belongs to node %d)".formatted(one.getKey(), one.getValue()))
+                      .orElse(""),
+                  id);
     }
     boolean complete = !directories.isEmpty();
     for (Path directory : directories) {
@@ -182,7 +181,36 @@ final class DiskFinder {
         complete = false;
       }
     }
-    return new Found(new BrokerSite(host, directories, problem), complete);
+    List<Path> given = spelledOut || !found.isEmpty() ? found : directories;
+    return new Found(new BrokerSite(host, given, problem, spelledOut, configFiles), complete);
+  }
+
+  /** The directories to read: each once, and no copy that the configuration does not name. */
+  private static List<Path> used(BrokerSite site, int broker) {
+    try {
+      NodeLayout layout = NodeLayout.of(site, broker, List.of());
+      // What the operator named is read, also if it is a copy or does not exist.
+      boolean asNamed =
+          site.named() && (!layout.doubt().isEmpty() || layout.directories().isEmpty());
+      return asNamed ? site.directories() : layout.directories();
+    } catch (IOException e) {
+      return site.directories();
+    }
+  }
+
+  /** The configuration files in the usual places, and beside the directories to look for. */
+  private static List<Path> configFiles(ShellHost host, List<String> patterns) {
+    Set<String> places = new LinkedHashSet<>(CONFIGURATIONS);
+    for (String pattern : patterns) {
+      if (!USUAL.contains(pattern)) {
+        places.add(Path.of(pattern).resolveSibling("server.properties").toString());
+      }
+    }
+    try {
+      return host.existing(places);
+    } catch (IOException e) {
+      return List.of();
+    }
   }
 
   private List<String> patterns(int broker, List<String> typed) {
@@ -204,18 +232,9 @@ final class DiskFinder {
   static List<String> configured(ShellHost host, List<String> files) throws IOException {
     List<String> directories = new ArrayList<>();
     for (Path file : host.existing(files)) {
-      Properties settings = new Properties();
-      try {
-        settings.load(new StringReader(new DiskFile(host, file).text(1 << 20)));
-      } catch (IOException | IllegalArgumentException e) {
-        // It holds secrets, so it is often closed to the user.
-        continue;
-      }
-      Stream.of(
-              settings.getProperty("log.dirs", settings.getProperty("log.dir", "")).split(",", -1))
-          .map(String::strip)
-          .filter(one -> one.startsWith("/") && one.indexOf(0) < 0)
-          .forEach(directories::add);
+      NodeConfig.read(host, file)
+          .ifPresent(
+              config -> config.directories().forEach(one -> directories.add(one.toString())));
     }
     return directories;
   }

@@ -1,0 +1,74 @@
+package dev.kafkarecovery.disk;
+
+import dev.kafkarecovery.host.Host;
+import java.io.IOException;
+import java.io.StringReader;
+import java.nio.file.Path;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Properties;
+import java.util.Set;
+
+/**
+ * The few settings of a node's {@code server.properties} that advice depends on. The file holds
+ * secrets, so nothing else is kept.
+ *
+ * @param idSetting {@code node.id} or {@code broker.id}, whichever gives the ID
+ * @param roles {@code process.roles}; empty with ZooKeeper
+ * @param directories {@code log.dirs}, then {@code metadata.log.dir}
+ * @param complete false if it also has a variable or a relative path, which only the node can
+ *     resolve
+ */
+public record NodeConfig(
+    Path file,
+    Optional<Integer> nodeId,
+    String idSetting,
+    String roles,
+    List<Path> directories,
+    boolean complete) {
+  /** Empty if the file cannot be read, as is common, or names no absolute directory. */
+  static Optional<NodeConfig> read(Host host, Path file) {
+    Properties settings = new Properties();
+    try {
+      settings.load(new StringReader(new DiskFile(host, file).text(1 << 20)));
+    } catch (IOException | IllegalArgumentException e) {
+      return Optional.empty();
+    }
+    String named =
+        settings.getProperty("log.dirs", settings.getProperty("log.dir", ""))
+            + ","
+            + settings.getProperty("metadata.log.dir", "");
+    boolean complete = true;
+    Set<Path> directories = new LinkedHashSet<>();
+    for (String entry : named.split(",", -1)) {
+      if (entry.isBlank()) {
+        continue;
+      }
+      if (entry.strip().matches("/[ -~]*")) {
+        directories.add(Path.of(entry.strip()));
+      } else {
+        complete = false;
+      }
+    }
+    if (directories.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new NodeConfig(
+            file,
+            BrokerDisk.nodeId(settings),
+            settings.containsKey("node.id") ? "node.id" : "broker.id",
+            settings.getProperty("process.roles", "").strip(),
+            List.copyOf(directories),
+            complete));
+  }
+
+  public boolean zooKeeper() {
+    return roles.isEmpty();
+  }
+
+  public boolean controller() {
+    return roles.contains("controller");
+  }
+}
