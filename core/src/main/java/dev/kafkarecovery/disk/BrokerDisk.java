@@ -11,11 +11,9 @@ import java.nio.file.NoSuchFileException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -151,18 +149,13 @@ record BrokerDisk(
       DiskFile directory, DirectoryCheckpoints checkpoints) throws IOException {
     Map<TopicPartition, List<DiskLog>> logs = new HashMap<>();
     for (String entry : directory.names()) {
-      Matcher name = PARTITION.matcher(entry);
+      Optional<DiskLog> log =
+          PARTITION.matcher(entry).matches()
+              ? DiskLog.in(directory.resolve(entry), checkpoints)
+              : Optional.empty();
       // The parent of log directories can hold names such as logs-1 too.
-      if (name.matches()
-          && !name.group(1).equals("__cluster_metadata")
-          && !directory.resolve(entry).resolve(META).exists()) {
-        TopicPartition id = new TopicPartition(name.group(1), Integer.parseInt(name.group(2)));
-        DiskLog.Role role =
-            name.group(3) == null
-                ? DiskLog.Role.CURRENT
-                : DiskLog.Role.valueOf(name.group(3).toUpperCase(Locale.ROOT));
-        logs.computeIfAbsent(id, any -> new ArrayList<>())
-            .add(new DiskLog(id, directory.resolve(entry), role, checkpoints));
+      if (log.isPresent() && !directory.resolve(entry).resolve(META).exists()) {
+        logs.computeIfAbsent(log.get().id(), any -> new ArrayList<>()).add(log.get());
       }
     }
     return logs;

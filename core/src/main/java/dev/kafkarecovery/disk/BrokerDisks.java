@@ -17,6 +17,7 @@ import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ForkJoinPool;
@@ -78,7 +80,7 @@ public final class BrokerDisks {
   /** The log directories of one broker. One that hangs keeps their threads, and no others. */
   private static final class Disks {
     private final ForkJoinPool threads = new ForkJoinPool(THREADS);
-    private volatile StoppedBroker all = new StoppedBroker(List.of());
+    private volatile StoppedBroker all;
 
     /** The broker was live since they were looked at. */
     private volatile boolean outdated;
@@ -87,6 +89,10 @@ public final class BrokerDisks {
 
     /** The last reading did not end in its time, and is not waited for again. */
     private boolean hangs;
+
+    Disks(StoppedBroker all) {
+      this.all = all;
+    }
 
     /** Begins to read logs that were not read before. */
     void read(List<PartitionState> partitions, DiskHints hints) {
@@ -108,6 +114,7 @@ public final class BrokerDisks {
   private final Map<Integer, Disks> byBroker = new ConcurrentSkipListMap<>();
   private final Map<String, BrokerDisk> withMetadata = new ConcurrentSkipListMap<>();
   private final Map<Integer, BrokerSite> localSites = new ConcurrentSkipListMap<>();
+  private final Set<Path> diagnosed = ConcurrentHashMap.newKeySet();
   private final DiskFinder finder;
   private volatile String clusterId = "";
   private final MetadataLogs metadataLogs = new MetadataLogs();
@@ -133,16 +140,83 @@ public final class BrokerDisks {
       List<String> directories, Running running, BrokerShells shells, List<String> bootstrapHosts) {
     finder = new DiskFinder(shells, bootstrapHosts, this::takeFound);
     for (Named named : directories.stream().map(Named::of).toList()) {
-      if (!finder.claim(named.broker(), named.directory())) {
-        BrokerDisk disk =
-            openInTime(new DiskFile(Host.local(), Path.of(named.directory())), named.broker());
-        boolean accepted =
-            running == Running.ACCEPTED
-                || (running == Running.FOR_METADATA
-                    && disk.contents() != BrokerDisk.Contents.PARTITIONS);
-        put(accepted ? disk : disk.requireStopped());
+      if (finder.claim(named.broker(), named.directory())) {
+        continue;
+      }
+      Path path = Path.of(named.directory());
+      boolean diagnosed =
+          running == Running.ACCEPTED && named.broker().isPresent() && Files.isDirectory(path);
+      if (diagnosed) {
+        diagnose(named.broker().get(), path);
+        continue;
+      }
+      BrokerDisk disk = openInTime(new DiskFile(Host.local(), path), named.broker());
+      boolean accepted =
+          running == Running.ACCEPTED
+              || (running == Running.FOR_METADATA
+                  && disk.contents() != BrokerDisk.Contents.PARTITIONS);
+      put(accepted ? disk : disk.requireStopped());
+    }
+  }
+
+  /**
+   * Takes a directory whose wrong or missing identity may be why its broker is down. That is then
+   * shown as the cause, and its logs count for no election.
+   */
+  private void diagnose(int broker, Path directory) {
+    diagnosed.add(directory);
+    localSites.put(broker, localSites.getOrDefault(broker, BrokerSite.HERE).with(directory));
+    try {
+      put(openInTime(new DiskFile(Host.local(), directory), Optional.of(broker)));
+    } catch (ClusterException e) {
+      // The broker's row tells of it.
+    }
+  }
+
+  /** Reads a broker's directories again, since they have changed. */
+  public synchronized void reload(int broker) {
+    BrokerSite site = localSites.get(broker);
+    if (site == null) {
+      finder.forget(broker);
+      drop(disk -> disk.broker() == broker);
+      return;
+    }
+    for (Path directory : site.directories()) {
+      try {
+        put(BrokerDisk.open(new DiskFile(Host.local(), directory), Optional.of(broker)));
+      } catch (ClusterException e) {
+        // What was read before stands, and the broker's row tells of the fault.
       }
     }
+  }
+
+  /** The logs behind a shell that were read, so that they need not cross the network again. */
+  Map<Path, DiskLog> remoteLogs(int broker) {
+    Map<Path, DiskLog> logs = new HashMap<>();
+    Disks disks = byBroker.get(broker);
+    if (disks != null && !disks.outdated) {
+      disks
+          .all
+          .logs()
+          .filter(log -> log.scanned() && log.folder().host().remote())
+          .forEach(log -> logs.put(log.folder().path(), log));
+    }
+    return logs;
+  }
+
+  /** The other stopped brokers' disks together with this one, for a snapshot about its node. */
+  public BrokerDisks with(NodeDisk disk) {
+    BrokerDisks view = new BrokerDisks(List.of());
+    view.clusterId = clusterId;
+    byBroker.forEach(
+        (broker, disks) -> {
+          boolean sameCluster = disks.all.disks().stream().allMatch(one -> belongs(one, clusterId));
+          if (!disks.outdated && sameCluster) {
+            view.byBroker.put(broker, new Disks(disks.all));
+          }
+        });
+    view.byBroker.put(disk.node(), new Disks(disk.stopped()));
+    return view;
   }
 
   /** Like the constructor, but accepts a running node's directory for the metadata log in it. */
@@ -265,7 +339,8 @@ public final class BrokerDisks {
       withMetadata.put(disk.key(), disk);
     }
     if (disk.contents() != BrokerDisk.Contents.METADATA) {
-      Disks disks = byBroker.computeIfAbsent(disk.broker(), id -> new Disks());
+      Disks disks =
+          byBroker.computeIfAbsent(disk.broker(), id -> new Disks(new StoppedBroker(List.of())));
       disks.all = disks.all.with(disk);
       if (disk.running()) {
         disks.outdated = true;
@@ -371,7 +446,15 @@ public final class BrokerDisks {
           .forEach(disk -> finder.forget(disk.broker()));
       drop(any -> true);
     }
+    Predicate<BrokerDisk> foreign =
+        disk -> !belongs(disk, id) && diagnosed.contains(disk.directory().path());
+    withMetadata.values().removeIf(foreign);
+    byBroker.values().removeIf(disks -> disks.all.disks().stream().anyMatch(foreign));
     all().forEach(disk -> check(disk, id));
+  }
+
+  private static boolean belongs(BrokerDisk disk, String clusterId) {
+    return disk.clusterId().isEmpty() || disk.clusterId().equals(clusterId);
   }
 
   private Stream<BrokerDisk> all() {
@@ -379,7 +462,7 @@ public final class BrokerDisks {
   }
 
   private static void check(BrokerDisk disk, String clusterId) {
-    if (!disk.clusterId().isEmpty() && !disk.clusterId().equals(clusterId)) {
+    if (!belongs(disk, clusterId)) {
       throw BrokerDisk.refused(
           disk.directory(),
           "it belongs to cluster %s, but this is cluster %s"

@@ -12,9 +12,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.NoSuchFileException;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -44,6 +47,7 @@ final class DiskLog {
   private final DirectoryCheckpoints checkpoints;
   private final Set<String> damage = new ConcurrentSkipListSet<>();
   private final Set<String> ignored = new ConcurrentSkipListSet<>();
+  private final Map<Long, OptionalLong> verified = new ConcurrentHashMap<>();
   private volatile @Nullable Observed<ReplicaLog> log;
   private volatile String topicId = NO_TOPIC_ID;
   private volatile long sizeBytes;
@@ -54,6 +58,59 @@ final class DiskLog {
     this.folder = folder;
     this.role = role;
     this.checkpoints = role == Role.CURRENT ? checkpoints : DirectoryCheckpoints.NONE;
+  }
+
+  /** The log in this folder, by its name; empty if Kafka does not take it for a partition's. */
+  static Optional<DiskLog> in(DiskFile folder, DirectoryCheckpoints checkpoints) {
+    Matcher name = BrokerDisk.PARTITION.matcher(folder.name());
+    if (!name.matches() || name.group(1).equals("__cluster_metadata")) {
+      return Optional.empty();
+    }
+    TopicPartition id = new TopicPartition(name.group(1), Integer.parseInt(name.group(2)));
+    Role role =
+        name.group(3) == null ? Role.CURRENT : Role.valueOf(name.group(3).toUpperCase(Locale.ROOT));
+    return Optional.of(new DiskLog(id, folder, role, checkpoints));
+  }
+
+  TopicPartition id() {
+    return id;
+  }
+
+  /**
+   * Reads the segments from this base offset on in full, unless that was done.
+   *
+   * @return the offset at which a recovery would truncate the log, if intact records follow it
+   */
+  OptionalLong firstDamage(long baseOffset) throws IOException {
+    OptionalLong known = verified.get(baseOffset);
+    if (known == null) {
+      known = search(baseOffset);
+      verified.put(baseOffset, known);
+    }
+    return known;
+  }
+
+  private OptionalLong search(long baseOffset) throws IOException {
+    OptionalLong cut = OptionalLong.empty();
+    for (Map.Entry<Long, DiskFile> file :
+        SegmentFiles.list(folder).present().tailMap(baseOffset).entrySet()) {
+      long expected = file.getKey();
+      int position = 0;
+      try (Segment segment = new Segment(file.getKey(), file.getValue())) {
+        for (ValidBatch next = segment.first(); next != null; next = segment.after(next)) {
+          if (cut.isPresent() || next.position() != position) {
+            return OptionalLong.of(cut.orElse(expected));
+          }
+          expected = next.batch().nextOffset();
+          position = next.end();
+        }
+      }
+      // Kafka deletes all later segments, whatever the bytes behind the last batch are.
+      if (cut.isEmpty() && position < file.getValue().stat().size()) {
+        cut = OptionalLong.of(expected);
+      }
+    }
+    return OptionalLong.empty();
   }
 
   Role role() {

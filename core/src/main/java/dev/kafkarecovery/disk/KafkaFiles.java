@@ -37,6 +37,31 @@ final class KafkaFiles {
     return MISNAMED.matcher(name).matches();
   }
 
+  /** Whether it is the name of a segment's records. */
+  static boolean segment(String name) {
+    return name.length() == 24 && name.endsWith(".log") && beginsWithOffset(name);
+  }
+
+  /** Whether Kafka may have written this file of a partition. */
+  static boolean ofLog(String name) {
+    return beginsWithOffset(name)
+        || name.startsWith(LogFolder.TOPIC_FILE)
+        || name.startsWith(LogFolder.EPOCH_FILE)
+        || name.startsWith("quorum-state");
+  }
+
+  private static boolean beginsWithOffset(String name) {
+    if (name.length() <= 20 || !name.startsWith("00")) {
+      return false;
+    }
+    for (int i = 2; i < 20; i++) {
+      if (name.charAt(i) < '0' || name.charAt(i) > '9') {
+        return false;
+      }
+    }
+    return name.charAt(20) == '.' || name.endsWith(".checkpoint") || name.endsWith(".part");
+  }
+
   /** The files at the top of a log directory. */
   static boolean file(String name) {
     return CHECKPOINTS.contains(name)

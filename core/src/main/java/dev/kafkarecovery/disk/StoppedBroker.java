@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -37,11 +38,14 @@ record StoppedBroker(List<BrokerDisk> disks) {
 
   /** The current folders; only without any the stray ones, and then the unfinished copies. */
   private List<DiskLog> folders(TopicPartition id) {
-    List<DiskLog> all =
-        disks.stream()
-            .flatMap(disk -> disk.logs().getOrDefault(id, List.of()).stream())
-            .sorted(Comparator.comparing(DiskLog::role))
-            .toList();
+    List<DiskLog> all = new ArrayList<>(1);
+    for (BrokerDisk disk : disks) {
+      all.addAll(disk.logs().getOrDefault(id, List.of()));
+    }
+    if (all.size() < 2) {
+      return all;
+    }
+    all.sort(Comparator.comparing(DiskLog::role));
     return all.stream().filter(log -> log.role() == all.get(0).role()).toList();
   }
 
@@ -109,7 +113,7 @@ record StoppedBroker(List<BrokerDisk> disks) {
         logs().flatMap(log -> log.ignored().stream()));
   }
 
-  private Stream<DiskLog> logs() {
+  Stream<DiskLog> logs() {
     return disks.stream().flatMap(disk -> disk.logs().values().stream()).flatMap(List::stream);
   }
 

@@ -3,9 +3,7 @@ package dev.kafkarecovery.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.StartFault;
-import dev.kafkarecovery.cluster.StartFault.Cause;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,8 +15,8 @@ import org.junit.jupiter.api.io.TempDir;
 final class DiskCheckTest {
   @TempDir private Path folder;
 
-  private static List<StartFault> faults(Path... directories) {
-    return DiskCheck.of(new BrokerSite(Host.local(), List.of(directories), ""), 3, "").faults();
+  private static List<StartFault> faults(Path... directories) throws IOException {
+    return LocalDisks.faults(LocalDisks.read(3, List.of(directories)));
   }
 
   private Path directory(String meta) throws IOException {
@@ -47,7 +45,7 @@ final class DiskCheckTest {
   void kraft_needs_the_cluster_id() throws IOException {
     assertThat(faults(directory("version=1\nnode.id=3\n")))
         .extracting(StartFault::cause)
-        .containsExactly(Cause.META_PROPERTIES);
+        .containsExactly("meta-properties");
   }
 
   @Test
@@ -66,7 +64,8 @@ final class DiskCheckTest {
       Files.write(directory.resolve("t-0/%020d.log".formatted(base)), new byte[base]);
     }
     var segments =
-        DiskCheck.of(new BrokerSite(Host.local(), List.of(directory), ""), 3, "")
+        LocalDisks.read(3, List.of(directory))
+            .check()
             .unflushed()
             .get(0)
             .get(new TopicPartition("t", 0));

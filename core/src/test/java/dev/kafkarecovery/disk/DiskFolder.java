@@ -1,5 +1,6 @@
 package dev.kafkarecovery.disk;
 
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -12,12 +13,12 @@ import org.apache.kafka.common.record.internal.SimpleRecord;
 import org.apache.kafka.common.utils.Utils;
 
 /** Writes a log directory as a broker does, with Kafka's own batches. */
-final class DiskFolder {
+public final class DiskFolder {
   static final String TOPIC_ID = "AAAAAAAAQACAAAAAAAAAAA";
 
-  final Path directory;
+  public final Path directory;
 
-  DiskFolder(Path directory, int broker, String clusterId) throws IOException {
+  public DiskFolder(Path directory, int broker, String clusterId) throws IOException {
     this.directory = Files.createDirectories(directory);
     Files.writeString(
         directory.resolve("meta.properties"),
@@ -28,9 +29,17 @@ final class DiskFolder {
     return new Log(Files.createDirectories(directory.resolve(id.toString())));
   }
 
+  /** A log with the topic ID of this partition. */
+  public Log log(PartitionState partition) throws IOException {
+    Log log = log(partition.id());
+    Files.writeString(
+        log.folder.resolve("partition.metadata"), "version: 0\ntopic_id: " + partition.topicId());
+    return log;
+  }
+
   /** Writes one log. */
-  static final class Log {
-    final Path folder;
+  public static final class Log {
+    public final Path folder;
     private long end;
     private long base;
     private int epochs;
@@ -43,7 +52,7 @@ final class DiskFolder {
       roll();
     }
 
-    Path segment() {
+    public Path segment() {
       return folder.resolve("%020d.log".formatted(base));
     }
 
@@ -51,7 +60,7 @@ final class DiskFolder {
       return folder.resolve("%020d.index".formatted(base));
     }
 
-    Log roll() throws IOException {
+    public Log roll() throws IOException {
       base = end;
       Files.createFile(segment());
       // A broker makes it larger than it needs.
@@ -60,7 +69,7 @@ final class DiskFolder {
     }
 
     /** Appends batches of ten records until the log ends there; each is in the index. */
-    Log fill(int epoch, long to) throws IOException {
+    public Log fill(int epoch, long to) throws IOException {
       if (epoch != lastEpoch) {
         lastEpoch = epoch;
         checkpoint += "%d %d\n".formatted(epoch, end);
@@ -94,7 +103,7 @@ final class DiskFolder {
     }
 
     /** Turns a bit of the present segment round; counted from its end where negative. */
-    void damage(long position) throws IOException {
+    public void damage(long position) throws IOException {
       byte[] bytes = Files.readAllBytes(segment());
       bytes[(int) (position < 0 ? bytes.length + position : position)] ^= 1;
       Files.write(segment(), bytes);

@@ -190,7 +190,8 @@ final class ShellSpeed {
             () ->
                 SourceTrial.inspect(
                     new SourceAddresses(SourceAddresses.Kind.LOG, ""),
-                    new StartInspector(logs, new BrokerDisks(List.of()), Optional::empty),
+                    new StartInspector(
+                        logs, new BrokerDisks(List.of()), StartInspector.Clusters.NONE),
                     List.of(BROKER))));
     Files.delete(file);
   }
