@@ -74,7 +74,7 @@ public record BrokerRecovery(
       return true;
     }
     if (willNotStart()) {
-      return start.faults().stream().anyMatch(fault -> fault.cause() == StartFault.Cause.LOCK);
+      return start.faults().stream().anyMatch(fault -> fault.cause().equals(StartFault.LOCK));
     }
     if (timeLeft.isUnknown(Observed.Reason.NOT_REQUESTED)) {
       boolean hostWasRead = !start.equals(BrokerStart.NONE);

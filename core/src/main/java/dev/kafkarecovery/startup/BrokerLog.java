@@ -1,8 +1,8 @@
 package dev.kafkarecovery.startup;
 
-import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.startup.BrokerRun.Stage;
+import dev.kafkarecovery.startup.causes.Causes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -138,6 +138,16 @@ final class BrokerLog {
     return whole;
   }
 
+  /** The log directories of the last start that named all of them; none if no start did. */
+  List<String> directories() {
+    for (int i = runs.size() - 1; i >= 0; i--) {
+      if (!runs.get(i).paths().isEmpty()) {
+        return runs.get(i).paths();
+      }
+    }
+    return List.of();
+  }
+
   /** The node IDs that its lines name. */
   Set<Integer> nodes() {
     return nodes;
@@ -191,7 +201,7 @@ final class BrokerLog {
       runs.get(index).seen(now());
       return runs.get(index);
     }
-    if (newest.goneBy(now()) && newest.failedOn(StartFault.Cause.LOCK)) {
+    if (newest.goneBy(now()) && newest.failedOn(Causes.LOCK)) {
       // The holder of the lock began before the part of the log that was read.
       runs.set(runs.size() - 1, new BrokerRun(now()));
     }
@@ -265,7 +275,7 @@ final class BrokerLog {
         MatchResult log = unloaded.get(0);
         run().sign(StartSigns.shortPartitionMetadata(log.group(1), log.group()), now());
       } else {
-        run().sign(StartFault.of(StartFault.Cause.PARTITION_METADATA, ""), now());
+        run().sign(StartSigns.shortPartitionMetadata("", ""), now());
       }
     }
   }

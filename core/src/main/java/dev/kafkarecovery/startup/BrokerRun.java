@@ -2,9 +2,11 @@ package dev.kafkarecovery.startup;
 
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.StartFault;
-import dev.kafkarecovery.cluster.StartFault.Cause;
-import dev.kafkarecovery.cluster.StartFault.Fact;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.startup.causes.Cause;
+import dev.kafkarecovery.startup.causes.Cause.Trait;
+import dev.kafkarecovery.startup.causes.Causes;
+import dev.kafkarecovery.startup.causes.LoggedFault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,7 +68,7 @@ final class BrokerRun {
     }
   }
 
-  private record Sighting(StartFault fault, double second) {}
+  private record Sighting(LoggedFault fault, double second) {}
 
   private final Map<String, Directory> directories = new LinkedHashMap<>();
   private final Map<TopicPartition, Long> ends = new HashMap<>();
@@ -156,6 +158,11 @@ final class BrokerRun {
     return directories.values();
   }
 
+  /** The paths of all its log directories; none unless it has named every one. */
+  List<String> paths() {
+    return announced > 0 && allCounted() ? List.copyOf(directories.keySet()) : List.of();
+  }
+
   int logsLeft() {
     return directories().stream().mapToInt(Directory::left).sum();
   }
@@ -193,13 +200,13 @@ final class BrokerRun {
     return shutDown;
   }
 
-  void sign(StartFault fault, double second) {
+  void sign(LoggedFault fault, double second) {
     // What fails while a broker shuts down is not why it does.
     if (dead() && second - died > 5 && !signs.isEmpty()) {
       return;
     }
     signs.values().removeIf(one -> !dead() && second - one.second() > HEALED);
-    String key = fault.cause() + fault.path();
+    String key = fault.cause() + " " + fault.retried() + " " + fault.path();
     if (signs.size() < MOST_SIGNS || signs.containsKey(key)) {
       signs.merge(
           key, new Sighting(fault, second), (first, later) -> new Sighting(first.fault(), second));
@@ -236,39 +243,28 @@ final class BrokerRun {
     // A JVM that runs out of memory often ends without another word.
     boolean outOfMemory =
         stage != Stage.STARTED
-            && signs.values().stream()
-                .anyMatch(
-                    one ->
-                        one.fault().cause() == Cause.HEAP
-                            || one.fault().cause() == Cause.MAP_COUNT);
+            && signs.values().stream().anyMatch(one -> one.fault().cause().is(Trait.ENDS_SILENTLY));
     if (!dead() && !outOfMemory) {
       return List.of();
     }
     double end = dead() ? died : last;
-    List<StartFault> causes =
+    List<LoggedFault> causes =
         StartSigns.causes(
             signs.values().stream()
                 .filter(one -> end - one.second() <= HEALED)
                 .map(Sighting::fault)
                 .toList());
     if (causes.isEmpty()) {
-      return List.of(
-          StartFault.of(Cause.UNKNOWN, "")
-              .with(
-                  Fact.LOG_LINE,
-                  StartSigns.shown(fatal)
-                      + (end - errorAt > 5 || error.equals(fatal)
-                          ? ""
-                          : " | " + StartSigns.shown(error))));
+      boolean followsError = end - errorAt <= 5 && !error.equals(fatal);
+      String line = StartSigns.shown(fatal) + (followsError ? " | " + StartSigns.shown(error) : "");
+      return List.of(Causes.UNKNOWN.fault("").withLogLine(line));
     }
-    return causes.stream()
-        .map(
-            one ->
-                one.path().isEmpty()
-                        && (one.cause() == Cause.FULL_VOLUME || one.cause() == Cause.IO_ERROR)
-                    ? one.with(Fact.PATH, failedDirectory)
-                    : one)
-        .toList();
+    List<StartFault> faults = new ArrayList<>();
+    for (LoggedFault sign : causes) {
+      boolean ofDirectory = sign.path().isEmpty() && sign.cause().is(Trait.OF_DIRECTORY);
+      faults.add((ofDirectory ? sign.withPath(failedDirectory) : sign).shown());
+    }
+    return faults;
   }
 
   /** It has said that it gives up, has shut down, or was told to. */
@@ -288,11 +284,11 @@ final class BrokerRun {
 
   /** Whether another process of the broker is known to have run at the same time. */
   boolean besideAnother() {
-    return overlapped || failedOn(Cause.LOCK);
+    return overlapped || failedOn(Causes.LOCK);
   }
 
   boolean failedOn(Cause cause) {
-    return dead() && signs.values().stream().anyMatch(one -> one.fault().cause() == cause);
+    return dead() && signs.values().stream().anyMatch(one -> one.fault().cause().equals(cause));
   }
 
   /** It began to load its logs, and neither finished nor gave a reason. */

@@ -6,10 +6,9 @@ import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartFault;
-import dev.kafkarecovery.cluster.StartFault.Cause;
-import dev.kafkarecovery.cluster.StartFault.Fact;
 import dev.kafkarecovery.disk.DiskCheck;
 import dev.kafkarecovery.startup.BrokerRun.Stage;
+import dev.kafkarecovery.startup.causes.Causes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.DoubleSummaryStatistics;
@@ -106,7 +105,7 @@ final class LogVerdict {
     BrokerRun run = runs.isEmpty() ? new BrokerRun(0) : runs.get(runs.size() - 1);
     List<StartFault> faults = run.faults();
     if (!faults.isEmpty()) {
-      return lockHeld() && !run.failedOn(Cause.LOCK)
+      return lockHeld() && !run.failedOn(Causes.LOCK)
           ? inDoubt(
               "its log ends with a failure (%s), but a process holds its lock"
                   .formatted(faults.get(0).clause()))
@@ -155,7 +154,7 @@ final class LogVerdict {
     if (run.interrupted() && run.terminated()) {
       List<BrokerRun> ended = interrupted();
       ended.add(run);
-      return down("", List.of(StartFault.of(Cause.KILLED, "").with(Fact.FINDING, killer(ended))));
+      return down("", List.of(Causes.KILLED.fault("").withFinding(killer(ended))));
     }
     String what = run.isShutDown() ? "it was shut down" : "it got SIGTERM, and its log ended";
     return down("%s %s ago".formatted(what, ago()), List.of());

@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerRecovery.State;
 import dev.kafkarecovery.cluster.StartFault;
-import dev.kafkarecovery.cluster.StartFault.Cause;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.DiskCheck;
 import dev.kafkarecovery.host.Host;
@@ -91,11 +90,10 @@ final class BrokerLogTest {
   }
 
   private static Optional<DiskCheck> disk(boolean running) {
-    return Optional.of(
-        new DiskCheck(List.of(), running, List.of(), Map.of(), Map.of(), false, List.of()));
+    return Optional.of(new DiskCheck(running, List.of()));
   }
 
-  private static List<Cause> causes(BrokerRecovery recovery) {
+  private static List<String> causes(BrokerRecovery recovery) {
     return recovery.start().faults().stream().map(StartFault::cause).toList();
   }
 
@@ -186,8 +184,7 @@ final class BrokerLogTest {
     for (int i = 1; i <= 20; i++) {
       logs.put(new TopicPartition("t", i), new TreeMap<>(Map.of(0L, (i <= 10 ? 97L : 997L) << 20)));
     }
-    DiskCheck disk =
-        new DiskCheck(List.of(), true, List.of(logs), Map.of(), Map.of(), false, List.of());
+    DiskCheck disk = new DiskCheck(true, List.of(logs));
 
     assertThat(read(start(0, 0, 10, 20), 0, Optional.of(disk)).timeLeft().asOptional())
         .contains(Duration.ofSeconds(100));
@@ -227,7 +224,7 @@ final class BrokerLogTest {
     String failed = loading + line(0, 41, EXIT);
     String shutDown = loading + line(0, 41, "Kafka Server started") + line(0, 90, SHUT_DOWN);
 
-    assertThat(causes(read(terminated, 600, disk(false)))).containsExactly(Cause.KILLED);
+    assertThat(causes(read(terminated, 600, disk(false)))).containsExactly("killed");
     for (String text : List.of(terminated, failed, shutDown)) {
       assertThat(read(text, 600, disk(false)).mayComeBack()).as(text).isFalse();
       assertThat(read(text, 600, disk(true)).mayComeBack()).as(text).isTrue();
@@ -255,8 +252,8 @@ final class BrokerLogTest {
     assertThat(quiet.logsLeft()).hasValue(60);
     assertThat(goesOn.logsLeft()).hasValue(40);
     assertThat(goesOn.start().loadedEnds()).hasSize(60);
-    assertThat(causes(failsLater)).containsExactly(Cause.FOREIGN_FOLDER);
-    assertThat(causes(read(second))).containsExactly(Cause.LOCK);
+    assertThat(causes(failsLater)).containsExactly("foreign-folder");
+    assertThat(causes(read(second))).containsExactly("lock");
     assertThat(read(second).mayComeBack()).isTrue();
     assertThat(read(second + after).logsLeft()).hasValue(40);
   }
@@ -266,7 +263,7 @@ final class BrokerLogTest {
     List<String> first = start(0, 0, 42, 100).lines().map(line -> line + "\n").toList();
     String failed = String.join("", first.subList(0, 42)) + line(0, 40, LAUNCH) + line(0, 41, EXIT);
 
-    assertThat(causes(read(failed))).containsExactly(Cause.UNKNOWN);
+    assertThat(causes(read(failed))).containsExactly("unknown");
     assertThat(read(failed + first.get(42)).logsLeft()).hasValue(59);
   }
 
@@ -305,8 +302,8 @@ final class BrokerLogTest {
 
     StartFault fault = read(text).start().faults().get(0);
 
-    assertThat(causes(read(text))).containsExactly(Cause.UNKNOWN);
-    assertThat(fault.fact(StartFault.Fact.LOG_LINE)).contains("IllegalStateException: odd");
+    assertThat(causes(read(text))).containsExactly("unknown");
+    assertThat(fault.logLine()).contains("IllegalStateException: odd");
   }
 
   @Test
@@ -316,7 +313,7 @@ final class BrokerLogTest {
             line(0, 0, EXIT)
                 + "org.apache.kafka.common.config.ConfigException: Invalid value hunter2 for configuration ssl.key.password\n");
 
-    assertThat(causes(found)).containsExactly(Cause.CONFIGURATION);
+    assertThat(causes(found)).containsExactly("configuration");
     assertThat(found.toString()).contains("ssl.key.password").doesNotContain("hunter2");
   }
 

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
 import dev.kafkarecovery.cluster.StartFault;
-import dev.kafkarecovery.cluster.StartFault.Cause;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -31,14 +30,14 @@ final class FailedStartTest {
                 "ERROR Error while reading checkpoint file /data/replication-offset-checkpoint",
                 DIRECTORY_FAILED))
         .extracting(StartFault::cause)
-        .containsExactly(Cause.CHECKPOINT);
+        .containsExactly("checkpoint");
   }
 
   @Test
   void directory_that_fails_for_no_known_reason_is_not_guessed_at() {
     assertThat(faults(REFUSED, DIRECTORY_FAILED))
         .extracting(StartFault::cause)
-        .containsExactly(Cause.UNKNOWN);
+        .containsExactly("unknown");
   }
 
   @Test
@@ -48,7 +47,7 @@ final class FailedStartTest {
                 REFUSED,
                 "ERROR Shutting down because we were unable to register with the controller quorum."))
         .extracting(StartFault::cause)
-        .containsExactly(Cause.ALREADY_REGISTERED);
+        .containsExactly("id-in-use");
   }
 
   @Test
@@ -61,10 +60,10 @@ final class FailedStartTest {
                 failed,
                 "ERROR Shutting down because we were unable to register with the controller quorum."))
         .extracting(StartFault::cause)
-        .containsExactly(Cause.REGISTRATION);
+        .containsExactly("registration");
     assertThat(faults(failed, DIRECTORY_FAILED))
         .extracting(StartFault::cause)
-        .containsExactly(Cause.UNKNOWN);
+        .containsExactly("unknown");
   }
 
   @Test
@@ -77,7 +76,7 @@ final class FailedStartTest {
                 "Error: LinkageError occurred while loading main class kafka.Kafka",
                 "\tjava.lang.UnsupportedClassVersionError: kafka/Kafka has been compiled by a more recent version"))
         .extracting(StartFault::cause)
-        .containsExactly(Cause.VERSION);
+        .containsExactly("release");
   }
 
   @Test
@@ -88,10 +87,7 @@ final class FailedStartTest {
             "ERROR Shutting down because couldn't communicate offline log dir x with controllers",
             "ERROR Stopped due to fatal error with exit code 1",
             "# A fatal error has been detected by the Java Runtime Environment:")) {
-      assertThat(faults(line))
-          .as(line)
-          .extracting(StartFault::cause)
-          .containsExactly(Cause.UNKNOWN);
+      assertThat(faults(line)).as(line).extracting(StartFault::cause).containsExactly("unknown");
     }
   }
 
@@ -103,10 +99,10 @@ final class FailedStartTest {
                 "ERROR Exiting Kafka due to fatal exception",
                 "java.lang.OutOfMemoryError: unable to create native thread"))
         .extracting(StartFault::cause)
-        .containsExactly(Cause.UNKNOWN);
+        .containsExactly("unknown");
     assertThat(faults("java.lang.OutOfMemoryError: Java heap space"))
         .extracting(StartFault::cause)
-        .containsExactly(Cause.HEAP);
+        .containsExactly("heap");
   }
 
   @Test
@@ -120,7 +116,7 @@ final class FailedStartTest {
                 "ERROR Error while reading checkpoint file /data/replication-offset-checkpoint",
                 DIRECTORY_FAILED))
         .extracting(StartFault::cause)
-        .containsExactly(Cause.CHECKPOINT);
+        .containsExactly("checkpoint");
   }
 
   @Test
@@ -133,6 +129,15 @@ final class FailedStartTest {
                 "\tat java.base/java.util.regex.Pattern.split(Pattern.java:1265)",
                 "\tat org.apache.kafka.storage.internals.checkpoint.PartitionMetadataReadBuffer.read(PartitionMetadataReadBuffer.java:47)"))
         .extracting(StartFault::cause, StartFault::path)
-        .containsExactly(tuple(Cause.PARTITION_METADATA, "/data/orders-0/partition.metadata"));
+        .containsExactly(tuple("partition-metadata", "/data/orders-0/partition.metadata"));
+  }
+
+  @Test
+  void retry_hides_no_fatal_error_when_its_line_is_shortened_or_withheld() {
+    for (String prefix : List.of("x".repeat(500), "pod=token-service-0")) {
+      assertThat(faults(prefix + " " + REFUSED, DIRECTORY_FAILED))
+          .extracting(StartFault::cause)
+          .containsExactly("unknown");
+    }
   }
 }

@@ -1,0 +1,2 @@
+/** One entry for each reason why a node does not start. */
+package dev.kafkarecovery.startup.causes;

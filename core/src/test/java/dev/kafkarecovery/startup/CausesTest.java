@@ -1,0 +1,77 @@
+package dev.kafkarecovery.startup;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.startup.causes.Cause;
+import dev.kafkarecovery.startup.causes.Causes;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Each entry of {@link Causes} has its sample log, and its section of the manual. */
+final class CausesTest {
+  private static final Path SAMPLES = Path.of("src/test/resources/causes");
+  private static final Path MANUAL = Path.of("../docs/causes.md");
+
+  static Stream<Cause> withSigns() {
+    return Causes.ALL.stream().filter(cause -> !cause.keywords().isEmpty());
+  }
+
+  @ParameterizedTest
+  @MethodSource("withSigns")
+  void sample_log_gives_its_cause_and_no_other(Cause cause) throws IOException {
+    BrokerLog log = new BrokerLog();
+    log.add(ByteBuffer.wrap(Files.readAllBytes(SAMPLES.resolve(cause.code() + ".log"))), 0);
+
+    assertThat(log.runs().get(log.runs().size() - 1).faults())
+        .extracting(StartFault::cause)
+        .containsExactly(cause.code());
+  }
+
+  @Test
+  void manual_is_generated_from_the_entries() throws IOException {
+    StringBuilder page =
+        new StringBuilder(
+            """
+            # Causes of a failed start
+
+            What [keeps a broker from starting](down-brokers.md), in the order in which it is repaired. This page is [generated](testing.md#golden-screens).
+            """);
+    Causes.ALL.forEach(cause -> page.append(section(cause)));
+    if (Boolean.getBoolean("golden.update")) {
+      Files.writeString(MANUAL, page);
+    }
+
+    assertThat(MANUAL).hasContent(page.toString());
+  }
+
+  private static String section(Cause cause) {
+    StartFault fault = cause.fault("");
+    List<String> points = new ArrayList<>();
+    if (!cause.keywords().isEmpty()) {
+      points.add(
+          "Log: "
+              + cause.keywords().stream()
+                  .map(word -> "`" + word.replace("`", "") + "`")
+                  .collect(Collectors.joining(", ")));
+    }
+    points.add(
+        cause.remedy().isEmpty()
+            ? "Advice: " + String.join(" ", fault.advice())
+            : "Remedy, from the disk: " + cause.remedy());
+    if (!fault.warning().isEmpty()) {
+      points.add(fault.warning());
+    }
+    return "\n## %s: %s\n\n- %s\n"
+        .formatted(cause.code(), fault.clause(), String.join("\n- ", points));
+  }
+}
