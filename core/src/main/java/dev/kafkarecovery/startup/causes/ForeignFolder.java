@@ -1,0 +1,83 @@
+package dev.kafkarecovery.startup.causes;
+
+import dev.kafkarecovery.cluster.FileOperation;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.LogFolder;
+import dev.kafkarecovery.disk.MetaProperties;
+import dev.kafkarecovery.disk.NodeDisk;
+import dev.kafkarecovery.disk.StorageDirectory;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * A folder in a log directory that is not named like a partition. It may be harmless, a copy, a
+ * renamed log, or the log directory itself one level down.
+ */
+record ForeignFolder(StorageDirectory directory, String name) implements DiskFault {
+  static final Cause CAUSE =
+      new Cause("foreign-folder", "a log directory has a foreign folder")
+          .withPath("%s is not a partition")
+          .sign(
+              "is not in the form of topic-partition",
+              "Found directory (.*?), '.*?' is not in the form")
+          .advice("Look at what the folder holds before you move it: it may be the broker's data.")
+          .onDisk(
+              ForeignFolder::find,
+              "Gives a renamed log its name back. Moves any other folder out, unless it has records that no other log has.");
+
+  private static List<DiskFault> find(Evidence evidence) {
+    List<DiskFault> faults = new ArrayList<>();
+    for (StorageDirectory directory : evidence.directories()) {
+      directory.foreignFolders().forEach(name -> faults.add(new ForeignFolder(directory, name)));
+    }
+    return faults;
+  }
+
+  @Override
+  public Path path() {
+    return directory.path().resolve(name);
+  }
+
+  @Override
+  public Fix fix(Evidence evidence) throws IOException {
+    List<LogFolder> logs = evidence.disk().logsIn(path());
+    boolean isLogDirectory = evidence.disk().stat(path().resolve(MetaProperties.FILE)).isPresent();
+    if (isLogDirectory && directory.logs().isEmpty()) {
+      return Fix.unclear(
+          "This folder is a log directory itself, and the one around it has no logs. The volume is probably mounted one level off. Correct the mount, or name this folder in log.dirs.");
+    }
+    if (logs.size() == 1 && logs.get(0).path().equals(path())) {
+      Optional<TopicPartition> id = logs.get(0).partition();
+      if (id.isPresent() && evidence.disk().logs(id.get()).isEmpty()) {
+        return renameBack(evidence, logs.get(0), id.get());
+      }
+    }
+    return Fix.of(
+        evidence.moveOut(path()),
+        name.equals(NodeDisk.LOST_AND_FOUND)
+            ? "Move the folder out of the log directory. For good, use a subdirectory of the volume in log.dirs."
+            : "Move the folder out of the log directory.",
+        Warnings.LEAVES_VOLUME);
+  }
+
+  private Fix renameBack(Evidence evidence, LogFolder log, TopicPartition id) {
+    boolean presentTopic =
+        evidence.cluster().isPresent()
+            ? evidence.cluster().get().partitionOf(log).isPresent()
+            : log.topicId().isPresent()
+                && log.topicId().equals(evidence.records().flatMap(known -> known.topicId(id)));
+    if (presentTopic) {
+      return Fix.of(
+          new FileOperation.Move(path(), directory.path().resolve(id.toString())),
+          "It is the broker's only log of %s. Give it its name back.".formatted(id),
+          "");
+    }
+    return Fix.of(
+        evidence.moveOut(path()),
+        "Move the folder out of the log directory.",
+        Warnings.LEAVES_VOLUME);
+  }
+}
