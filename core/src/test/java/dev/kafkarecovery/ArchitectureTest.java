@@ -39,7 +39,7 @@ final class ArchitectureTest {
     "host, ''",
     "progress, cluster host",
     "disk, cluster host",
-    "startup, cluster host disk progress",
+    "startup, cluster plan host disk progress",
     "kafka, cluster plan execute progress disk host"
   })
   void packages_know_only_those_below_them(String name, String below) {

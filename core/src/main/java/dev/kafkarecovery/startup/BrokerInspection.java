@@ -6,10 +6,13 @@ import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.disk.BrokerSite;
 import dev.kafkarecovery.disk.DiskCheck;
+import dev.kafkarecovery.disk.NodeDisk;
 import dev.kafkarecovery.host.HostException;
+import dev.kafkarecovery.startup.DiskInspection.FromLog;
 import dev.kafkarecovery.time.Ticker;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -19,10 +22,12 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 
 /**
  * Reads one broker's log and checks its disk again and again. Each has a thread of its own, since
@@ -32,25 +37,36 @@ final class BrokerInspection implements AutoCloseable {
   private static final Duration LOG_INTERVAL = Duration.ofMillis(500);
   private static final Duration DISK_INTERVAL = Duration.ofSeconds(3);
 
+  /** How long the disk waits for the log, which may name its directories and its fault. */
+  private static final Duration LOG_WAIT = Duration.ofSeconds(10);
+
   private final Broker broker;
   private final LogSources logs;
   private final BrokerDisks disks;
-  private final FaultFacts.Lookup cluster;
+  private final DiskInspection inspection;
   private final List<Thread> threads =
       List.of(new Thread(this::followLog, "broker-log"), new Thread(this::checkDisk, "disk-check"));
-  private final CountDownLatch diskSeen = new CountDownLatch(1);
+  private final CountDownLatch logRead = new CountDownLatch(1);
+
+  /** Wakes the thread that publishes the result, and the one that reads the disk. */
+  private final Semaphore diskChanged = new Semaphore(0);
+
+  private final Semaphore logChanged = new Semaphore(0);
+  private volatile FromLog fromLog = FromLog.NOTHING;
+  private volatile boolean starting;
   private volatile Optional<DiskCheck> disk = Optional.empty();
-  private volatile Optional<String> problem = Optional.empty();
+  private volatile Optional<Diagnosis> diagnosis = Optional.empty();
   private volatile Optional<BrokerRecovery> latest = Optional.empty();
   private Optional<LogFeed> feed = Optional.empty();
-  private List<Object> joined = List.of();
-  private List<StartFault> faults = List.of();
+  private List<String> loggedDirectories = List.of();
+  private OptionalLong logOwner = OptionalLong.empty();
 
-  BrokerInspection(Broker broker, LogSources logs, BrokerDisks disks, FaultFacts.Lookup cluster) {
+  BrokerInspection(
+      Broker broker, LogSources logs, BrokerDisks disks, StartInspector.Clusters clusters) {
     this.broker = broker;
     this.logs = logs;
     this.disks = disks;
-    this.cluster = cluster;
+    inspection = new DiskInspection(broker.id(), disks, clusters);
   }
 
   BrokerInspection start() {
@@ -77,51 +93,71 @@ final class BrokerInspection implements AutoCloseable {
 
   private void checkDisk() {
     try {
+      var unused = logRead.await(LOG_WAIT.toMillis(), TimeUnit.MILLISECONDS);
       while (true) {
         long began = System.nanoTime();
-        try {
-          BrokerSite site = site();
-          problem = Optional.of(site.problem()).filter(text -> !text.isEmpty());
-          // A recovery changes the files, and its work was measured at the first look.
-          if (!site.directories().isEmpty()
-              && !(disk.filter(DiskCheck::running).isPresent() && DiskCheck.running(site))) {
-            disk = Optional.of(DiskCheck.of(site, broker.id(), disks.clusterId()));
-          }
-        } catch (HostException | InvalidPathException e) {
-          problem = Optional.of(String.valueOf(e.getMessage()));
-        } catch (RuntimeException e) {
-          problem =
-              Optional.of("it could not be evaluated (%s)".formatted(e.getClass().getSimpleName()));
-        }
-        diskSeen.countDown();
-        Thread.sleep(
+        logChanged.drainPermits();
+        diagnosis = Optional.of(diagnose(fromLog));
+        diskChanged.release();
+        long pause =
             Math.max(
                 DISK_INTERVAL.toMillis(),
-                10 * Math.min(3_000, Ticker.SYSTEM.since(began).toMillis())));
+                10 * Math.min(3_000, Ticker.SYSTEM.since(began).toMillis()));
+        unused = logChanged.tryAcquire(pause, TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
+  private Diagnosis diagnose(FromLog log) throws InterruptedException {
+    String problem;
+    try {
+      BrokerSite site = site();
+      if (!site.directories().isEmpty()) {
+        NodeDisk read = inspection.read(site, log);
+        disk = Optional.of(read.check());
+        // Its lock may be invisible from here.
+        return starting ? Diagnosis.ofRunning(log.faults()) : inspection.diagnose(read, log);
+      }
+      problem = site.problem();
+    } catch (IOException | HostException | InvalidPathException e) {
+      problem = String.valueOf(e.getMessage());
+    } catch (RuntimeException e) {
+      problem = "it could not be evaluated (%s)".formatted(e.getClass().getSimpleName());
+    }
+    return Diagnosis.ofLog(
+        log.faults(),
+        problem.isEmpty() ? List.of() : List.of("Its disk was not read: %s.".formatted(problem)));
+  }
+
   private void followLog() {
     try {
       while (true) {
-        boolean diskPending = diskSeen.getCount() > 0;
         Optional<DiskCheck> checked = disk;
-        byLog(checked)
-            .ifPresent(recovery -> latest = Optional.of(withDisk(recovery, checked, diskPending)));
-        if (diskPending) {
-          var unused = diskSeen.await(LOG_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
-        } else {
-          Thread.sleep(LOG_INTERVAL.toMillis());
+        Optional<BrokerRecovery> read = byLog(checked);
+        if (read.isPresent()) {
+          tellDisk(read.get());
+          latest = Optional.of(withDisk(read.get(), checked));
         }
+        var unused = diskChanged.tryAcquire(LOG_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
       feed.ifPresent(LogFeed::close);
     }
+  }
+
+  private void tellDisk(BrokerRecovery byLog) {
+    FromLog now = new FromLog(byLog.start().faults(), loggedDirectories, logOwner);
+    boolean changed = !now.equals(fromLog) || starting != byLog.comingBack();
+    fromLog = now;
+    starting = byLog.comingBack();
+    if (changed) {
+      logChanged.release();
+    }
+    logRead.countDown();
   }
 
   private Optional<BrokerRecovery> byLog(Optional<DiskCheck> checked) throws InterruptedException {
@@ -142,7 +178,15 @@ final class BrokerInspection implements AutoCloseable {
       }
       LogFeed source = feed.get();
       synchronized (source) {
-        return source.read().map(reading -> LogVerdict.of(broker.id(), reading, checked));
+        Optional<LogFeed.Reading> read = source.read();
+        if (read.isEmpty()) {
+          return Optional.empty();
+        }
+        // A file of several brokers, or of another one, names other directories.
+        boolean own = Set.of(broker.id()).containsAll(read.get().log().nodes());
+        loggedDirectories = own ? read.get().log().directories() : List.of();
+        logOwner = logOwner.isPresent() ? logOwner : source.owner();
+        return Optional.of(LogVerdict.of(broker.id(), read.get(), checked));
       }
     } catch (IOException | HostException | InvalidPathException e) {
       return Optional.of(
@@ -158,40 +202,37 @@ final class BrokerInspection implements AutoCloseable {
     }
   }
 
-  private BrokerRecovery withDisk(
-      BrokerRecovery byLog, Optional<DiskCheck> checked, boolean pending) {
-    FaultFacts facts = new FaultFacts(broker.id(), disks.clusterId(), checked, cluster);
+  private BrokerRecovery withDisk(BrokerRecovery byLog, Optional<DiskCheck> checked) {
     List<StartFault> logged = byLog.start().faults();
-    // The cluster is asked again only after another look at the disk.
-    List<Object> inputs = List.of(logged, facts.clusterId(), checked.map(System::identityHashCode));
-    if (!inputs.equals(joined)) {
-      faults = facts.join(logged);
-      joined = inputs;
-    }
+    // What was decided before the log changed is no longer known to hold.
+    Optional<Diagnosis> current = diagnosis.filter(one -> one.logged().equals(logged));
+    Diagnosis known = current.orElse(Diagnosis.ofLog(logged, List.of()));
+    List<StartFault> faults = known.faults();
     List<String> notes = new ArrayList<>(byLog.start().notes());
-    logged.stream()
-        .filter(facts::repaired)
-        .forEach(
-            fault ->
-                notes.add(
-                    "Start it: its disk no longer shows why its last start failed (%s)."
-                        .formatted(fault.clause())));
-    Stream.concat(problem.stream(), checked.stream().flatMap(one -> one.unread().stream()).limit(3))
-        .filter(text -> !text.equals(byLog.detail()))
-        .forEach(text -> notes.add("Its disk was not read in full: %s.".formatted(text)));
+    known.notes().stream()
+        .filter(note -> byLog.detail().isEmpty() || !note.contains(byLog.detail()))
+        .forEach(notes::add);
     if (byLog.timeLeft().isUnknown(Reason.NOT_REQUESTED) && !byLog.detail().isEmpty()) {
       notes.add("I%s.".formatted(byLog.detail().substring(1)));
     }
-    boolean starting = checked.filter(DiskCheck::running).isPresent();
+    boolean locked = checked.filter(DiskCheck::running).isPresent();
+    boolean diskChecked =
+        known
+            .verdict()
+            .filter(
+                one -> !one.has(StartRisk.Kind.RUNNING) && !one.has(StartRisk.Kind.DISK_NOT_READ))
+            .isPresent();
     BrokerStart start =
         new BrokerStart(
             faults,
             byLog.start().loadedEnds(),
             notes,
-            checked.filter(one -> !starting && one.unread().isEmpty()).isPresent(),
-            pending);
-    if (faults.isEmpty() || byLog.comingBack()) {
-      return (starting && byLog.timeLeft().isUnknown(Reason.NOT_REQUESTED) ? byLock(byLog) : byLog)
+            diskChecked,
+            current.isEmpty(),
+            known.verdict(),
+            known.remedy());
+    if (faults.isEmpty() || byLog.comingBack() || byLog.silent()) {
+      return (locked && byLog.timeLeft().isUnknown(Reason.NOT_REQUESTED) ? byLock(byLog) : byLog)
           .with(start);
     }
     String detail = "will not start: " + start.why();

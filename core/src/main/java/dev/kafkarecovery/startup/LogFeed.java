@@ -3,6 +3,7 @@ package dev.kafkarecovery.startup;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** Keeps a {@link BrokerLog} up to date. Its monitor guards the log. */
 interface LogFeed extends AutoCloseable {
@@ -20,6 +21,13 @@ interface LogFeed extends AutoCloseable {
    * @throws IOException with a clause for the operator
    */
   Optional<Reading> read() throws IOException;
+
+  /**
+   * The user who owns the log on the broker's host; empty for a command, or for what may be a copy.
+   */
+  default OptionalLong owner() throws IOException {
+    return OptionalLong.empty();
+  }
 
   @Override
   default void close() {}

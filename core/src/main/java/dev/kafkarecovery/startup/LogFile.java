@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.regex.Pattern;
 
 /** A broker's log file: its end, then what is appended, and the rotated files as far as needed. */
@@ -64,6 +65,12 @@ final class LogFile implements LogFeed {
                   : "its log %s cannot be read: %s".formatted(file, e.getMessage()),
           e);
     }
+  }
+
+  @Override
+  public OptionalLong owner() throws IOException {
+    Optional<Host.Stat> stat = host.remote() ? host.stat(file) : Optional.empty();
+    return stat.isPresent() ? OptionalLong.of(stat.get().owner()) : OptionalLong.empty();
   }
 
   private void open(Host.Stat stat) throws IOException {

@@ -4,40 +4,36 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.Cluster;
-import dev.kafkarecovery.cluster.ClusterException;
-import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed.Reason;
-import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.cluster.Targets;
-import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.progress.Inspector;
-import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
-import java.util.stream.Collectors;
 
 /** Adds to the gauges of brokers what their logs and disks tell. */
 public final class StartInspector implements Inspector {
-  private static final Duration LOOKUP = Duration.ofSeconds(5);
+  /** Opens the cluster that a stopped node is compared with. */
+  public interface Clusters {
+    Clusters NONE = disks -> Optional.empty();
+
+    /** Empty if no address is known. The caller closes it. */
+    Optional<Cluster> open(BrokerDisks disks);
+  }
 
   private final LogSources logs;
   private final BrokerDisks disks;
-  private final Supplier<Optional<Cluster>> clusters;
+  private final Clusters clusters;
   private final Map<Integer, BrokerInspection> inspections = new HashMap<>();
   private final Map<Integer, String> hosts = new HashMap<>();
   private boolean closed;
 
-  /**
-   * @param clusters opens a cluster that reads no disks, for the rare facts that remedies need
-   */
-  public StartInspector(LogSources logs, BrokerDisks disks, Supplier<Optional<Cluster>> clusters) {
+  public StartInspector(LogSources logs, BrokerDisks disks, Clusters clusters) {
     this.logs = logs;
     this.disks = disks;
     this.clusters = clusters;
@@ -54,7 +50,7 @@ public final class StartInspector implements Inspector {
     Optional<BrokerRecovery> known =
         inspections
             .computeIfAbsent(
-                broker.id(), any -> new BrokerInspection(broker, logs, disks, this::lookUp).start())
+                broker.id(), any -> new BrokerInspection(broker, logs, disks, clusters).start())
             .latest();
     if (known.isEmpty()) {
       return byGauges.with(
@@ -81,32 +77,9 @@ public final class StartInspector implements Inspector {
                 start.loadedEnds(),
                 start.notes(),
                 start.diskChecked(),
-                start.pending()));
-  }
-
-  private Optional<Map<TopicPartition, PartitionState>> lookUp(Set<TopicPartition> ids) {
-    if (ids.isEmpty() || disks.clusterId().isEmpty()) {
-      return Optional.empty();
-    }
-    Optional<Cluster> opened = Optional.empty();
-    try {
-      opened = clusters.get();
-      if (opened.isEmpty()) {
-        return Optional.empty();
-      }
-      ClusterSnapshot seen = opened.get().snapshot(Targets.of(ids), LOOKUP);
-      return seen.has(Gap.Kind.CONTROLLER) || seen.has(Gap.Kind.TOPIC)
-          ? Optional.empty()
-          : Optional.of(
-              seen.partitions().stream().collect(Collectors.toMap(PartitionState::id, one -> one)));
-    } catch (ClusterException e) {
-      return Optional.empty();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Optional.empty();
-    } finally {
-      opened.ifPresent(Cluster::close);
-    }
+                start.pending(),
+                Optional.of(StartVerdict.of(StartRisk.Kind.RUNNING, "")),
+                Optional.empty()));
   }
 
   @Override

@@ -73,7 +73,7 @@ final class EstimateAccuracy {
     RecoveryWatch watch =
         new RecoveryWatch(
             List.of(),
-            new StartInspector(logs, disks, Optional::empty),
+            new StartInspector(logs, disks, StartInspector.Clusters.NONE),
             INTERVAL,
             LIMIT,
             known -> {});

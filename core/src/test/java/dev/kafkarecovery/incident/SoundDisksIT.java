@@ -3,13 +3,13 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.StartFault;
-import dev.kafkarecovery.disk.BrokerSite;
-import dev.kafkarecovery.disk.DiskCheck;
-import dev.kafkarecovery.host.Host;
+import dev.kafkarecovery.disk.LocalDisks;
+import dev.kafkarecovery.disk.NodeDisk;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.Progress;
 import dev.kafkarecovery.lab.incident.Scenario;
+import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,20 +31,19 @@ final class SoundDisksIT {
         "will-not-start",
         "power-cut"
       })
-  void only_a_damaged_disk_is_flagged(String name) {
+  void only_a_damaged_disk_is_flagged(String name) throws IOException {
     Scenario scenario = Scenario.named(name);
     try (Lab lab = Lab.start(LabSpec.defaults(), scenario, Progress.silent())) {
       lab.brokerIds().stream().filter(lab::isRunning).forEach(lab::killBroker);
       for (int broker : lab.brokerIds()) {
-        DiskCheck disk =
-            DiskCheck.of(new BrokerSite(Host.local(), lab.logDirs(broker), ""), broker, "");
+        NodeDisk disk = LocalDisks.read(broker, lab.logDirs(broker));
         assertThat(disk.running()).as("broker %d runs", broker).isFalse();
         assertThat(disk.unread()).isEmpty();
-        assertThat(disk.faults().stream().map(StartFault::cause).distinct())
+        assertThat(LocalDisks.faults(disk).stream().map(StartFault::cause).distinct())
             .as("faults of broker %d", broker)
             .isEqualTo(
                 scenario.equals(Scenario.WILL_NOT_START) && broker == 3
-                    ? List.of(StartFault.Cause.CHECKPOINT)
+                    ? List.of("checkpoint")
                     : List.of());
       }
     }

@@ -1,0 +1,109 @@
+package dev.kafkarecovery.startup;
+
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Controllers;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.NodeDisk;
+import dev.kafkarecovery.disk.StorageDirectory;
+import dev.kafkarecovery.plan.Truncation;
+import dev.kafkarecovery.startup.causes.ClusterView;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.Optional;
+import java.util.Set;
+
+/** Asks the cluster about all partitions that the start of one node concerns. */
+final class ClusterLookup {
+  private static final Duration LIMIT = Duration.ofSeconds(10);
+  private static final Duration QUORUM_LIMIT = Duration.ofSeconds(3);
+
+  private ClusterLookup() {}
+
+  /**
+   * Empty if no broker answers. The view uses the cluster, which must stay open meanwhile.
+   *
+   * @param cluster reads this disk in place of the node
+   */
+  static Optional<ClusterView> of(Cluster cluster, NodeDisk disk) throws InterruptedException {
+    try {
+      Set<TopicPartition> wanted = disk.partitions();
+      wanted.addAll(inForeignFolders(disk));
+      wanted.addAll(cluster.offline(LIMIT).keySet());
+      ClusterSnapshot snapshot = cluster.snapshot(Targets.of(wanted), LIMIT);
+      Optional<Controllers> controllers =
+          snapshot.has(Gap.Kind.CONTROLLER) ? Optional.empty() : cluster.controllers(QUORUM_LIMIT);
+      return Optional.of(
+          new ClusterView(
+              snapshot, controllers, partition -> sameRecords(cluster, partition, disk.node())));
+    } catch (ClusterException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Set<TopicPartition> inForeignFolders(NodeDisk disk) {
+    Set<TopicPartition> partitions = new HashSet<>();
+    for (StorageDirectory directory : disk.directories()) {
+      for (String name : directory.foreignFolders()) {
+        try {
+          disk.logsIn(directory.path().resolve(name))
+              .forEach(log -> log.partition().ifPresent(partitions::add));
+        } catch (IOException e) {
+          // The folder's remedy reports it.
+        }
+      }
+    }
+    return partitions;
+  }
+
+  /** Compares the first batch that the node's log and that of a live replica should both have. */
+  private static Optional<Boolean> sameRecords(
+      Cluster cluster, PartitionState partition, int node) {
+    Optional<ReplicaLog> own = partition.log(node);
+    for (int other : partition.brokers(Replica::online)) {
+      Optional<ReplicaLog> theirs = partition.log(other);
+      if (own.isEmpty() || theirs.isEmpty()) {
+        continue;
+      }
+      long offset = Math.max(firstLocal(own.get()), firstLocal(theirs.get()));
+      if (offset < Truncation.divergence(own.get(), theirs.get()).orElse(0)) {
+        Optional<ByteBuffer> here = batch(cluster, partition, node, offset);
+        Optional<ByteBuffer> there = batch(cluster, partition, other, offset);
+        if (here.isPresent() && there.isPresent()) {
+          return Optional.of(here.equals(there));
+        }
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static long firstLocal(ReplicaLog log) {
+    return log.localStartOffset().orElse(log.startOffset());
+  }
+
+  /** The offset, length, epoch and checksum with which the batch at an offset begins. */
+  private static Optional<ByteBuffer> batch(
+      Cluster cluster, PartitionState partition, int broker, long offset) {
+    int header = 21;
+    try {
+      return cluster
+          .readLog(partition.id(), partition.topicId(), broker, offset, 1, QUORUM_LIMIT)
+          .asOptional()
+          .map(LogChunk::batches)
+          .filter(bytes -> bytes.remaining() >= header)
+          .map(bytes -> bytes.slice(bytes.position(), header));
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Optional.empty();
+    }
+  }
+}

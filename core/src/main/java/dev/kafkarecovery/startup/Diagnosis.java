@@ -1,0 +1,121 @@
+package dev.kafkarecovery.startup;
+
+import dev.kafkarecovery.cluster.Remedy;
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.disk.NodeDisk;
+import dev.kafkarecovery.host.Host;
+import dev.kafkarecovery.startup.causes.Cause;
+import dev.kafkarecovery.startup.causes.Causes;
+import dev.kafkarecovery.startup.causes.Evidence;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The faults of a stopped node by its log and its disk together, with the verdict and the remedy.
+ *
+ * @param logged what the log gave when this was made
+ * @param verdict empty if no directory was read
+ */
+public record Diagnosis(
+    List<StartFault> logged,
+    List<StartFault> faults,
+    List<String> notes,
+    Optional<StartVerdict> verdict,
+    Optional<Remedy> remedy) {
+  /** By the log alone. */
+  static Diagnosis ofLog(List<StartFault> logged, List<String> notes) {
+    List<StartFault> faults = new ArrayList<>();
+    for (StartFault fault : logged) {
+      boolean hasRemedy = Causes.of(fault).probe().isPresent();
+      faults.add(
+          hasRemedy
+              ? fault.withAdvice("Commands for this are printed only once its disk is read.")
+              : fault);
+    }
+    return new Diagnosis(logged, faults, notes, Optional.empty(), Optional.empty());
+  }
+
+  /** For a node on whose directories a process runs. Its files change, so they are not judged. */
+  static Diagnosis ofRunning(List<StartFault> logged) {
+    return new Diagnosis(
+        logged,
+        logged,
+        List.of(),
+        Optional.of(StartVerdict.of(StartRisk.Kind.RUNNING, "")),
+        Optional.empty());
+  }
+
+  public static Diagnosis of(Evidence evidence, List<StartFault> logged) throws IOException {
+    Rehearsal disk = Rehearsal.of(evidence);
+    List<StartFault> faults = new ArrayList<>(disk.faults());
+    List<String> notes = new ArrayList<>();
+    List<StartRisk> unseen = new ArrayList<>();
+    for (StartFault fault : logged) {
+      Cause cause = Causes.of(fault);
+      // The disk probably explains an unknown error, and the operator can judge by the line.
+      int onDisk =
+          cause.equals(Causes.UNKNOWN) && !disk.faults().isEmpty()
+              ? 0
+              : indexOf(disk.faults(), fault);
+      if (onDisk >= 0) {
+        if (faults.get(onDisk).logLine().isEmpty()) {
+          faults.set(onDisk, faults.get(onDisk).withLogLine(fault.logLine()));
+        }
+      } else if (repaired(evidence, cause, fault)) {
+        notes.add(
+            "Its disk no longer shows why its last start failed (%s).".formatted(fault.clause()));
+      } else {
+        faults.add(fault);
+        boolean unreadDirectory = cause.is(Cause.Trait.BLAMES_FILE) && !fault.path().isEmpty();
+        if (cause.is(Cause.Trait.HARMFUL_START) || unreadDirectory) {
+          unseen.add(StartRisk.of(StartRisk.Kind.REPAIR_NOT_VISIBLE, fault.clause()));
+        }
+      }
+    }
+    faults.sort(Comparator.comparing(fault -> Causes.ALL.indexOf(Causes.of(fault))));
+    return new Diagnosis(
+        logged,
+        faults,
+        notes,
+        Optional.of(disk.verdict().with(unseen)),
+        disk.remedy().map(remedy -> remedy.withAfter(remedy.after().with(unseen))));
+  }
+
+  /** The disk may be mounted under another path here, so the cause alone has to match. */
+  private static int indexOf(List<StartFault> onDisk, StartFault logged) {
+    for (int i = 0; i < onDisk.size(); i++) {
+      if (onDisk.get(i).cause().equals(logged.cause())) {
+        return i;
+      }
+    }
+    return -1;
+  }
+
+  /** Whether the disk would show this fault, and does not. */
+  private static boolean repaired(Evidence evidence, Cause cause, StartFault fault)
+      throws IOException {
+    NodeDisk disk = evidence.disk();
+    if (cause.probe().isEmpty()
+        || !cause.probe().get().conclusive(evidence)
+        || !disk.unread().isEmpty()) {
+      return false;
+    }
+    if (fault.path().isEmpty()) {
+      return true;
+    }
+    // The log names a directory as it is configured, which may be through a link.
+    for (Path path = Path.of(fault.path()); path != null; path = path.getParent()) {
+      Optional<Host.Location> real = disk.host().locate(path);
+      if (real.isPresent()) {
+        return disk.directoryOf(real.get().path()).isPresent();
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,99 @@
+package dev.kafkarecovery.startup;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.disk.BrokerSite;
+import dev.kafkarecovery.disk.DiskCheck;
+import dev.kafkarecovery.disk.NodeDisk;
+import dev.kafkarecovery.disk.NodeLayout;
+import dev.kafkarecovery.startup.causes.Cause;
+import dev.kafkarecovery.startup.causes.Causes;
+import dev.kafkarecovery.startup.causes.ClusterView;
+import dev.kafkarecovery.startup.causes.Evidence;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** Reads one node's disk again and again, and diagnoses it. Its methods block. */
+final class DiskInspection {
+  private static final DateTimeFormatter STAMP =
+      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+  private final int node;
+  private final BrokerDisks disks;
+  private final StartInspector.Clusters clusters;
+  private Optional<NodeDisk> last = Optional.empty();
+
+  /**
+   * What the node's log contributes.
+   *
+   * @param directories the log directories that it last named; may be empty
+   * @param owner see {@link LogFeed#owner}
+   */
+  record FromLog(List<StartFault> faults, List<String> directories, OptionalLong owner) {
+    static final FromLog NOTHING = new FromLog(List.of(), List.of(), OptionalLong.empty());
+  }
+
+  DiskInspection(int node, BrokerDisks disks, StartInspector.Clusters clusters) {
+    this.node = node;
+    this.disks = disks;
+    this.clusters = clusters;
+  }
+
+  /** Lists the directories and reads their small files. */
+  NodeDisk read(BrokerSite site, FromLog log) throws IOException {
+    // A recovery changes the files, and its work was measured at the first reading.
+    if (last.isPresent()
+        && last.get().running()
+        && DiskCheck.running(site.host(), last.get().layout().directories())) {
+      return last.get();
+    }
+    NodeLayout layout =
+        NodeLayout.of(site, node, log.directories().stream().map(Path::of).toList());
+    NodeDisk now = NodeDisk.read(site.host(), node, layout, last, disks);
+    if (last.isPresent() && !now.running() && now.differsFrom(last.get())) {
+      disks.reload(node);
+    }
+    last = Optional.of(now);
+    return now;
+  }
+
+  /** Compares the disk with the cluster, and rehearses the remedies. */
+  Diagnosis diagnose(NodeDisk disk, FromLog log) throws IOException, InterruptedException {
+    if (disk.running()) {
+      return Diagnosis.ofRunning(log.faults());
+    }
+    Optional<Cluster> cluster = open(disk);
+    try {
+      Optional<ClusterView> view =
+          cluster.isPresent() ? ClusterLookup.of(cluster.get(), disk) : Optional.empty();
+      if (view.flatMap(seen -> seen.snapshot().broker(node)).filter(Broker::serving).isPresent()) {
+        return Diagnosis.ofRunning(List.of());
+      }
+      Set<Cause> logged = log.faults().stream().map(Causes::of).collect(Collectors.toSet());
+      String suffix = "set-aside-" + STAMP.format(disk.host().now());
+      return Diagnosis.of(new Evidence(disk, view, logged, log.owner(), suffix), log.faults());
+    } finally {
+      cluster.ifPresent(Cluster::close);
+    }
+  }
+
+  /** Asking a cluster that has never answered would only delay what the disk shows. */
+  private Optional<Cluster> open(NodeDisk disk) {
+    try {
+      return disks.clusterId().isEmpty() ? Optional.empty() : clusters.open(disks.with(disk));
+    } catch (ClusterException e) {
+      return Optional.empty();
+    }
+  }
+}

@@ -1,0 +1,208 @@
+package dev.kafkarecovery.startup;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartRisk.Kind;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.LogFolder;
+import dev.kafkarecovery.disk.MetadataFolder;
+import dev.kafkarecovery.disk.MetadataRecords;
+import dev.kafkarecovery.disk.NodeDisk;
+import dev.kafkarecovery.disk.RecoveryDamage;
+import dev.kafkarecovery.disk.StorageDirectory;
+import dev.kafkarecovery.plan.StartRisks;
+import dev.kafkarecovery.startup.causes.ClusterView;
+import dev.kafkarecovery.startup.causes.Evidence;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Decides what a start on one disk would do. {@link StartRisks} judges the partitions; this adds
+ * what depends on the directories as a whole and on the metadata log. The disk may be a rehearsed
+ * one.
+ */
+final class DiskVerdict {
+  private final Evidence evidence;
+  private final NodeDisk disk;
+  private final List<StartRisk> risks = new ArrayList<>();
+
+  private DiskVerdict(Evidence evidence) {
+    this.evidence = evidence;
+    this.disk = evidence.disk();
+  }
+
+  /** Without regard to the faults that the probes find. */
+  static StartVerdict of(Evidence evidence) {
+    DiskVerdict verdict = new DiskVerdict(evidence);
+    verdict.checkDirectories();
+    verdict.checkMetadataLog();
+    if (evidence.cluster().isEmpty()) {
+      verdict.checkWithoutCluster();
+      return new StartVerdict(verdict.risks, List.of(), Set.of());
+    }
+    return verdict.compare(evidence.cluster().get()).with(verdict.risks);
+  }
+
+  private void add(Kind kind, String detail) {
+    risks.add(StartRisk.of(kind, detail));
+  }
+
+  private void add(Kind kind, Collection<TopicPartition> partitions) {
+    if (!partitions.isEmpty()) {
+      risks.add(new StartRisk(kind, List.copyOf(new TreeSet<>(partitions)), List.of(), ""));
+    }
+  }
+
+  private void checkDirectories() {
+    disk.layout().missing().forEach(path -> add(Kind.DATA_MISSING, path + " does not exist"));
+    if (!disk.layout().doubt().isEmpty()) {
+      add(Kind.DIRECTORIES_UNCONFIRMED, disk.layout().doubt());
+    }
+    disk.unread().stream().limit(1).forEach(why -> add(Kind.DISK_NOT_READ, why));
+  }
+
+  private void checkMetadataLog() {
+    if (evidence.zooKeeper().orElse(false)) {
+      return;
+    }
+    Optional<StorageDirectory> holder =
+        disk.directories().stream().filter(one -> one.metadataFiles().isPresent()).findFirst();
+    Optional<MetadataRecords> records = disk.metadata().flatMap(MetadataFolder::records);
+    if (holder.isEmpty() || !holder.get().metadataFiles().orElseThrow().hasRecords()) {
+      boolean hasSnapshot = records.filter(known -> known.endOffset() > 0).isPresent();
+      if (evidence.voter().orElse(false) && !hasSnapshot) {
+        add(
+            Kind.HARMS_QUORUM,
+            "it is a controller, and none of the directories that were read has its metadata log");
+      } else if (evidence.voter().isEmpty() && evidence.cluster().isPresent() && holder.isEmpty()) {
+        add(
+            Kind.DIRECTORIES_UNCONFIRMED,
+            "it may be a controller, and its metadata.log.dir was not read");
+      }
+      return;
+    }
+    Optional<String> voterId = evidence.voterDirectoryId();
+    String own = holder.get().meta().directoryId();
+    if (voterId.isPresent()
+        && holder.get().meta().nodeId().isPresent()
+        && !voterId.get().equals(own)) {
+      add(
+          Kind.HARMS_QUORUM,
+          "the quorum knows this voter by another directory ID, " + voterId.get());
+    }
+    if (records.isEmpty()) {
+      if (evidence.voter().orElse(false)) {
+        add(Kind.DISK_NOT_READ, "the metadata log of this controller cannot be read to its end");
+      }
+    } else if (isForeign(records.get())) {
+      add(
+          Kind.HARMS_QUORUM,
+          "the metadata log in %s is not this cluster's".formatted(holder.get().path()));
+    }
+  }
+
+  /** It is ahead of the quorum's leader, or it has topics and none of those that the node holds. */
+  private boolean isForeign(MetadataRecords records) {
+    if (evidence.controllers().filter(known -> records.epoch() > known.epoch()).isPresent()) {
+      return true;
+    }
+    if (evidence.cluster().isEmpty() || records.topicIds().isEmpty()) {
+      return false;
+    }
+    List<PartitionState> known = evidence.cluster().get().snapshot().partitions();
+    boolean holdsPresentTopics = false;
+    for (StorageDirectory directory : disk.directories()) {
+      holdsPresentTopics |= hasPresentTopic(evidence.cluster().get(), directory);
+    }
+    return holdsPresentTopics
+        && known.stream().noneMatch(one -> records.topicIds().contains(one.topicId()));
+  }
+
+  private static boolean hasPresentTopic(ClusterView cluster, StorageDirectory directory) {
+    return directory.logs().values().stream().anyMatch(log -> cluster.partitionOf(log).isPresent());
+  }
+
+  /** The disk's own records of what it held are all that there is to compare it with. */
+  private void checkWithoutCluster() {
+    add(Kind.NO_CLUSTER, "no broker answers");
+    Set<TopicPartition> expected = new HashSet<>();
+    disk.directories().forEach(directory -> expected.addAll(directory.checkpointed()));
+    evidence.records().ifPresent(records -> expected.addAll(records.partitions()));
+    expected.removeIf(id -> disk.logs(id).stream().anyMatch(log -> !log.segments().isEmpty()));
+    add(Kind.DATA_MISSING, expected);
+    if (disk.directories().stream().allMatch(directory -> directory.folders().isEmpty())) {
+      add(Kind.DATA_MISSING, "its directories have no logs");
+    }
+    List<TopicPartition> all = List.copyOf(new TreeSet<>(disk.partitions()));
+    add(Kind.NOT_COMPARED, damage(all).keySet());
+  }
+
+  private StartVerdict compare(ClusterView cluster) {
+    ClusterSnapshot seen = cluster.snapshot();
+    if (seen.has(Gap.Kind.CONTROLLER)) {
+      add(Kind.NO_CLUSTER, "no controller responds");
+    }
+    if (seen.has(Gap.Kind.TOPIC)) {
+      add(Kind.NOT_COMPARED, "some of its topics are hidden from this user");
+    }
+    disk.directories().forEach(directory -> checkTopics(cluster, directory));
+    List<TopicPartition> wouldLead = new ArrayList<>();
+    List<TopicPartition> movedAway = new ArrayList<>();
+    for (PartitionState partition : seen.partitions()) {
+      if (StartRisks.mayLead(partition, disk.node())) {
+        wouldLead.add(partition.id());
+      } else if (partition.offline() && partition.replica(disk.node()).isEmpty()) {
+        for (LogFolder log : disk.logs(partition.id())) {
+          if (log.hasRecords() && cluster.partitionOf(log).isPresent()) {
+            movedAway.add(partition.id());
+          }
+        }
+      }
+    }
+    add(Kind.REMOVES_FORMER_REPLICA, movedAway);
+    ClusterSnapshot described = seen.with(disk.describe(seen.partitions()));
+    return StartRisks.of(disk.node(), described, damage(wouldLead));
+  }
+
+  /**
+   * Kafka removes the logs of topics that the cluster does not have, which is right for its own.
+   */
+  private void checkTopics(ClusterView cluster, StorageDirectory directory) {
+    List<LogFolder> logs =
+        directory.logs().values().stream()
+            .filter(log -> log.hasRecords() && log.topicId().isPresent())
+            .toList();
+    if (logs.isEmpty() || hasPresentTopic(cluster, directory)) {
+      return;
+    }
+    boolean registered = cluster.snapshot().broker(disk.node()).isPresent();
+    boolean wereItsOwn =
+        evidence.records().isPresent()
+            ? logs.stream()
+                .anyMatch(
+                    log ->
+                        evidence.records().get().topicIds().contains(log.topicId().orElseThrow()))
+            : directory.meta().clusterId().equals(cluster.snapshot().clusterId());
+    if (!registered || !wereItsOwn) {
+      add(Kind.TOPICS_UNKNOWN, directory.path().toString());
+    }
+  }
+
+  private Map<TopicPartition, Long> damage(List<TopicPartition> partitions) {
+    RecoveryDamage damage = RecoveryDamage.of(disk, partitions);
+    add(Kind.NOT_COMPARED, damage.unreadable());
+    if (damage.skippedBytes() > 0) {
+      add(Kind.SEGMENTS_NOT_VERIFIED, "");
+    }
+    return damage.offsets();
+  }
+}

@@ -1,0 +1,165 @@
+package dev.kafkarecovery.startup;
+
+import dev.kafkarecovery.cluster.FileOperation;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Remedy;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.LogFolder;
+import dev.kafkarecovery.disk.MetadataFolder;
+import dev.kafkarecovery.disk.NodeDisk;
+import dev.kafkarecovery.host.Host;
+import dev.kafkarecovery.plan.StartRisks;
+import dev.kafkarecovery.startup.causes.Cause;
+import dev.kafkarecovery.startup.causes.Causes;
+import dev.kafkarecovery.startup.causes.ClusterView;
+import dev.kafkarecovery.startup.causes.DiskFault;
+import dev.kafkarecovery.startup.causes.Evidence;
+import dev.kafkarecovery.startup.causes.Fix;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * Finds the faults of a disk, and tries their remedies on a view of it in memory.
+ *
+ * <ol>
+ *   <li>Each cause in turn probes the disk as the remedies before it would leave it.
+ *   <li>If every fault has operations, all probes run again on the result, and must find nothing.
+ *   <li>The result gets a start verdict, which also counts the records that were set aside.
+ * </ol>
+ *
+ * @param verdict on the disk as it is
+ * @param remedy empty unless all faults would be gone
+ */
+record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy> remedy) {
+  static Rehearsal of(Evidence evidence) throws IOException {
+    List<StartFault> faults = new ArrayList<>();
+    List<FileOperation> operations = new ArrayList<>();
+    Set<String> costs = new LinkedHashSet<>();
+    Evidence rehearsed = evidence;
+    boolean complete = true;
+    for (Cause cause : Causes.ALL) {
+      List<FileOperation> next = new ArrayList<>();
+      for (DiskFault fault : find(cause, rehearsed)) {
+        Fix fix = fix(fault, rehearsed);
+        faults.add(cause.fault(fault.path().toString(), fault.finding(), fix.advice()));
+        complete &= !fix.operations().isEmpty();
+        next.addAll(fix.operations());
+        costs.add(fix.cost());
+      }
+      if (!next.isEmpty()) {
+        operations.addAll(next);
+        try {
+          rehearsed = rehearsed.with(rehearsed.disk().after(next));
+        } catch (IOException e) {
+          complete = false;
+        }
+      }
+    }
+    StartVerdict verdict = DiskVerdict.of(evidence);
+    if (faults.isEmpty()) {
+      return new Rehearsal(faults, verdict, Optional.empty());
+    }
+    verdict = verdict.with(List.of(StartRisk.of(StartRisk.Kind.NOT_REPAIRED, "")));
+    if (!complete || anyFault(rehearsed)) {
+      return new Rehearsal(faults, verdict, Optional.empty());
+    }
+    costs.remove("");
+    StartVerdict after =
+        DiskVerdict.of(rehearsed).with(recordsSetAside(evidence, rehearsed.disk(), operations));
+    return new Rehearsal(
+        faults,
+        verdict,
+        Optional.of(RemedyConditions.of(evidence, operations, List.copyOf(costs), after)));
+  }
+
+  private static List<DiskFault> find(Cause cause, Evidence evidence) throws IOException {
+    return cause.probe().isPresent() ? cause.probe().get().find(evidence) : List.of();
+  }
+
+  private static Fix fix(DiskFault fault, Evidence evidence) {
+    try {
+      return fault.fix(evidence);
+    } catch (IOException e) {
+      String advice = "It could not be read in full (%s). Read it as a user who may, such as root.";
+      return new Fix(List.of(), List.of(advice.formatted(e.getMessage())), "");
+    }
+  }
+
+  private static boolean anyFault(Evidence evidence) throws IOException {
+    for (Cause cause : Causes.ALL) {
+      if (!find(cause, evidence).isEmpty()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /**
+   * Each log that leaves the directories must be contained in one that stays, or in its leader's.
+   */
+  private static List<StartRisk> recordsSetAside(
+      Evidence before, NodeDisk after, List<FileOperation> operations) throws IOException {
+    List<StartRisk> risks = new ArrayList<>();
+    for (FileOperation operation : operations) {
+      Path path = operation.path();
+      boolean renamed =
+          operation instanceof FileOperation.Move move && after.directoryOf(move.to()).isPresent();
+      boolean folderLeaves =
+          !renamed
+              && after.stat(path).isEmpty()
+              && before.disk().stat(path).filter(Host.Stat::directory).isPresent();
+      for (LogFolder log : folderLeaves ? before.disk().logsIn(path) : List.<LogFolder>of()) {
+        boolean dispensable =
+            !log.hasRecords()
+                || log.name().equals(MetadataFolder.NAME)
+                || log.name().endsWith("-delete");
+        if (!dispensable && !keptElsewhere(before, after, log)) {
+          risks.add(StartRisk.of(StartRisk.Kind.SETS_RECORDS_ASIDE, log.path().toString()));
+          return risks;
+        }
+      }
+    }
+    return risks;
+  }
+
+  private static boolean keptElsewhere(Evidence evidence, NodeDisk after, LogFolder copy) {
+    Optional<ReplicaLog> log = copy.log();
+    if (log.isEmpty() || copy.damaged()) {
+      return false;
+    }
+    TopicPartition id = copy.partition().orElseThrow();
+    for (LogFolder kept : after.logs(id)) {
+      boolean contained = kept.log().filter(one -> StartRisks.contains(one, log.get())).isPresent();
+      if (contained && kept.topicId().equals(copy.topicId()) && !kept.damaged()) {
+        return true;
+      }
+    }
+    if (evidence.cluster().isEmpty() || copy.topicId().isEmpty()) {
+      return false;
+    }
+    ClusterView cluster = evidence.cluster().get();
+    Optional<PartitionState> partition = cluster.partitionOf(copy);
+    if (partition.isEmpty()) {
+      // Its topic was deleted, unless the folder's name is not that of its partition.
+      return cluster.snapshot().partitions().stream()
+              .noneMatch(one -> one.topicId().equals(copy.topicId().get()))
+          && (cluster.partitions().containsKey(id) || copy.name().equals(id.toString()));
+    }
+    int leader = partition.get().leader().orElse(after.node());
+    return leader != after.node()
+        && partition
+            .get()
+            .log(leader)
+            .filter(one -> StartRisks.contains(one, log.get()))
+            .isPresent();
+  }
+}
