@@ -3,6 +3,7 @@ package dev.kafkarecovery.history;
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
@@ -52,6 +53,7 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(name = "disk", value = IncidentEvent.DiskSupplied.class),
   @JsonSubTypes.Type(name = "remote", value = IncidentEvent.Remote.class),
   @JsonSubTypes.Type(name = "untracked", value = IncidentEvent.Untracked.class),
+  @JsonSubTypes.Type(name = "unsaved", value = IncidentEvent.Unsaved.class),
   @JsonSubTypes.Type(name = "dismissed", value = IncidentEvent.Dismissed.class)
 })
 public sealed interface IncidentEvent {
@@ -199,6 +201,14 @@ public sealed interface IncidentEvent {
    */
   record Untracked(TopicPartition id, Optional<String> directory, OptionalLong offsets)
       implements IncidentEvent {}
+
+  /**
+   * The disks of stopped brokers were compared with the cluster.
+   *
+   * @param found records that their brokers would remove, and that were not known before
+   * @param saved those known before that a salvage directory now holds
+   */
+  record Unsaved(List<LogTail> found, List<LogTail> saved) implements IncidentEvent {}
 
   /** The operator no longer wants to be told of this. */
   record Dismissed(Unfinished work, String subject) implements IncidentEvent {}

@@ -43,6 +43,7 @@ public final class IncidentHistory {
   private final RepairHistory repairs = new RepairHistory();
   private final Uptimes uptimes = new Uptimes();
   private final Declarations declarations = new Declarations();
+  private final UnsavedLedger unsaved = new UnsavedLedger();
   private final Set<String> dismissedFaults = new TreeSet<>();
 
   /** The last event of each earlier incident, and the time a day before the next incident. */
@@ -115,6 +116,7 @@ public final class IncidentHistory {
     return Stream.of(
             IncidentEvent.Repairs.of(repairs.unfinished()),
             salvage.earlierEvents(),
+            unsaved.events(),
             dismissedFaults.stream()
                 .map(fault -> new IncidentEvent.Dismissed(Unfinished.JOURNALS, fault))
                 .toList())
@@ -179,6 +181,7 @@ public final class IncidentHistory {
     return event instanceof IncidentEvent.BrokerSeen
         || event instanceof IncidentEvent.Declared
         || event instanceof IncidentEvent.DiskSupplied
+        || event instanceof IncidentEvent.Unsaved
         || (event instanceof IncidentEvent.Repairs repair
             && repair.event() instanceof RepairEvent.GroupsStored);
   }
@@ -197,6 +200,7 @@ public final class IncidentHistory {
 
   private void take(IncidentEvent event, Instant at, String by) {
     salvage.take(event);
+    unsaved.take(event);
     declarations.take(event, at, by);
     if (event instanceof Offline seen) {
       first = seen.since().isBefore(first) ? seen.since() : first;
@@ -223,6 +227,7 @@ public final class IncidentHistory {
               Note.Kind.DISMISSED,
               (switch (dismissed.work()) {
                     case RECORDS -> "%s decided not to restore the remaining records in %s";
+                    case UNSAVED -> "%s decided not to save the records of %s";
                     case SETTINGS -> "%s decided to keep the temporary %s";
                     case JOURNALS -> "%s decided to go on without %s";
                   })
@@ -252,6 +257,10 @@ public final class IncidentHistory {
   /** Changes whenever records are salvaged. */
   public int saves() {
     return saves;
+  }
+
+  public UnsavedLedger unsaved() {
+    return unsaved;
   }
 
   public SalvageLedger salvage() {

@@ -23,6 +23,7 @@ public record Finding(Kind kind, long count, List<String> subjects) {
   /** In the order in which the repairs are safe. */
   public enum Kind {
     NO_CONTROLLER(Severity.UNKNOWN),
+    UNSAVED_RECORDS(Severity.PENDING),
     OFFLINE(Severity.BLOCKING),
     LEADERS_NOT_SERVING(Severity.BLOCKING),
     INTERNAL_TOPIC_MISSING(Severity.BLOCKING),

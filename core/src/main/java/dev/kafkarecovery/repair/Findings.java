@@ -2,6 +2,7 @@ package dev.kafkarecovery.repair;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.ProducerEpochs;
@@ -86,6 +87,7 @@ public record Findings(
       case HANGING_TRANSACTIONS, OPEN_TRANSACTIONS ->
           transactions(kind == Kind.HANGING_TRANSACTIONS).stream().map(BlockingTransaction::name);
       case STUCK_TRANSACTIONAL_IDS -> stuck.stream();
+      case UNSAVED_RECORDS -> symptoms.unsaved().open().stream().map(LogTail::subject);
       case NOT_RESTORED -> notRestored.stream().map(Unrestored::directory);
       case TEMPORARY_SETTINGS -> settings.stream().map(RepairEvent.Setting::key);
       case UNKNOWN ->
@@ -202,6 +204,7 @@ public record Findings(
   public Optional<Unfinished> dismissible(Kind kind) {
     return switch (kind) {
       case NOT_RESTORED -> Optional.of(Unfinished.RECORDS);
+      case UNSAVED_RECORDS -> Optional.of(Unfinished.UNSAVED);
       case TEMPORARY_SETTINGS -> Optional.of(Unfinished.SETTINGS);
       case UNKNOWN -> Optional.of(Unfinished.JOURNALS).filter(any -> !unreadJournals.isEmpty());
       default -> Optional.empty();

@@ -18,6 +18,10 @@ public record NextStep(
   /** The kinds of step. */
   public enum Action {
     RESTORE_CONTROLLER,
+    /** Saves what stopped brokers would truncate. */
+    COLLECT,
+    /** Their brokers have started, and so have truncated them. */
+    ACCEPT_LOSS,
     ELECT,
     /** If the brokers that are down will not come back. */
     MOVE,
@@ -103,6 +107,8 @@ public record NextStep(
             .toList()) {
       first.add(step);
       if (!Set.of(
+              Action.COLLECT,
+              Action.ACCEPT_LOSS,
               Action.ELECT,
               Action.FENCE,
               Action.ABANDON,

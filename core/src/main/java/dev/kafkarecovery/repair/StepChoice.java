@@ -33,6 +33,7 @@ final class StepChoice {
   NextStep step() {
     return switch (finding.kind()) {
       case NO_CONTROLLER -> manual(Action.RESTORE_CONTROLLER);
+      case UNSAVED_RECORDS -> unsavedRecords();
       case OFFLINE -> manual(Action.ELECT);
       case INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR -> belowMinIsr();
       case REPLICAS_OFFLINE -> moving() ? continueMove() : move();
@@ -72,6 +73,13 @@ final class StepChoice {
       case UNKNOWN -> manual(Action.AWAIT_ANSWERS);
       case GROUPS_SET_BACK, GROUPS_MOVED_ON -> manual(Action.TELL_OWNERS);
     };
+  }
+
+  private NextStep unsavedRecords() {
+    if (all.symptoms().unsaved().open().stream().allMatch(tail -> live.contains(tail.broker()))) {
+      return repair(Action.ACCEPT_LOSS, new RepairRequest.Dismiss(Unfinished.UNSAVED, Set.of()));
+    }
+    return manual(Action.COLLECT);
   }
 
   private NextStep belowMinIsr() {

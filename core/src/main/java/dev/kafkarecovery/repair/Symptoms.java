@@ -4,6 +4,8 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import java.util.List;
 import java.util.Map;
 
@@ -16,6 +18,8 @@ import java.util.Map;
  * @param running open transactions that nothing shows to be stuck
  * @param epochs transactional IDs that are stuck or were set back
  * @param failedDirs the offline log directories of live brokers
+ * @param unsaved what stopped brokers would remove from their logs
+ * @param starts the advice on starting each stopped broker
  * @param limits what this user cannot check, or what was too much to check
  */
 public record Symptoms(
@@ -26,6 +30,8 @@ public record Symptoms(
     List<MissingTopic> missing,
     List<StillReplica> still,
     Map<Integer, List<String>> failedDirs,
+    UnsavedRecords unsaved,
+    Map<Integer, StartAdvice> starts,
     List<String> limits) {
   public List<Rewind> resets(Rewind.Cause cause) {
     return resets.stream().filter(one -> one.cause() == cause).toList();

@@ -4,6 +4,8 @@ package dev.kafkarecovery.repair;
 public enum Unfinished {
   /** Salvaged records that are not restored; named by their directory. */
   RECORDS,
+  /** Records that a stopped broker would remove when it starts, and that are not saved. */
+  UNSAVED,
   /** A temporary setting. */
   SETTINGS,
   /** What could not be read of a journal. */

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.workflow.repair;
 
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.RepairEvent;
@@ -42,6 +43,15 @@ public final class DismissWorkflow implements Repair {
                       add(
                           one.directory().toString(),
                           "leave %d records unrestored".formatted(one.records())));
+      case UNSAVED -> {
+        for (LogTail tail : found.symptoms().unsaved().open()) {
+          if (only.isEmpty()
+              || only.contains(String.valueOf(tail.broker()))
+              || only.contains(tail.id().topic())) {
+            add(tail.subject(), "leave them unsaved");
+          }
+        }
+      }
       case SETTINGS ->
           found.settings().stream()
               .filter(one -> only.isEmpty() || only.contains(one.key().name()))

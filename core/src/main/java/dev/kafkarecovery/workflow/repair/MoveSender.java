@@ -176,7 +176,10 @@ final class MoveSender {
                         move.added().stream()
                             .filter(now.partition(move.id()).orElseThrow().down()::contains)
                             .findFirst()
-                            .map(id -> " Start broker %d, or declare it lost too.".formatted(id)))
+                            .map(
+                                id ->
+                                    " Bring broker %d back once check says that is safe, or declare it lost too."
+                                        .formatted(id)))
                 .orElse("");
         refused.add(move.planned().as(Status.FAILED, answer.text() + advice));
       }

@@ -236,7 +236,7 @@ final class MoveTracker {
                 move.planned()
                     .as(
                         Status.UNVERIFIED,
-                        "it completes when broker %d is back: start it, or declare it lost too"
+                        "it completes when broker %d is back: bring it back once check says that is safe, or declare it lost too"
                             .formatted(broker)));
   }
 

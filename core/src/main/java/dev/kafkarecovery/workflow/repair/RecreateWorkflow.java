@@ -84,7 +84,7 @@ public final class RecreateWorkflow implements Repair {
     }
     // Some releases complete a reassignment only when all its targets are in sync.
     return Optional.of(
-            "another of its replicas is outside the ISR: start that broker, or move its replica, first")
+            "another of its replicas is outside the ISR: bring that broker back once check says that is safe, or move its replica, first")
         .filter(any -> !now.isr().containsAll(event.without()));
   }
 

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.workflow.repair;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterRepairs;
@@ -17,6 +18,8 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.IncidentHistory;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.CommitAudit;
 import dev.kafkarecovery.repair.Finding;
@@ -31,6 +34,7 @@ import dev.kafkarecovery.salvage.SalvagedEvidence;
 import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.time.Backoff;
 import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.UnsavedCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -40,10 +44,12 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -57,13 +63,25 @@ public final class RepairCheck {
   private static final Backoff AGAIN = new Backoff(250, 1_000);
 
   private final RecoveryContext context;
+  private final Supplier<Map<Integer, BrokerRecovery>> recovery;
   private final Laggards laggards;
   private final CommitPositions positions;
   private int saves;
   private @Nullable SalvagedEvidence salvaged;
 
+  /** Without the disks of stopped brokers. What was seen on them earlier still counts. */
   public RepairCheck(RecoveryContext context) {
+    this(context, Map::of);
+  }
+
+  /**
+   * With them.
+   *
+   * @param recovery the latest that the logs and disks of stopped brokers show
+   */
+  public RepairCheck(RecoveryContext context, Supplier<Map<Integer, BrokerRecovery>> recovery) {
     this.context = context;
+    this.recovery = recovery;
     laggards = new Laggards(context);
     positions = new CommitPositions(context);
   }
@@ -182,6 +200,10 @@ public final class RepairCheck {
     }
     CommitPositions.Found unreadable = positions.check(health, groups, logs);
     unreadable.limit().ifPresent(limits::add);
+    Map<Integer, BrokerRecovery> stopped = recovery.get();
+    UnsavedRecords unsaved =
+        new UnsavedCheck(context)
+            .run(incident, stopped, failure -> unknown.add(notJournalled(failure)));
     Symptoms symptoms =
         new Symptoms(
             Stream.concat(unreadable.resets().stream(), commits.oldEpochs().stream()).toList(),
@@ -191,6 +213,8 @@ public final class RepairCheck {
             missingTopics(health, groups, limits),
             laggards.look(health, past),
             failedDirs(health),
+            unsaved,
+            StartAdvice.of(Optional.of(health.cluster()), stopped, unsaved),
             limits);
 
     List<RepairResult> movedOn =
@@ -274,8 +298,12 @@ public final class RepairCheck {
         context.log().record(IncidentEvent.Repairs.of(events));
       }
     } catch (FileException e) {
-      unknown.add("The findings were not journalled: %s.".formatted(e.getMessage()));
+      unknown.add(notJournalled(e));
     }
+  }
+
+  private static String notJournalled(FileException failure) {
+    return "The findings were not journalled: %s.".formatted(failure.getMessage());
   }
 
   static void unknown(List<String> unknown, String what, Collection<TopicPartition> ids) {

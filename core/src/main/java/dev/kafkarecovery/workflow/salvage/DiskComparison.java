@@ -1,6 +1,7 @@
 package dev.kafkarecovery.workflow.salvage;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -13,19 +14,14 @@ import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.salvage.DamageSearch;
-import dev.kafkarecovery.salvage.Salvage;
-import dev.kafkarecovery.salvage.SalvageException;
-import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.SavedRanges;
 import dev.kafkarecovery.workflow.salvage.CollectProposal.Tail;
 import dev.kafkarecovery.workflow.salvage.CollectProposal.Unreadable;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -45,7 +41,7 @@ public record DiskComparison(RecoveryContext context) {
 
   /** Compares the disks in a snapshot with the present or recommended leaders. */
   public CollectProposal compare(ClusterSnapshot snapshot, Set<Integer> brokers) {
-    Map<TopicPartition, List<SavedRange>> saved = savedRanges();
+    SavedRanges saved = new SavedRanges(context.log().history());
     List<Removal> removals = new ArrayList<>();
     List<Tail> unsaved = new ArrayList<>();
     List<Unreadable> unreadable = new ArrayList<>();
@@ -82,12 +78,20 @@ public record DiskComparison(RecoveryContext context) {
                 partition.withReplicas(compared),
                 new PlannedElection(id, leader, Optional.empty(), "")));
         for (int broker : partition.brokers(Replica::onDisk)) {
-          unsaved(partition, leader, broker, saved.getOrDefault(id, List.of()))
-              .ifPresent(unsaved::add);
-          truncated += unsaved(partition, leader, broker, List.of()).isPresent() ? 1 : 0;
+          Optional<Tail> tail = truncated(partition, leader, broker);
+          if (tail.isPresent()) {
+            truncated++;
+            OptionalLong from = tail.get().from();
+            if (from.isEmpty()
+                || !saved.hold(
+                    new LogTail(
+                        id, partition.topicId(), broker, from.getAsLong(), tail.get().to()))) {
+              unsaved.add(tail.get());
+            }
+          }
           long localStart =
               partition.log(broker).map(log -> log.localStartOffset().orElse(0)).orElse(0L);
-          if (saved.getOrDefault(id, List.of()).stream()
+          if (saved.of(id).stream()
               .anyMatch(
                   one ->
                       one.range().broker() == broker
@@ -115,46 +119,15 @@ public record DiskComparison(RecoveryContext context) {
         offloaded);
   }
 
-  private static Optional<Tail> unsaved(
-      PartitionState partition, int leader, int broker, List<SavedRange> saved) {
+  private static Optional<Tail> truncated(PartitionState partition, int leader, int broker) {
     Optional<ReplicaLog> log = partition.log(broker);
     long end = log.map(ReplicaLog::endOffset).orElse(0L);
     OptionalLong from =
         log.flatMap(disk -> partition.log(leader).map(kept -> Truncation.offset(kept, disk)))
             .orElse(OptionalLong.empty());
-    boolean safe =
-        from.isPresent()
-            && (from.getAsLong() == end
-                || saved.stream()
-                    .map(SavedRange::range)
-                    .anyMatch(
-                        range ->
-                            range.broker() == broker
-                                && range.topicId().equals(partition.topicId())
-                                && range.from() <= from.getAsLong()
-                                && range.to() == end));
-    return safe ? Optional.empty() : Optional.of(new Tail(partition.id(), broker, from, end));
-  }
-
-  /** The ranges of this incident whose files are still in place. */
-  private Map<TopicPartition, List<SavedRange>> savedRanges() {
-    Map<TopicPartition, List<SavedRange>> ranges = new HashMap<>();
-    for (Path directory : context.log().history().salvage().directories()) {
-      try {
-        for (SavedRange saved : Salvage.read(directory).ranges()) {
-          if (saved.files().stream()
-              .allMatch(
-                  file ->
-                      saved.directory(directory).resolve(file.name()).toFile().length()
-                          == file.bytes())) {
-            ranges.computeIfAbsent(saved.range().partition(), id -> new ArrayList<>()).add(saved);
-          }
-        }
-      } catch (SalvageException e) {
-        // Records in a directory that was moved or damaged count as not saved.
-      }
-    }
-    return ranges;
+    return from.equals(OptionalLong.of(end))
+        ? Optional.empty()
+        : Optional.of(new Tail(partition.id(), broker, from, end));
   }
 
   /**
