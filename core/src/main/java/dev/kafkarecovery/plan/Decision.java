@@ -22,7 +22,8 @@ import java.util.Set;
  * @param timeLeft until they have loaded their logs; {@link Observed.Reason#NOT_REQUESTED} unless
  *     all of them are starting and nobody else can lead
  * @param keepDown brokers of its replicas that must not be started yet, because of this partition
- *     or another: see {@link KeepDown}
+ *     or another: see {@link StartAdvice}
+ * @param start what comes before the start of {@code brokers}: the worst of their steps
  */
 public record Decision(
     PartitionState partition,
@@ -33,7 +34,8 @@ public record Decision(
     List<Integer> partly,
     List<Integer> better,
     Observed<Duration> timeLeft,
-    List<Integer> keepDown) {
+    List<Integer> keepDown,
+    StartAdvice.Step start) {
   /** The kinds of decisions, in the order in which they are best dealt with. */
   public enum Kind {
     /** An in-sync replica is online. Electing it loses nothing, unless its log lost records. */

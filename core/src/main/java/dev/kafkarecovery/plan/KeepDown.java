@@ -1,6 +1,5 @@
 package dev.kafkarecovery.plan;
 
-import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -13,7 +12,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /**
  * Brokers that must not be started yet. Kafka elects the last in-sync replica when it returns, even
@@ -85,16 +83,5 @@ public final class KeepDown {
                     one.getKey().toString(),
                     "such as " + one.getValue().get(0)))
         .toList();
-  }
-
-  /** The brokers to keep down, by a snapshot's partitions and gaps. */
-  public static Set<Integer> brokers(ClusterSnapshot snapshot, Set<Integer> declaredLost) {
-    Set<Integer> brokers = new TreeSet<>(of(snapshot.partitions(), declaredLost).keySet());
-    for (Gap gap : snapshot.gaps()) {
-      if (gap.kind() == Gap.Kind.KEEP_DOWN && gap.subject().matches("\\d{1,9}")) {
-        brokers.add(Integer.valueOf(gap.subject()));
-      }
-    }
-    return brokers;
   }
 }

@@ -20,10 +20,12 @@ import java.util.Set;
  *
  * @param declaredLost brokers that will not come back with their data
  * @param recovery of brokers that do not serve yet, where anybody knows of it
- * @param keepDown see {@link KeepDown}
+ * @param starts what comes first for each stopped broker, by its {@link StartAdvice}
  */
 public record RecoveryPlanner(
-    Set<Integer> declaredLost, Map<Integer, BrokerRecovery> recovery, Set<Integer> keepDown) {
+    Set<Integer> declaredLost,
+    Map<Integer, BrokerRecovery> recovery,
+    Map<Integer, StartAdvice.Step> starts) {
   /** By the snapshot alone. */
   public static final RecoveryPlanner SNAPSHOT_ONLY = new RecoveryPlanner(Set.of(), Map.of());
 
@@ -32,17 +34,22 @@ public record RecoveryPlanner(
   public RecoveryPlanner {
     declaredLost = Set.copyOf(declaredLost);
     recovery = Map.copyOf(recovery);
-    keepDown = Set.copyOf(keepDown);
+    starts = Map.copyOf(starts);
   }
 
   public RecoveryPlanner(Set<Integer> declaredLost, Map<Integer, BrokerRecovery> recovery) {
-    this(declaredLost, recovery, Set.of());
+    this(declaredLost, recovery, Map.of());
   }
 
   /** A decision for each partition, in the order of the snapshot. */
   public List<Decision> decide(ClusterSnapshot snapshot) {
+    return decide(snapshot, StartAdvice.of(Optional.of(snapshot), recovery, UnsavedRecords.NONE));
+  }
+
+  /** The same with advice that knows which records are saved. */
+  public List<Decision> decide(ClusterSnapshot snapshot, Map<Integer, StartAdvice> advice) {
     RecoveryPlanner informed =
-        new RecoveryPlanner(declaredLost, recovery, KeepDown.brokers(snapshot, declaredLost));
+        new RecoveryPlanner(declaredLost, recovery, StartAdvice.steps(advice));
     return snapshot.partitions().parallelStream().map(informed::decide).toList();
   }
 
@@ -82,7 +89,7 @@ public record RecoveryPlanner(
   public Decision decide(PartitionState partition, Decision last, RecoveryPlanner by) {
     boolean same =
         declaredLost.equals(by.declaredLost)
-            && keepDown.equals(by.keepDown)
+            && starts.equals(by.starts)
             && last.partition().equals(partition);
     for (Replica replica : partition.replicas()) {
       same &= comingBack(replica.broker()) == by.comingBack(replica.broker());
@@ -102,7 +109,8 @@ public record RecoveryPlanner(
             last.partly(),
             last.better(),
             time,
-            last.keepDown());
+            last.keepDown(),
+            last.start());
   }
 
   /**
@@ -168,12 +176,26 @@ public record RecoveryPlanner(
                     comingBack(one.broker())
                         && !awaited.contains(one.broker())
                         && !declaredLost.contains(one.broker())
-                        && !keepDown.contains(one.broker()))
+                        && !keepDown(one.broker()))
             : best.isEmpty() || loss.none() ? List.of() : better(partition, best.get(), awaited),
         timeLeft(kind, awaited),
-        keepDown.isEmpty()
-            ? List.of()
-            : partition.brokers(replica -> keepDown.contains(replica.broker())));
+        starts.containsValue(StartAdvice.Step.KEEP_DOWN)
+            ? partition.brokers(replica -> keepDown(replica.broker()))
+            : List.of(),
+        start(awaited));
+  }
+
+  private boolean keepDown(int broker) {
+    return starts.get(broker) == StartAdvice.Step.KEEP_DOWN;
+  }
+
+  private StartAdvice.Step start(List<Integer> brokers) {
+    StartAdvice.Step worst = StartAdvice.Step.START;
+    for (int broker : brokers) {
+      StartAdvice.Step step = starts.getOrDefault(broker, StartAdvice.Step.CHECK);
+      worst = step.compareTo(worst) > 0 ? step : worst;
+    }
+    return worst;
   }
 
   private List<Integer> better(PartitionState partition, Replica leader, List<Integer> awaited) {
@@ -185,7 +207,7 @@ public record RecoveryPlanner(
           return (starting || replica.lastSeen().isPresent())
               && !awaited.contains(broker)
               && !declaredLost.contains(broker)
-              && !keepDown.contains(broker)
+              && !keepDown(broker)
               && (replica.latestLog().isEmpty()
                   ? !replica.log().isUnknown(Reason.NO_REPLICA)
                   : ReplicaRanking.hasMore(replica, elected));

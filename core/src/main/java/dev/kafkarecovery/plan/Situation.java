@@ -77,7 +77,13 @@ public record Situation(
     INSPECT,
     WAIT,
     WAIT_FOR_MORE,
+    /** The start verdict is safe. */
     START,
+    /** The start verdict is unknown. */
+    START_IF_INTACT,
+    /** Something keeps the broker from starting. */
+    FIX,
+    SAVE_FIRST,
     START_OR_WAIT,
     REPAIR,
     KEEP_DOWN_AND_ELECT,
@@ -118,7 +124,14 @@ public record Situation(
   /** A step that keeps a broker from doing harm comes before waiting for a better log. */
   private static Situation orBetter(Decision decision, Situation otherwise) {
     if (decision.better().isEmpty()
-        || !Set.of(Step.START, Step.ELECT, Step.REPAIR, Step.KEEP_DOWN_AND_ELECT)
+        || !Set.of(
+                Step.START,
+                Step.START_IF_INTACT,
+                Step.FIX,
+                Step.SAVE_FIRST,
+                Step.ELECT,
+                Step.REPAIR,
+                Step.KEEP_DOWN_AND_ELECT)
             .contains(otherwise.step())) {
       return otherwise;
     }
@@ -178,7 +191,7 @@ public record Situation(
     if (wiped.isPresent()) {
       return next.apply(Step.STOP_FIRST, List.of(wiped.get()));
     }
-    if (evidence == Evidence.NOT_LOADABLE) {
+    if (evidence == Evidence.NOT_LOADABLE && decision.start() != StartAdvice.Step.REPAIR) {
       return next.apply(Step.FIX_LOG, worst);
     }
     if (!decision.heldBack().isEmpty()) {
@@ -193,12 +206,21 @@ public record Situation(
     }
     boolean diskOffline =
         awaited.stream().anyMatch(replica -> replica.state() == Replica.State.LOG_DIR_OFFLINE);
-    if (!diskOffline
-        && decision.kind() == Decision.Kind.NO_REPLICA
-        && !decision.better().isEmpty()) {
+    Step start =
+        switch (decision.start()) {
+          case START -> Step.START;
+          case CHECK -> evidence == Evidence.DAMAGED ? Step.SAVE_FIRST : Step.START_IF_INTACT;
+          case REPAIR -> Step.FIX;
+          case SAVE -> Step.SAVE_FIRST;
+          case KEEP_DOWN -> Step.KEEP_DOWN;
+        };
+    boolean mayStart = start == Step.START || start == Step.START_IF_INTACT;
+    boolean otherIsStarting =
+        decision.kind() == Decision.Kind.NO_REPLICA && !decision.better().isEmpty();
+    if (!diskOffline && mayStart && otherIsStarting) {
       return next.apply(Step.START_OR_WAIT, decision.better());
     }
-    return next.apply(diskOffline ? Step.REPAIR : Step.START, decision.brokers());
+    return next.apply(diskOffline ? Step.REPAIR : start, decision.brokers());
   }
 
   private static Cause undecided(PartitionState partition) {
