@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.TextTable.Align;
 import dev.kafkarecovery.workflow.salvage.CollectProposal;
 import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
@@ -155,12 +156,13 @@ public final class CollectText {
   }
 
   /** For a broker's row. One that is not declared lost is expected back, with its volume. */
-  public static String note(CollectProposal.Volume volume, long saved, boolean lost) {
+  public static String note(
+      CollectProposal.Volume volume, long saved, boolean lost, StartAdvice.Step step) {
     if (volume != CollectProposal.Volume.RELEASABLE) {
       return volume(volume);
     }
     return (saved == 0 ? "nothing to save" : Words.count(saved, "record") + " saved")
         + ": "
-        + (lost ? volume(volume) : "start it, or declare it lost");
+        + (lost ? volume(volume) : VerdictText.clause(step));
   }
 }

@@ -331,7 +331,7 @@ public final class DecisionText {
       sentences.add(
           "%s %s: the partition resumes with whatever is left there."
               .formatted(
-                  starting(decision) ? "Wait for" : "Bring back",
+                  starting(decision) ? "Wait for" : "Once its start verdict allows it, bring back",
                   Words.brokers(decision.brokers())));
     }
   }

@@ -32,6 +32,7 @@ public record FindingText(NextStep step, Findings all) {
     long n = finding.count();
     return switch (finding.kind()) {
       case NO_CONTROLLER -> "no controller responds";
+      case UNSAVED_RECORDS -> Words.count(n, "log") + " with unsaved records";
       case OFFLINE -> Words.count(n, "partition") + " without a leader";
       case INTERNAL_BELOW_MIN_ISR -> Words.count(n, "internal partition") + " below min ISR";
       case COORDINATOR_UNAVAILABLE -> Words.count(n, "coordinator") + " unavailable";
@@ -95,6 +96,8 @@ public record FindingText(NextStep step, Findings all) {
   public String effect() {
     return switch (finding().kind()) {
       case NO_CONTROLLER -> "no failover, no repairs";
+      case UNSAVED_RECORDS ->
+          step.action() == NextStep.Action.COLLECT ? "truncated at startup" : "probably truncated";
       case OFFLINE, LEADERS_NOT_SERVING -> "reads and writes fail";
       case INTERNAL_TOPIC_MISSING -> "groups cannot start";
       case TRANSACTIONS_CANNOT_START -> "transactions cannot start";

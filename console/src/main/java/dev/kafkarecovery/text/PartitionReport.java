@@ -11,6 +11,7 @@ import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Decision.Kind;
 import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.TextTable.Align;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -156,7 +157,10 @@ public final class PartitionReport {
 
   /** The brokers that do not serve, with what their return brings back. */
   public static List<String> brokers(
-      ClusterSnapshot snapshot, List<Decision> decisions, Map<Integer, BrokerRecovery> recovery) {
+      ClusterSnapshot snapshot,
+      List<Decision> decisions,
+      Map<Integer, BrokerRecovery> recovery,
+      Map<Integer, StartAdvice> advice) {
     List<String> lines = new ArrayList<>();
     Map<Integer, BrokerOutlook> outlooks = BrokerOutlook.of(decisions);
     for (Broker broker : snapshot.brokers()) {
@@ -171,9 +175,10 @@ public final class PartitionReport {
       Optional<BrokerRecovery> known = Optional.ofNullable(recovery.get(broker.id()));
       boolean starting = known.filter(BrokerRecovery::comingBack).isPresent();
       String outlook =
-          Optional.ofNullable(outlooks.get(broker.id()))
-              .map(one -> RecoveryText.outlook(one, starting))
-              .orElse("");
+          RecoveryText.outlook(
+              Optional.ofNullable(outlooks.get(broker.id())),
+              Optional.ofNullable(advice.get(broker.id())),
+              starting);
       lines.add(
           "broker %d: %s%s%s"
               .formatted(

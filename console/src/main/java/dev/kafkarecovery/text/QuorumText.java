@@ -24,7 +24,7 @@ final class QuorumText {
         "Do not start voters with empty disks: they can form a new quorum without topics, and surviving replicas can lose all records.");
     lines.add(
         (quorum.lost()
-                ? "Start the missing voters on their own disks. If those are lost,"
+                ? "Bring the missing voters back on their own disks; with --log-dirs or --broker-shell, each gets a start verdict. If those disks are lost,"
                 : "Check the controllers' logs and their network. If their disks are lost,")
             + " follow docs/lost-quorum.md.");
     if (brokers.stream().anyMatch(Broker::serving)) {

@@ -3,7 +3,9 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.plan.BrokerOutlook;
+import dev.kafkarecovery.plan.StartAdvice;
 import java.util.Optional;
 
 /** How far a broker is on its way back. */
@@ -86,28 +88,25 @@ public final class RecoveryText {
    *
    * @param starting whether it was started already
    */
-  public static String outlook(BrokerOutlook outlook, boolean starting) {
-    if (outlook.keepDown()) {
-      return "%s: would lose records of %s"
-          .formatted(
-              starting ? "STOP IT" : "KEEP IT DOWN",
-              outlook.lostLogs() == 0
-                  ? "other partitions"
-                  : Words.count(outlook.lostLogs(), "partition"));
+  public static String outlook(
+      Optional<BrokerOutlook> gain, Optional<StartAdvice> advice, boolean starting) {
+    String warning = advice.map(one -> VerdictText.warning(one, starting)).orElse("");
+    if (!warning.isEmpty()) {
+      return warning;
     }
-    if (!outlook.stopFirst().isEmpty()) {
-      return "stop %s before you start it".formatted(Words.brokers(outlook.stopFirst()));
+    boolean safe = advice.filter(one -> one.outcome().kind() == StartVerdict.Kind.SAFE).isPresent();
+    int bringsBack = gain.map(BrokerOutlook::bringsBack).orElse(0);
+    int better = gain.map(BrokerOutlook::better).orElse(0);
+    boolean startNow = advice.filter(one -> one.step() == StartAdvice.Step.START).isPresent();
+    if (bringsBack > 0) {
+      return (startNow ? "safe to start: " : "")
+          + "brings back "
+          + Words.count(bringsBack, "partition")
+          + (safe || starting ? "" : " if its data is intact");
     }
-    if (outlook.notSupplied() > 0) {
-      return "%s not found: supply its other log dirs"
-          .formatted(Words.count(outlook.notSupplied(), "log"));
+    if (better > 0) {
+      return "may have more in " + Words.count(better, "partition");
     }
-    return outlook.bringsBack() == 0
-        ? (outlook.better() == 0
-            ? ""
-            : "may have more in " + Words.count(outlook.better(), "partition"))
-        : "brings back "
-            + Words.count(outlook.bringsBack(), "partition")
-            + (outlook.unverified() && !starting ? " if its data is intact" : "");
+    return startNow ? "safe to start" : "";
   }
 }

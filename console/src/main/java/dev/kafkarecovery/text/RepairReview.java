@@ -318,6 +318,8 @@ public record RepairReview(
             switch (dismiss.work()) {
               case RECORDS ->
                   "These records stay missing from their topics. The files are kept, and kafka-salvage produce can still restore them.";
+              case UNSAVED ->
+                  "These records are lost once their broker starts, and its start verdict no longer warns of that.";
               case SETTINGS ->
                   "These settings stay in force, and this tool will no longer revert them.";
               case JOURNALS ->

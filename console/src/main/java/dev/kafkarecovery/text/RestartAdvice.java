@@ -7,6 +7,7 @@ import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.KeepDown;
 import dev.kafkarecovery.plan.Situation.Evidence;
+import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
@@ -41,6 +42,9 @@ final class RestartAdvice {
               .map(" (%s)"::formatted)
               .orElse("");
       boolean needed = decision.brokers().contains(broker);
+      if (needed && decision.start() == StartAdvice.Step.REPAIR) {
+        continue;
+      }
       if (awaited(decision, Evidence.NOT_LOADABLE).contains(broker)) {
         sentences.add(
             "Keep broker %d down: Kafka may not load this log (%s) and would lead with an empty one. Repair that, or salvage the log and elect first."
@@ -76,7 +80,7 @@ final class RestartAdvice {
   }
 
   private static String keepDown(int broker) {
-    return "Broker %d lost records of other offline partitions. Keep it down until those have leaders: starting it would truncate their surviving replicas."
+    return "Keep broker %d down for now: starting it would lose records of other partitions, or harm the quorum. Its start verdict says which."
         .formatted(broker);
   }
 
@@ -87,7 +91,12 @@ final class RestartAdvice {
     if (!awaited(decision, Evidence.NOT_LOADABLE).isEmpty()) {
       return "Waiting saves these records only if that log is repaired before the broker starts.";
     }
-    if (!awaited(decision, Evidence.DAMAGED).isEmpty()) {
+    if (decision.start() == StartAdvice.Step.SAVE) {
+      return "Save the records of %s first (kafka-salvage collect): a start truncates records that are not saved."
+          .formatted(brokers);
+    }
+    if (decision.start() != StartAdvice.Step.START
+        && !awaited(decision, Evidence.DAMAGED).isEmpty()) {
       return "The log on %s is damaged, and Kafka may truncate it at the damage when it starts: salvage it first."
           .formatted(Words.brokers(awaited(decision, Evidence.DAMAGED)));
     }
@@ -95,8 +104,9 @@ final class RestartAdvice {
       return "This partition can wait: it loses nothing if %s %s afterwards with this log intact."
           .formatted(brokers, one ? "returns" : "return");
     }
-    return awaited(decision, Evidence.READ).size() == decision.brokers().size()
-        ? "If %s %s back with %s data, nothing is lost."
+    return decision.start() == StartAdvice.Step.START
+            || awaited(decision, Evidence.READ).size() == decision.brokers().size()
+        ? "If %s %s back with %s data, this partition loses nothing."
             .formatted(brokers, one ? "comes" : "come", one ? "its" : "their")
         : "Nothing is lost if %s %s, but only with %s data intact: an empty or replaced disk truncates the other replicas."
             .formatted(brokers, one ? "returns" : "return", one ? "its" : "their");

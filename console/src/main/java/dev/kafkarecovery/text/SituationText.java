@@ -62,15 +62,7 @@ public final class SituationText {
   /** The next step of a partition or its group, with the estimate of any broker to wait for. */
   public static String nextStep(
       Situation situation, Decision example, Map<Integer, BrokerRecovery> recovery) {
-    if (situation.step() == Situation.Step.START
-        && situation.evidence() != Situation.Evidence.DAMAGED
-        && situation.actOn().stream()
-            .map(recovery::get)
-            .anyMatch(one -> one != null && one.willNotStart())) {
-      return "fix "
-          + Words.ids(situation.actOn())
-          + (situation.kind() == Decision.Kind.ELECT_NEWEST ? ", or elect" : "");
-    }
+
     Optional<Duration> left =
         situation.step() == Situation.Step.WAIT_FOR_MORE
                 || situation.kind() == Decision.Kind.NO_REPLICA
@@ -105,12 +97,10 @@ public final class SituationText {
               : "wait%s: no loss if intact"
                   .formatted(timeLeft.asOptional().map(time -> " " + Words.about(time)).orElse(""));
       case WAIT_FOR_MORE -> "wait for " + brokers;
-      case START ->
-          switch (situation.evidence()) {
-            case READ -> "start " + brokers + orElect;
-            case DAMAGED -> "salvage %s first".formatted(brokers);
-            default -> "start %s if intact%s".formatted(brokers, orElect);
-          };
+      case START -> "start " + brokers + orElect;
+      case START_IF_INTACT -> "start %s if intact%s".formatted(brokers, orElect);
+      case FIX -> "fix " + brokers + orElect;
+      case SAVE_FIRST -> "salvage %s first".formatted(brokers);
       case START_OR_WAIT ->
           "start %s, or wait for %s".formatted(Words.ids(situation.about()), brokers);
       case REPAIR -> "repair " + brokers + orElect;

@@ -1,37 +1,38 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartFault;
-import dev.kafkarecovery.cluster.StartFault.Fact;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.plan.BrokerOutlook;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.startup.StoppedCluster;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
+import java.util.Set;
 
 /**
- * Why brokers do not start, and what to do. Commands are lines of their own, after {@link
- * #COMMAND}.
+ * Why brokers do not start, what to do, and whether to start them.
+ *
+ * @param connection the options that reach this cluster, for printed commands
  */
-public final class StartText {
+public record StartText(
+    Map<Integer, BrokerRecovery> recovery,
+    Map<Integer, StartAdvice> advice,
+    UnsavedRecords unsaved,
+    String connection) {
   public static final String NO_CLUSTER =
       "No cluster was asked, so no partition is shown: add --bootstrap-server.";
   public static final String COMMAND = "    ";
-
-  private static final DateTimeFormatter STAMP =
-      DateTimeFormatter.ofPattern("uuuuMMdd'T'HHmmss", Locale.ROOT).withZone(ZoneOffset.UTC);
-
-  private StartText() {}
+  private static final int FAULTS_NAMED = 10;
 
   /** One broker's state. */
   public static String line(BrokerRecovery recovery) {
@@ -50,54 +51,56 @@ public final class StartText {
   }
 
   /** All that is known when no broker serves. */
-  public static List<String> withoutCluster(
-      StoppedCluster stopped, Map<Integer, BrokerRecovery> recovery, Instant now) {
-    List<String> lines = new ArrayList<>(recovery.values().stream().map(StartText::line).toList());
-    lines.addAll(advice(stopped));
-    lines.addAll(remedies(recovery, now));
+  public List<AdviceLine> withoutCluster(StoppedCluster stopped) {
+    List<AdviceLine> lines = new ArrayList<>();
+    recovery.values().forEach(broker -> lines.add(AdviceLine.of(line(broker))));
+    order(stopped).forEach(sentence -> lines.add(AdviceLine.of(sentence)));
+    lines.addAll(all());
     return lines;
   }
 
-  /** The hosts that could not be read, and the start order. */
-  public static List<String> advice(StoppedCluster stopped) {
+  /** The hosts that could not be read, and the start order while no broker serves. */
+  public List<String> order(StoppedCluster stopped) {
     List<String> lines = new ArrayList<>(stopped.problems());
     if (stopped.brokers().isEmpty() && lines.isEmpty()) {
       lines.add("The options name no broker: write them as ID=VALUE, such as --broker-log 3=FILE.");
     }
-    if (stopped.brokers().size() > 1) {
-      String order =
-          stopped.behind().size() < 2
-              ? "the broker that stopped last, then the others. Their disks (--log-dirs) would show which has the newest logs"
-              : stopped.behind().entrySet().stream()
-                  .sorted(Map.Entry.comparingByValue())
-                  .map(
-                      one ->
-                          "broker %d (%s)"
-                              .formatted(
-                                  one.getKey(),
-                                  one.getValue() == 0
-                                      ? "no log is behind"
-                                      : "behind in " + Words.count(one.getValue(), "partition")))
-                  .collect(Collectors.joining(", then "));
-      lines.add(
-          "Start order: a majority of the controllers, or ZooKeeper; then %s.".formatted(order));
-      lines.add(
-          "Where unclean.leader.election.enable is true, Kafka elects whichever starts first. Start none on an empty disk.");
+    if (stopped.brokers().size() < 2) {
+      return lines;
     }
+    List<String> order = new ArrayList<>();
+    stopped.behind().entrySet().stream()
+        .filter(one -> mayBeOrdered(one.getKey()))
+        .sorted(Map.Entry.comparingByValue())
+        .forEach(
+            one ->
+                order.add(
+                    "broker %d (%s)"
+                        .formatted(
+                            one.getKey(),
+                            one.getValue() == 0
+                                ? "no log is behind"
+                                : "behind in " + Words.count(one.getValue(), "partition"))));
+    String brokers =
+        stopped.behind().size() < 2
+            ? "the broker that stopped last, then the others. Their disks (--log-dirs) would show which has the newest logs"
+            : String.join(", then ", order);
+    if (!brokers.isEmpty()) {
+      lines.add(
+          "Start order: a majority of the controllers, or ZooKeeper; then %s.".formatted(brokers));
+      lines.add(
+          "Once the first broker serves, run this again: only then can the others be shown to be safe to start.");
+    }
+    lines.add(
+        "Where unclean.leader.election.enable is true, Kafka elects whichever starts first. Start none on an empty disk.");
     return lines;
   }
 
-  /** The order for brokers of a cluster that answers; empty unless several can be started. */
-  public static Optional<String> order(
-      Map<Integer, BrokerOutlook> outlooks, Map<Integer, BrokerRecovery> recovery) {
+  /** The order for brokers of a cluster that answers; empty unless several may be started. */
+  public Optional<String> order(Map<Integer, BrokerOutlook> outlooks) {
     List<String> order =
         outlooks.entrySet().stream()
-            .filter(
-                one ->
-                    !one.getValue().warns()
-                        && Optional.ofNullable(recovery.get(one.getKey()))
-                            .filter(BrokerRecovery::comingBack)
-                            .isEmpty())
+            .filter(one -> mayBeOrdered(one.getKey()) && !starting(one.getKey()))
             .sorted(Comparator.comparing(one -> -one.getValue().bringsBack()))
             .map(
                 one ->
@@ -105,87 +108,108 @@ public final class StartText {
                         .formatted(
                             one.getKey(), Words.count(one.getValue().bringsBack(), "partition")))
             .toList();
-    return Optional.of("Start order: %s.".formatted(String.join(", then ", order)))
-        .filter(any -> order.size() > 1);
+    return order.size() < 2
+        ? Optional.empty()
+        : Optional.of(
+            "Start order, once each is safe to start: %s."
+                .formatted(String.join(", then ", order)));
   }
 
-  /** For each broker that has any, the faults with their remedies, and the notes. */
-  public static List<String> remedies(Map<Integer, BrokerRecovery> recovery, Instant now) {
-    List<String> lines = new ArrayList<>();
-    for (BrokerRecovery broker : new TreeMap<>(recovery).values()) {
-      Map<StartFault.Cause, List<StartFault>> byCause =
-          broker.start().faults().stream()
-              .collect(Collectors.groupingBy(StartFault::cause, TreeMap::new, Collectors.toList()));
-      byCause
-          .values()
-          .forEach(
-              faults -> remedy(broker.broker(), faults, "set-aside-" + STAMP.format(now), lines));
-      if (broker.willNotStart()) {
-        lines.add(
-            broker.start().diskChecked()
-                ? "Then start broker %d. Its disk shows no other fault.".formatted(broker.broker())
-                : "Then start broker %d. Its disk was not checked for further faults: --log-dirs or --broker-shell does that."
-                    .formatted(broker.broker()));
+  private boolean mayBeOrdered(int broker) {
+    StartAdvice one = advice.get(broker);
+    return one == null || one.step().compareTo(StartAdvice.Step.SAVE) < 0;
+  }
+
+  private boolean starting(int broker) {
+    BrokerRecovery known = recovery.get(broker);
+    return known != null && known.comingBack();
+  }
+
+  /** For each stopped broker: its faults, their remedy, its verdict and the notes. */
+  public List<AdviceLine> all() {
+    List<AdviceLine> lines = new ArrayList<>();
+    List<Integer> unread = new ArrayList<>();
+    for (StartAdvice one : advice.values()) {
+      BrokerRecovery known = recovery.get(one.node());
+      BrokerStart start = known == null ? BrokerStart.NONE : known.start();
+      boolean warns = one.step().compareTo(StartAdvice.Step.SAVE) >= 0;
+      if (!start.faults().isEmpty()) {
+        faults(one.node(), start, lines);
+        one.remedy().ifPresent(remedy -> remedy(remedy, lines));
       }
-      broker
-          .start()
+      if (warns || one.faulty() || (start.verdict().isPresent() && !starting(one.node()))) {
+        lines.add(AdviceLine.of(""));
+        lines.addAll(VerdictText.lines(one, unsaved, connection));
+      } else if (!starting(one.node())) {
+        unread.add(one.node());
+      }
+      start
           .notes()
-          .forEach(note -> lines.add("Broker %d: %s".formatted(broker.broker(), note)));
+          .forEach(note -> lines.add(AdviceLine.of("Broker %d: %s".formatted(one.node(), note))));
+    }
+    if (!unread.isEmpty()) {
+      lines.add(AdviceLine.of(""));
+      lines.add(AdviceLine.of(VerdictText.notCompared(unread)));
     }
     return lines;
   }
 
-  private static void remedy(
-      int broker, List<StartFault> faults, String suffix, List<String> lines) {
-    lines.add("");
-    for (StartFault fault : faults) {
-      lines.add("Broker %d will not start: %s.".formatted(broker, fault.clause()));
-      Optional.of(fault.fact(Fact.FINDING))
-          .filter(text -> !text.isEmpty())
-          .ifPresent(text -> lines.add("  " + text));
-    }
-    faults.stream()
-        .map(one -> one.fact(Fact.LOG_LINE))
-        .filter(text -> !text.isEmpty())
-        .findFirst()
-        .ifPresent(text -> lines.add("  Its log: " + text));
-    List<Remedy> remedies = faults.stream().map(one -> Remedy.of(broker, one, suffix)).toList();
-    remedies.stream()
-        .flatMap(one -> one.advice().stream())
-        .distinct()
-        .forEach(text -> lines.add(text.startsWith(" ") ? "  -" + text : "  " + text));
-    commands("  On its host:", remedies.stream().flatMap(one -> one.commands().stream()), lines);
-    remedies.stream()
-        .map(Remedy::cost)
-        .filter(text -> !text.isEmpty())
-        .distinct()
-        .forEach(text -> lines.add("  Cost: " + text));
-    commands(
-        "  To undo, while it is stopped:",
-        remedies.stream()
-            .flatMap(one -> one.undo().stream())
-            .map(command -> command.startsWith("#") ? command : "# " + command),
-        lines);
-    remedies.stream()
-        .map(Remedy::warning)
-        .filter(text -> !text.isEmpty())
-        .distinct()
-        .forEach(text -> lines.add("  " + text));
-  }
-
-  private static void commands(String heading, Stream<String> commands, List<String> lines) {
-    List<String> all = commands.distinct().map(command -> COMMAND + command).toList();
-    if (!all.isEmpty()) {
-      lines.add(heading);
-      lines.addAll(all);
+  private static void faults(int broker, BrokerStart start, List<AdviceLine> lines) {
+    Map<String, List<StartFault>> byCause = new LinkedHashMap<>();
+    start
+        .faults()
+        .forEach(
+            fault -> byCause.computeIfAbsent(fault.cause(), any -> new ArrayList<>()).add(fault));
+    for (List<StartFault> all : byCause.values()) {
+      List<StartFault> faults = all.subList(0, Math.min(FAULTS_NAMED, all.size()));
+      lines.add(AdviceLine.of(""));
+      Set<String> details = new LinkedHashSet<>();
+      for (StartFault fault : faults) {
+        lines.add(
+            new AdviceLine(
+                AdviceLine.Kind.WARNING,
+                "Broker %d will not start: %s.".formatted(broker, fault.clause())));
+        if (!fault.finding().isEmpty()) {
+          lines.add(AdviceLine.detail(fault.finding()));
+        }
+        if (details.isEmpty() && !fault.logLine().isEmpty()) {
+          details.add("Its log: " + fault.logLine());
+        }
+      }
+      if (all.size() > faults.size()) {
+        lines.add(
+            AdviceLine.detail(
+                "The same is true of %s more."
+                    .formatted(Words.number(all.size() - (long) faults.size()))));
+      }
+      faults.forEach(fault -> details.addAll(fault.advice()));
+      details.add(faults.get(0).warning());
+      details.remove("");
+      details.forEach(sentence -> lines.add(AdviceLine.detail(sentence)));
     }
   }
 
-  /** One broker's remedy for a shell on its host: all but the commands is a comment. */
-  public static List<String> script(BrokerRecovery broker, Instant now) {
-    return remedies(Map.of(broker.broker(), broker), now).stream()
-        .filter(line -> !line.isEmpty())
-        .map(line -> line.startsWith(COMMAND) ? line : "# " + line.strip())
-        .toList();
+  private static void remedy(Remedy remedy, List<AdviceLine> lines) {
+    lines.add(AdviceLine.of(""));
+    if (remedy.after().has(StartRisk.Kind.NO_CLUSTER)) {
+      lines.add(
+          AdviceLine.detail("Stop its automatic restarts first: see below whether to start it."));
+    }
+    lines.add(AdviceLine.detail(place(remedy) + ":"));
+    RemedyScript.lines(remedy)
+        .forEach(command -> lines.add(new AdviceLine(AdviceLine.Kind.COMMAND, command)));
+    remedy.costs().forEach(cost -> lines.add(AdviceLine.detail("Cost: " + cost)));
+    lines.add(AdviceLine.detail("To undo, before it has started again:"));
+    RemedyScript.undo(remedy)
+        .forEach(command -> lines.add(new AdviceLine(AdviceLine.Kind.COMMAND, "# " + command)));
+  }
+
+  /** Such as {@code On kafka-3.example.net, as user kafka}. */
+  public static String place(Remedy remedy) {
+    Remedy.User user = remedy.user();
+    return "On %s, as user %s"
+        .formatted(
+            remedy.host().isEmpty() ? "its host" : remedy.host(),
+            user.name().isEmpty() ? String.valueOf(user.id()) : user.name());
   }
 }

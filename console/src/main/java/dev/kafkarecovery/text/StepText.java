@@ -19,6 +19,8 @@ public record StepText(NextStep step, Findings all) {
     boolean later = !step.after().isEmpty();
     return switch (step.action()) {
       case RESTORE_CONTROLLER -> "restore it first";
+      case COLLECT -> "collect records";
+      case ACCEPT_LOSS -> "tell the owners, dismiss";
       case ELECT -> "elect leaders";
       case MOVE -> "move replicas";
       case CONTINUE_MOVE -> "continue the move";
@@ -107,6 +109,8 @@ public record StepText(NextStep step, Findings all) {
   private String lead() {
     return switch (step.action()) {
       case MOVE -> "Next, if %s will not come back".formatted(new SymptomText(all).down());
+      case COLLECT -> "Next, with their disks and before those brokers start";
+      case ACCEPT_LOSS -> "Once the topics' owners know of the loss";
       case RAISE_EPOCHS ->
           step.after().isEmpty()
               ? "Next, once you have stopped their producers"
@@ -182,6 +186,7 @@ public record StepText(NextStep step, Findings all) {
       case RESTORE_CONTROLLER, TELL_OWNERS -> Optional.empty();
       case ELECT ->
           Optional.of("bin/kafka-unclean-recovery.sh --all-offline-partitions --show-replica-info");
+      case COLLECT -> all.symptoms().unsaved().directory().map(VerdictText::collect);
       case RESTORE_RECORDS ->
           Optional.of(
               "bin/kafka-salvage produce %s --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions"

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.Rewind;
@@ -67,6 +68,16 @@ record SymptomText(Findings all) {
                           "%s: epoch %d at its coordinator, %d in a partition"
                               .formatted(
                                   one.name(), one.coordinator().producerEpoch(), one.newest())));
+      case UNSAVED_RECORDS ->
+          lines(
+              "Only these brokers' disks had these records, and a broker truncates them when it starts. Save them first, with its disk in --log-dirs or behind --broker-shell. To do without them: kafka-repair dismiss unsaved, or x in the console.",
+              symptoms.unsaved().open().stream()
+                  .map(
+                      tail ->
+                          tail.subject()
+                              + (symptoms.starts().containsKey(tail.broker())
+                                  ? ""
+                                  : ": it has started since, so they are probably lost")));
       case GROUPS_AT_CORRUPT_BATCH ->
           lines(
               "The batch at these commits fails its checksum on the leader, so the groups cannot pass it. Skipping it loses its records for them.",
@@ -174,11 +185,14 @@ record SymptomText(Findings all) {
   String restart() {
     return DecisionText.capital(
         Stream.concat(
-                Stream.of(stopped())
-                    .filter(ids -> !ids.isEmpty())
-                    .map(ids -> "start " + Words.brokers(ids)),
+                stopped().stream().map(id -> VerdictText.clause(id, startStep(id))),
                 failed().map(dir -> "repair the failed %s and restart that broker".formatted(dir)))
             .collect(Collectors.joining(", ")));
+  }
+
+  private StartAdvice.Step startStep(int broker) {
+    StartAdvice advice = all.symptoms().starts().get(broker);
+    return advice == null ? StartAdvice.Step.CHECK : advice.step();
   }
 
   private List<Integer> stopped() {

@@ -6,6 +6,7 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.KeepDown;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -51,6 +52,7 @@ final class WaitAdvice {
   private final Reason better = new Reason();
   private final Reason coming = new Reason();
   private final Reason startable = new Reason();
+  private final Reason unsaved = new Reason();
   private final Reason partly = new Reason();
   private final int lossy;
   private int canWait;
@@ -61,7 +63,7 @@ final class WaitAdvice {
       elections.forEach(one -> Optional.ofNullable(decisions.get(one.id())).ifPresent(this::take));
     }
     startable.brokers.removeAll(coming.brokers);
-    Stream.of(better, keepDown, coming, startable)
+    Stream.of(better, keepDown, coming, startable, unsaved)
         .forEach(other -> partly.brokers.removeAll(other.brokers));
   }
 
@@ -80,8 +82,11 @@ final class WaitAdvice {
               ? 0
               : 1;
     } else if (!decision.loss().none()) {
-      partly.add(decision.partly(), decision);
-      (decision.kind() == Decision.Kind.AWAIT_BROKER ? coming : startable)
+      partly.add(
+          decision.partly().stream().filter(id -> !decision.keepDown().contains(id)).toList(),
+          decision);
+      Reason reason = decision.start() == StartAdvice.Step.SAVE ? unsaved : startable;
+      (decision.kind() == Decision.Kind.AWAIT_BROKER ? coming : reason)
           .add(decision.brokers(), decision);
     }
   }
@@ -111,12 +116,11 @@ final class WaitAdvice {
         keepDown,
         () ->
             List.of(
-                "Keep %s down: %s lost records"
-                    .formatted(keepDown.names(), keepDown.one("it", "they")),
-                "Keep %s down until the partitions whose records %s lost have leaders.%s"
+                "Keep %s down: a start would lose records".formatted(keepDown.names()),
+                "Keep %s down until %s start verdict allows a start.%s"
                     .formatted(
                         keepDown.names(),
-                        keepDown.one("it", "they"),
+                        keepDown.one("its", "their"),
                         canWait == 0
                             ? ""
                             : " %s of these can wait for a restart after that, and may then lose nothing."
@@ -161,6 +165,14 @@ final class WaitAdvice {
                         startable.partitions.size() < lossy
                             ? "in %s ".formatted(startable.count())
                             : "")));
+    add.accept(
+        unsaved,
+        () ->
+            List.of(
+                "Salvaging and then starting %s avoids the loss in %s"
+                    .formatted(unsaved.names(), unsaved.count()),
+                "Bring %s back first if you can, but run kafka-salvage collect before: a start truncates records that are not saved."
+                    .formatted(unsaved.names())));
     add.accept(
         partly,
         () ->

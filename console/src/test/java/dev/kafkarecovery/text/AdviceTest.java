@@ -16,6 +16,8 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.KeepDown;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.List;
@@ -45,7 +47,11 @@ final class AdviceTest {
   private static String everything(ClusterSnapshot snapshot) {
     List<Decision> decisions = RecoveryPlanner.SNAPSHOT_ONLY.decide(snapshot);
     return Stream.of(
-            PartitionReport.brokers(snapshot, decisions, Map.of()),
+            PartitionReport.brokers(
+                snapshot,
+                decisions,
+                Map.of(),
+                StartAdvice.of(Optional.of(snapshot), Map.of(), UnsavedRecords.NONE)),
             PartitionReport.summary(decisions).lines(),
             PartitionReport.reasons(decisions, Map.of()).lines(),
             Notice.sentences(
@@ -68,7 +74,7 @@ final class AdviceTest {
   @Test
   void one_lost_log_overrides_the_advice_to_start_the_broker_everywhere() {
     assertThat(everything(snapshot(intact())))
-        .contains("start 3, or elect", "brings back 1", "Bring broker 3 back");
+        .contains("start 3 if intact, or elect", "brings back 1", "Bring broker 3 back");
     assertThat(
             everything(
                 snapshot(
@@ -100,7 +106,7 @@ final class AdviceTest {
     assertThat(
             everything(
                 snapshot(intact(), partition("alone", 0).notOnDisk(3, Reason.NO_REPLICA).isr(3))))
-        .contains("start 3, or elect")
+        .contains("start 3 if intact, or elect")
         .doesNotContainIgnoringCase("keep");
   }
 

@@ -1,0 +1,41 @@
+package dev.kafkarecovery.text;
+
+import java.util.List;
+
+/** A line of advice. Its kind decides how it is indented, coloured and broken. */
+public record AdviceLine(Kind kind, String text) {
+  /** What a line is. */
+  public enum Kind {
+    TEXT(""),
+    /** A fault, or a verdict against starting. */
+    WARNING(""),
+    DETAIL("  "),
+    /** A step with a command of these tools. */
+    NEXT("  "),
+    /** For a shell. It is broken only with backslashes. */
+    COMMAND(StartText.COMMAND);
+
+    private final String indent;
+
+    Kind(String indent) {
+      this.indent = indent;
+    }
+
+    public String indent() {
+      return indent;
+    }
+  }
+
+  public static AdviceLine of(String text) {
+    return new AdviceLine(Kind.TEXT, text);
+  }
+
+  static AdviceLine detail(String text) {
+    return new AdviceLine(Kind.DETAIL, text);
+  }
+
+  /** As the tools print them. */
+  public static List<String> plain(List<AdviceLine> lines) {
+    return lines.stream().map(line -> line.kind.indent + line.text).toList();
+  }
+}

@@ -1,0 +1,199 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.cluster.FileOperation;
+import dev.kafkarecovery.cluster.Remedy;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Objects;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/**
+ * A remedy as one script for any POSIX shell. It has no comments, which not every interactive shell
+ * accepts. It is one subshell, so a part of it does nothing, and a refusal closes no terminal.
+ */
+public final class RemedyScript {
+  private static final String SPARE = "\"$SPARE\"/";
+  private static final String AGAIN = "Run the tool again";
+
+  private RemedyScript() {}
+
+  public static List<String> lines(Remedy remedy) {
+    List<String> lines = new ArrayList<>();
+    lines.add("(");
+    lines.add("refuse() { echo \"Nothing was changed: $1. %s.\" >&2; exit 1; }".formatted(AGAIN));
+    lines.add(
+        "same() { [ \"$(stat -L -c \"$1\" \"$3\")\" = \"$2\" ] || refuse \"$3 has changed\"; }");
+    if (remedy.preconditions().stream().anyMatch(one -> one.stamp().isEmpty())) {
+      lines.add("absent() { if [ -e \"$1\" ]; then refuse \"$1 exists\"; fi; }");
+    }
+    lines.add(
+        "stopped() { if i=$(stat -L -c %i \"$1/.lock\" 2>/dev/null) && grep -qs \":$i \" /proc/locks; then refuse \"a process has locked $1\"; fi; }");
+    if (remedy.operations().stream().anyMatch(FileOperation.Write.class::isInstance)) {
+      lines.add("put() { f=$1; shift; printf '%s\\n' \"$@\" >\"$f\"; }");
+    }
+    lines.add(
+        "change() { \"$@\" || { echo \"Failed halfway. Keep the broker down. %s.\" >&2; exit 1; }; }"
+            .formatted(AGAIN));
+    lines.addAll(guards(remedy));
+    Set<String> folders = new HashSet<>();
+    for (FileOperation operation : remedy.operations()) {
+      for (String command : operation.accept(new Commands())) {
+        if (!command.startsWith("mkdir") || folders.add(command)) {
+          lines.add("change " + command);
+        }
+      }
+    }
+    lines.add("change echo Done.");
+    lines.add(")");
+    return lines;
+  }
+
+  private static List<String> guards(Remedy remedy) {
+    List<String> lines = new ArrayList<>();
+    if (!remedy.host().isEmpty()) {
+      lines.add(
+          "[ \"$(uname -n)\" = %s ] || refuse 'this is another host'"
+              .formatted(Words.shell(remedy.host())));
+    }
+    long user = remedy.user().id();
+    lines.add(
+        user == 0
+            ? "[ \"$(id -u)\" = 0 ] || refuse 'this needs root'"
+            : "[ \"$(id -u)\" = %d ] || [ \"$(id -u)\" = 0 ] || refuse 'this is another user'"
+                .formatted(user));
+    for (Remedy.Precondition condition : remedy.preconditions()) {
+      String path = word(condition.path());
+      if (condition.stamp().isEmpty()) {
+        lines.add("absent " + path);
+        continue;
+      }
+      Remedy.Stamp stamp = condition.stamp().get();
+      lines.add(
+          stamp.directory()
+              ? "same %%i %d %s".formatted(stamp.inode(), path)
+              : "same %%i,%%s,%%Y %d,%d,%d %s"
+                  .formatted(stamp.inode(), stamp.size(), stamp.modifiedSecond(), path));
+    }
+    remedy.directories().forEach(directory -> lines.add("stopped " + word(directory)));
+    lines.addAll(spareGuards(remedy));
+    return lines;
+  }
+
+  private static List<String> spareGuards(Remedy remedy) {
+    List<String> lines = new ArrayList<>();
+    long bytes = 0;
+    for (FileOperation operation : remedy.operations()) {
+      if (operation instanceof FileOperation.MoveOffVolume move) {
+        if (lines.isEmpty()) {
+          lines.add("[ -d \"${SPARE:-}\" ] || refuse 'set SPARE to a directory on another volume'");
+          lines.add(
+              "if [ \"$(stat -L -c %%d \"$SPARE\")\" = \"$(stat -c %%d %s)\" ]; then refuse 'SPARE is on the full volume'; fi"
+                  .formatted(word(move.path())));
+        }
+        bytes += move.bytes();
+      }
+    }
+    if (!lines.isEmpty()) {
+      lines.add(
+          "[ $(($(stat -f -c '%%a * %%S' \"$SPARE\"))) -gt %d ] || refuse 'SPARE has too little room'"
+              .formatted(bytes));
+    }
+    return lines;
+  }
+
+  /** The commands that take a remedy back, the last operation first. */
+  public static List<String> undo(Remedy remedy) {
+    List<String> lines = new ArrayList<>();
+    for (FileOperation operation : remedy.operations()) {
+      lines.add(0, operation.accept(new Undo()));
+    }
+    return lines;
+  }
+
+  private static String word(Path path) {
+    return Words.shell(path.toString());
+  }
+
+  private static String parent(Path path) {
+    return word(Objects.requireNonNull(path.getParent()));
+  }
+
+  private static String chown(FileOperation.ChangeOwner change, long user) {
+    // Without following links: the broker's user could have made one that leads anywhere.
+    return "chown %s %d %s".formatted(change.withFiles() ? "-hR" : "-h", user, word(change.path()));
+  }
+
+  private static final class Commands implements FileOperation.Visitor<List<String>> {
+    @Override
+    public List<String> move(FileOperation.Move move) {
+      String command = "mv -n %s %s".formatted(word(move.path()), word(move.to()));
+      return Objects.equals(move.path().getParent(), move.to().getParent())
+          ? List.of(command)
+          : List.of("mkdir -p " + parent(move.to()), command);
+    }
+
+    @Override
+    public List<String> moveOffVolume(FileOperation.MoveOffVolume move) {
+      return List.of(
+          "mkdir -p " + SPARE + parent(move.to()),
+          "mv -n %s %s".formatted(word(move.path()), SPARE + word(move.to())));
+    }
+
+    @Override
+    public List<String> write(FileOperation.Write write) {
+      String file = word(write.path());
+      String put =
+          "put "
+              + file
+              + write.lines().stream()
+                  .map(line -> " " + Words.shell(line))
+                  .collect(Collectors.joining());
+      return write.backup().isPresent()
+          ? List.of("cp -p %s %s".formatted(file, word(write.backup().get())), put)
+          : List.of(put, "chown %d %s".formatted(write.owner(), file));
+    }
+
+    @Override
+    public List<String> changeOwner(FileOperation.ChangeOwner change) {
+      return List.of(chown(change, change.to()));
+    }
+
+    @Override
+    public List<String> changeMode(FileOperation.ChangeMode change) {
+      return List.of("chmod %o %s".formatted(change.to(), word(change.path())));
+    }
+  }
+
+  private static final class Undo implements FileOperation.Visitor<String> {
+    @Override
+    public String move(FileOperation.Move move) {
+      return "mv -n %s %s".formatted(word(move.to()), word(move.path()));
+    }
+
+    @Override
+    public String moveOffVolume(FileOperation.MoveOffVolume move) {
+      return "mv -n %s %s".formatted(SPARE + word(move.to()), word(move.path()));
+    }
+
+    @Override
+    public String write(FileOperation.Write write) {
+      String file = word(write.path());
+      return write.backup().isPresent()
+          ? "cp -p %s %s".formatted(word(write.backup().get()), file)
+          : "mv -n %s %s.undone".formatted(file, file);
+    }
+
+    @Override
+    public String changeOwner(FileOperation.ChangeOwner change) {
+      return chown(change, change.from());
+    }
+
+    @Override
+    public String changeMode(FileOperation.ChangeMode change) {
+      return "chmod %o %s".formatted(change.from(), word(change.path()));
+    }
+  }
+}

@@ -1,0 +1,287 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.UnsavedRecords;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Collectors;
+
+/** The words for a {@link StartAdvice}. No other text tells the operator to start a broker. */
+public final class VerdictText {
+  private static final int ELECTIONS_NAMED = 5;
+
+  private static final String COST =
+      "A start truncates records that an unclean election left only there, and with an empty disk it can make other replicas truncate.";
+  private static final String SUPPLY_DISK = "--broker-shell or --log-dirs does that. " + COST;
+
+  private VerdictText() {}
+
+  /** One line for all brokers of which nothing is known. */
+  static String notCompared(List<Integer> brokers) {
+    boolean one = brokers.size() == 1;
+    return "It is unknown whether %s %s safe to start: %s not compared with the cluster. %s"
+        .formatted(
+            Words.brokers(brokers),
+            Words.are(brokers.size()),
+            one ? "its disk was" : "their disks were",
+            SUPPLY_DISK);
+  }
+
+  /**
+   * The verdict, its reasons, and the commands that lead on.
+   *
+   * @param connection the options that reach this cluster
+   */
+  public static List<AdviceLine> lines(
+      StartAdvice advice, UnsavedRecords unsaved, String connection) {
+    StartVerdict verdict = advice.outcome();
+    List<String> reasons = reasons(advice);
+    List<AdviceLine> lines = new ArrayList<>();
+    lines.add(
+        new AdviceLine(
+            verdict.kind().compareTo(StartVerdict.Kind.SAVE_FIRST) >= 0
+                ? AdviceLine.Kind.WARNING
+                : AdviceLine.Kind.TEXT,
+            headline(advice) + " " + reasons.get(0)));
+    reasons.stream()
+        .skip(1)
+        .forEach(reason -> lines.add(AdviceLine.detail(DecisionText.capital(reason))));
+    if (!verdict.unsaved().isEmpty() && unsaved.directory().isPresent()) {
+      lines.add(
+          new AdviceLine(
+              AdviceLine.Kind.NEXT,
+              "Next: " + collect(unsaved.directory().get()) + " " + connection));
+    }
+    for (StartRisk risk : verdict.risks()) {
+      if (risk.kind() == StartRisk.Kind.TRUNCATES_OTHERS && !risk.brokers().isEmpty()) {
+        elections(risk.partitions(), connection)
+            .forEach(
+                command -> lines.add(new AdviceLine(AdviceLine.Kind.NEXT, "Next: " + command)));
+      }
+    }
+    return lines;
+  }
+
+  /** The same in one line, without commands. */
+  public static String sentence(StartAdvice advice) {
+    List<String> reasons = reasons(advice);
+    return headline(advice)
+        + " "
+        + reasons.get(0)
+        + reasons.stream()
+            .skip(1)
+            .map(reason -> " " + DecisionText.capital(reason))
+            .collect(Collectors.joining());
+  }
+
+  static String collect(Path directory) {
+    return "bin/kafka-salvage collect " + Words.path(directory);
+  }
+
+  private static List<String> elections(List<TopicPartition> partitions, String connection) {
+    String tool = "bin/kafka-unclean-recovery.sh %s --automated-recovery ";
+    if (partitions.size() > ELECTIONS_NAMED) {
+      return List.of(tool.formatted("--all-offline-partitions") + connection);
+    }
+    List<String> commands = new ArrayList<>();
+    for (TopicPartition id : partitions) {
+      commands.add(
+          tool.formatted(
+                  "--topic=%s --partition %d".formatted(Words.shell(id.topic()), id.partition()))
+              + connection);
+    }
+    return commands;
+  }
+
+  private static String headline(StartAdvice advice) {
+    int node = advice.node();
+    return switch (advice.outcome().kind()) {
+      case SAFE -> (advice.faulty() ? "Then start broker %d:" : "Start broker %d:").formatted(node);
+      case UNKNOWN -> "It is unknown whether broker %d is safe to start:".formatted(node);
+      case SAVE_FIRST -> "Save first: broker %d".formatted(node);
+      case KEEP_DOWN -> "Keep broker %d down:".formatted(node);
+    };
+  }
+
+  /** At least one. The first goes on from the headline. */
+  private static List<String> reasons(StartAdvice advice) {
+    StartVerdict verdict = advice.outcome();
+    List<String> reasons = new ArrayList<>();
+    for (StartRisk risk : verdict.risks()) {
+      // The limits of a safe start do not matter beside a reason to keep it down.
+      boolean outweighed =
+          verdict.kind() == StartVerdict.Kind.KEEP_DOWN
+              && risk.kind().verdict() == StartVerdict.Kind.SAFE;
+      if (!outweighed) {
+        reasons.add(reason(risk));
+      }
+    }
+    if (verdict.kind() == StartVerdict.Kind.SAVE_FIRST) {
+      reasons.add(0, truncation(verdict.unsaved()));
+    } else if (!verdict.unsaved().isEmpty()) {
+      reasons.add("it also " + truncation(verdict.unsaved()));
+    } else if (verdict.kind() == StartVerdict.Kind.SAFE) {
+      reasons.add(
+          0,
+          advice.remedy().isPresent()
+              ? "once the commands print Done, it removes no unsaved record and harms no other node. That was rehearsed on a view of its disk."
+              : "its disk was read, and it removes no unsaved record and harms no other node.");
+    }
+    if (advice.rehearsed().isPresent() && advice.remedy().isEmpty()) {
+      reasons.add(
+          "the commands that repair it are shown once this is resolved: run this again then.");
+    }
+    return reasons;
+  }
+
+  private static String truncation(List<LogTail> tails) {
+    long offsets = tails.stream().mapToLong(tail -> tail.to() - tail.from()).sum();
+    return "would truncate up to %s of %s when it starts, and they are not saved."
+        .formatted(
+            Words.count(offsets, "record"),
+            Words.few(tails.stream().map(tail -> tail.id().toString()).toList()));
+  }
+
+  private static String reason(StartRisk risk) {
+    String partitions = Words.few(ComputedList.of(risk.partitions(), TopicPartition::toString));
+    String brokers = Words.brokers(risk.brokers());
+    return switch (risk.kind()) {
+      case TRUNCATES_OTHERS ->
+          "Kafka would elect it for %s without all the records, and the other replicas would truncate to its log. %s first."
+              .formatted(
+                  partitions,
+                  risk.brokers().isEmpty()
+                      ? "Bring another replica online and elect it"
+                      : "Elect another replica");
+      case TRUNCATES_UNLISTED ->
+          "it lost records of offline partitions that are not listed here, %s. Bring those online first."
+              .formatted(risk.detail());
+      case LEADS_EMPTY ->
+          "it would lead %s without its log, which no other replica has. Check that all its volumes are mounted. If that data is gone for good, a start loses nothing more, and the partitions begin empty."
+              .formatted(partitions);
+      case STALE_LEADER ->
+          "it is not in sync, and Kafka would elect it by itself, since unclean.leader.election.enable is true (%s). Bring the last in-sync broker back first, or set that to false."
+              .formatted(risk.detail());
+      case ELECTS_EMPTY_BROKER ->
+          "%s restarted without its records of %s, and Kafka may elect it when another replica returns. Stop %s first."
+              .formatted(brokers, partitions, brokers);
+      case REMOVES_FORMER_REPLICA ->
+          "it would remove its logs of %s, which were moved away from it and have no leader now. Bring those online first."
+              .formatted(partitions);
+      case TOPICS_UNKNOWN ->
+          "this cluster has none of the topics in %s, so Kafka would remove or misuse those logs. Check that the right volume is mounted."
+              .formatted(risk.detail());
+      case DATA_MISSING ->
+          "%s, so it could lead with empty logs. Check that the right volumes are mounted, and name all its directories."
+              .formatted(
+                  risk.partitions().isEmpty()
+                      ? risk.detail()
+                      : "its logs of %s are missing".formatted(partitions));
+      case HARMS_QUORUM ->
+          "%s. Name its metadata.log.dir in --log-dirs, and check that the right volume is mounted. If the log is lost, see docs/lost-quorum.md."
+              .formatted(risk.detail());
+      case SETS_RECORDS_ASIDE ->
+          "%s holds records that no other log is known to have. Compare them with kafka-dump-log.sh, and keep a copy before you move it."
+              .formatted(risk.detail());
+      case NOT_REPAIRED ->
+          "its disk is not repaired, and no command is known to be right. Repair it, then run this again.";
+      case BEING_READ -> "its disk is still being compared with the cluster.";
+      case DISK_NOT_READ ->
+          risk.detail().isEmpty()
+              ? "its disk was not compared with the cluster. " + SUPPLY_DISK
+              : "its disk was not read in full (%s). %s".formatted(risk.detail(), COST);
+      case RUNNING -> "a process already runs on its disk.";
+      case DIRECTORIES_UNCONFIRMED ->
+          "the directories that were read may not be those that it uses: %s. Name exactly its log.dirs and metadata.log.dir, as in --log-dirs ID=DIR,ID=DIR."
+              .formatted(risk.detail());
+      case LOGS_NOT_FOUND ->
+          "its logs of %s are in none of the directories that were read. Name its other directories. If it has none, it would lead with empty logs: elect first."
+              .formatted(partitions);
+      case NOT_COMPARED ->
+          risk.partitions().isEmpty()
+              ? risk.detail() + ", so a start could truncate records unseen."
+              : "its logs of %s are damaged or could not be compared%s, so a start could truncate records. Run this again, or copy those folders first."
+                  .formatted(
+                      partitions, risk.brokers().isEmpty() ? "" : " with those on " + brokers);
+      case REPAIR_NOT_VISIBLE ->
+          "its last start failed because %s, and the directories that were read do not show whether that is repaired. Once it is, run this again without its log, or name that directory too."
+              .formatted(risk.detail());
+      case NO_CLUSTER ->
+          "%s, so its logs were not compared with the leaders'. A start truncates records that an unclean election left only on its disk. If the cluster needs this broker to come back, copy its disk first if there may have been one."
+              .formatted(risk.detail());
+      case OTHERS_ARE_NEWER ->
+          "%s has newer records of %s. If it can come back, let it go first: otherwise they have to be salvaged."
+              .formatted(brokers, partitions);
+      case DROPS_ABANDONED ->
+          "once it leads %s, %s drops older records that it does not have. An earlier leader had abandoned those."
+              .formatted(partitions, brokers);
+      case SEGMENTS_NOT_VERIFIED ->
+          "the segments that it will recover are too large to be verified here. After a power failure or disk errors, run kafka-salvage collect first: Kafka truncates a log at the first damage.";
+    };
+  }
+
+  /**
+   * The verdict in a few words, for a broker's row; empty unless it speaks against a start.
+   *
+   * @param starting whether it was started already
+   */
+  public static String warning(StartAdvice advice, boolean starting) {
+    StartVerdict verdict = advice.outcome();
+    if (advice.step() == StartAdvice.Step.SAVE) {
+      return "%s: would truncate %s"
+          .formatted(
+              starting ? "STOP IT" : "SAVE FIRST",
+              Words.count(verdict.unsaved().size(), "unsaved log"));
+    }
+    for (StartRisk risk : verdict.risks()) {
+      String partitions = Words.count(risk.partitions().size(), "partition");
+      if (risk.kind() == StartRisk.Kind.ELECTS_EMPTY_BROKER) {
+        return "stop %s before you start it".formatted(Words.brokers(risk.brokers()));
+      }
+      if (risk.kind() == StartRisk.Kind.LOGS_NOT_FOUND) {
+        return "%s not found: supply its other log dirs"
+            .formatted(Words.count(risk.partitions().size(), "log"));
+      }
+      if (risk.kind().verdict() == StartVerdict.Kind.KEEP_DOWN
+          && risk.kind() != StartRisk.Kind.NOT_REPAIRED) {
+        String harm =
+            switch (risk.kind()) {
+              case STALE_LEADER -> "Kafka would elect it";
+              case HARMS_QUORUM -> "wrong or no metadata log";
+              case TRUNCATES_UNLISTED -> "would lose records of other partitions";
+              default ->
+                  "would lose records" + (risk.partitions().isEmpty() ? "" : " of " + partitions);
+            };
+        return (starting ? "STOP IT: " : "KEEP IT DOWN: ") + harm;
+      }
+    }
+    return "";
+  }
+
+  /** What to do about the broker of a row that is not declared lost. */
+  static String clause(StartAdvice.Step step) {
+    return switch (step) {
+      case START -> "start it, or declare it lost";
+      case CHECK -> "f shows whether to start it";
+      case REPAIR -> "repair it, or declare it lost";
+      case SAVE -> "save its records first";
+      case KEEP_DOWN -> "keep it down";
+    };
+  }
+
+  /** The same for a broker that has to be named. */
+  public static String clause(int broker, StartAdvice.Step step) {
+    return switch (step) {
+      case START -> "start broker " + broker;
+      case CHECK -> "check whether broker %d is safe to start".formatted(broker);
+      case REPAIR -> "repair broker " + broker;
+      case SAVE -> "save the records of broker %d before you start it".formatted(broker);
+      case KEEP_DOWN -> "keep broker %d down for now".formatted(broker);
+    };
+  }
+}
