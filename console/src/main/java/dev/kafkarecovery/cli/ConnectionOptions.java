@@ -232,7 +232,7 @@ final class ConnectionOptions {
               ? new BrokerDisks(List.of(), BrokerDisks.Running.ACCEPTED, shells, List.of())
               : disks(BrokerDisks.Running.ACCEPTED, trial);
       return SourceTrial.inspect(
-          source, new StartInspector(trial.logs(), disks, Optional::empty), brokers);
+          source, new StartInspector(trial.logs(), disks, StartInspector.Clusters.NONE), brokers);
     }
   }
 
@@ -289,7 +289,7 @@ final class ConnectionOptions {
           new StartInspector(
               hosts.logs(),
               disks,
-              () ->
+              compared ->
                   Optional.ofNullable(bootstrapServer)
                       .map(
                           any ->
@@ -298,7 +298,7 @@ final class ConnectionOptions {
                                   .open(
                                       properties(),
                                       Optional.empty(),
-                                      new BrokerDisks(List.of()),
+                                      compared,
                                       environment.clock())));
       return new RecoveryWatch(
           sources, inspector, progressInterval(), legacy.progressDeadline(), listener);

@@ -2,16 +2,23 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
-import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.progress.RecoveryWatch;
+import dev.kafkarecovery.repair.Symptoms;
 import dev.kafkarecovery.startup.StoppedCluster;
+import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.StartText;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
+import java.util.Optional;
+import java.util.Set;
 
 /** Tells why brokers are down and how far they are, from their logs, disks and gauges. */
 record DownBrokers(
@@ -45,18 +52,25 @@ record DownBrokers(
     }
   }
 
-  /** For a cluster that answers. */
-  Told beside(ClusterSnapshot snapshot) throws InterruptedException {
-    Map<Integer, BrokerRecovery> recovery =
-        read(snapshot.brokers().stream().filter(one -> !one.live()).toList(), /* patient= */ false);
-    return print(
-        recovery,
-        Stream.concat(
-                recovery.values().stream()
-                    .filter(one -> one.comingBack() || one.sourceFailed())
-                    .map(StartText::line),
-                StartText.remedies(recovery, environment.clock().instant()).stream())
-            .toList());
+  /** Reads the logs and disks of the brokers that a cluster does not have as live. */
+  Map<Integer, BrokerRecovery> read(Cluster cluster) throws InterruptedException {
+    if (!connection.tellsOfBrokers()) {
+      return Map.of();
+    }
+    List<Broker> brokers = cluster.snapshot(Targets.of(Set.of()), FIRST_READING).brokers();
+    return read(brokers.stream().filter(one -> !one.live()).toList(), /* patient= */ false);
+  }
+
+  /** Prints what was read, with the verdicts of a check. */
+  Told beside(Map<Integer, BrokerRecovery> recovery, Symptoms checked, String options) {
+    List<AdviceLine> lines = new ArrayList<>();
+    for (BrokerRecovery broker : recovery.values()) {
+      if (broker.comingBack() || broker.sourceFailed()) {
+        lines.add(AdviceLine.of(StartText.line(broker)));
+      }
+    }
+    lines.addAll(new StartText(recovery, checked.starts(), checked.unsaved(), options).all());
+    return print(recovery, AdviceLine.plain(lines));
   }
 
   /** When no broker answers, or none is named to ask. */
@@ -66,8 +80,10 @@ record DownBrokers(
     }
     StoppedCluster stopped = connection.stopped(disks);
     Map<Integer, BrokerRecovery> recovery = read(stopped.brokers(), /* patient= */ true);
-    return print(
-        recovery, StartText.withoutCluster(stopped, recovery, environment.clock().instant()));
+    Map<Integer, StartAdvice> advice =
+        StartAdvice.of(Optional.empty(), recovery, UnsavedRecords.NONE);
+    StartText text = new StartText(recovery, advice, UnsavedRecords.NONE, connection.asTyped());
+    return print(recovery, AdviceLine.plain(text.withoutCluster(stopped)));
   }
 
   private Told print(Map<Integer, BrokerRecovery> recovery, List<String> lines) {

@@ -1,14 +1,19 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.NextStep;
 import dev.kafkarecovery.text.FindingText;
+import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.text.TextTable;
 import dev.kafkarecovery.text.TextTable.Align;
+import dev.kafkarecovery.text.VerdictText;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -34,6 +39,40 @@ record FindingsOutput(Findings findings, String connection) {
       Optional<String> command,
       List<String> subjects,
       List<String> details) {}
+
+  /**
+   * A stopped broker in the JSON document.
+   *
+   * @param verdict on a start as things are
+   * @param remedy only if it may be run
+   */
+  record Stopped(
+      int broker, StartVerdict.Kind verdict, String explanation, Optional<Script> remedy) {}
+
+  /**
+   * @param verdict on a start after the script has succeeded
+   */
+  record Script(String host, long userId, String script, StartVerdict.Kind verdict) {}
+
+  static List<Stopped> stopped(Findings findings) {
+    List<Stopped> rows = new ArrayList<>();
+    for (StartAdvice advice : findings.symptoms().starts().values()) {
+      Optional<Script> script =
+          advice
+              .remedy()
+              .map(
+                  remedy ->
+                      new Script(
+                          remedy.host(),
+                          remedy.user().id(),
+                          String.join("\n", RemedyScript.lines(remedy)),
+                          remedy.after().kind()));
+      rows.add(
+          new Stopped(
+              advice.node(), advice.verdict().kind(), VerdictText.sentence(advice), script));
+    }
+    return rows;
+  }
 
   static FindingsOutput of(
       Findings findings, ConnectionOptions connection, @Nullable Path journal) {

@@ -8,7 +8,10 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.jsonv1.BrokersV1;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.progress.RecoveryWatch;
+import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LogRecoveryTable;
 import dev.kafkarecovery.text.StartText;
@@ -26,14 +29,9 @@ import org.jspecify.annotations.Nullable;
  * Reads the log recovery of brokers that do not serve, and prints it for --show-log-recovery.
  *
  * @param watch null if neither a source of progress nor a disk is given
- * @param sourced a source of progress is given
  */
 record LogRecoveryRun(
-    Environment environment,
-    RunOptions options,
-    Output output,
-    @Nullable RecoveryWatch watch,
-    boolean sourced) {
+    Environment environment, RunOptions options, Output output, @Nullable RecoveryWatch watch) {
   /** How long to wait for the first estimate of starting brokers. */
   private static final Duration ESTIMATE = Duration.ofSeconds(12);
 
@@ -70,8 +68,7 @@ record LogRecoveryRun(
     var unused =
         watch.await(one -> !needsLogs || !one.start().pending(), DownBrokers.FIRST_READING);
     Map<Integer, BrokerRecovery> known = watch.awaitAll(enough, ESTIMATE);
-    // A sound disk tells nothing about a broker's recovery.
-    known.values().removeIf(one -> !sourced && !one.willNotStart());
+
     return known;
   }
 
@@ -122,7 +119,10 @@ record LogRecoveryRun(
                 Words.moment(snapshot.takenAt()),
                 Words.count(offline, "partition")));
     output.table(brokers.table());
-    output.verbatim(StartText.remedies(recovery, environment.clock().instant()));
+    Map<Integer, StartAdvice> advice =
+        StartAdvice.of(Optional.of(snapshot), recovery, UnsavedRecords.NONE);
+    output.verbatim(
+        AdviceLine.plain(new StartText(recovery, advice, UnsavedRecords.NONE, "").all()));
     List<String> problems =
         Stream.concat(GapText.sentences(snapshot).stream(), failure.stream()).toList();
     problems.forEach(output::error);

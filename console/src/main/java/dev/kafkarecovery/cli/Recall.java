@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -9,8 +10,10 @@ import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.LeaderChoices;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.UnsavedCheck;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -45,6 +48,12 @@ final class Recall {
 
   List<String> notices() {
     return Journals.notices(context.log(), history);
+  }
+
+  /** What the disks of stopped brokers hold that is not saved, now or by the journals. */
+  UnsavedRecords unsaved(Map<Integer, BrokerRecovery> recovery, Output output) {
+    return new UnsavedCheck(context)
+        .run(history, recovery, failure -> output.error(MemoryText.notRecorded(failure)));
   }
 
   /** See {@link Journals#declaredEarlier}. */

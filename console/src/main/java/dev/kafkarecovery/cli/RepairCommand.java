@@ -58,6 +58,7 @@ public final class RepairCommand implements Callable<Integer> {
   /** What {@code dismiss} takes. */
   enum Work {
     records,
+    unsaved,
     settings,
     journals
   }
@@ -377,11 +378,13 @@ public final class RepairCommand implements Callable<Integer> {
   @Command(
       name = "dismiss",
       description = "Leaves unfinished work as it is, so that check stops listing it.",
-      customSynopsis = "bin/kafka-repair dismiss (records | settings | journals)" + OPTIONS)
+      customSynopsis =
+          "bin/kafka-repair dismiss (records | unsaved | settings | journals)" + OPTIONS)
   int dismiss(
       @Parameters(
-              paramLabel = "records|settings|journals",
-              description = "Unrestored records, temporary settings, or damaged journals.")
+              paramLabel = "records|unsaved|settings|journals",
+              description =
+                  "Unrestored records, unsaved records on brokers, temporary settings, or damaged journals.")
           Work work,
       @Option(
               names = "--only",

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -27,6 +28,7 @@ import dev.kafkarecovery.workflow.repair.Repaired;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -53,6 +55,7 @@ final class RepairTool {
       Optional<Boolean> applicationsWork,
       Optional<Boolean> finished,
       Optional<List<FindingsOutput.Row>> findings,
+      Optional<List<FindingsOutput.Stopped>> stoppedBrokers,
       List<RepairResult> changes,
       List<String> warnings) {}
 
@@ -93,18 +96,21 @@ final class RepairTool {
     }
     try (Cluster cluster = connection.open(environment, disks)) {
       RecoveryContext context;
+      Map<Integer, BrokerRecovery> recovery;
       try {
         context = context(environment, cluster, Optional.empty(), output);
+        recovery = down.read(cluster);
       } catch (ClusterException e) {
         warnings.addAll(down.alone().sentences());
         throw e;
       }
-      Findings found = new RepairCheck(context).watched();
+      Findings found = new RepairCheck(context, () -> recovery).watched();
       recall(context, found, found.downBrokers(), output);
       output.title(
           "%s on %s"
               .formatted(Words.count(found.health().partitions().size(), "partition"), name()));
-      warnings.addAll(down.beside(found.health().cluster()).sentences());
+      warnings.addAll(
+          down.beside(recovery, found.symptoms(), connection.asTyped(journal)).sentences());
       show(found, output, /* details= */ true);
       return finish(
           output,
@@ -399,6 +405,7 @@ final class RepairTool {
         findings.map(Findings::applicationsWork),
         findings.map(Findings::finished),
         findings.map(found -> FindingsOutput.of(found, connection, journal).rows()),
+        findings.map(FindingsOutput::stopped),
         changes,
         warnings);
   }

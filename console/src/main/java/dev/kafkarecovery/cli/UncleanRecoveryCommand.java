@@ -12,8 +12,11 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.progress.SourceAddresses;
+import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LogRecoveryTable;
 import dev.kafkarecovery.text.LostBrokerText;
@@ -196,7 +199,8 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       ClusterSnapshot saved =
           SnapshotFile.read(snapshotFile)
               .only(one -> targets.listed().map(ids -> ids.contains(one.id())).orElse(true));
-      report(saved, targets, decide(saved, Map.of()), Map.of(), output, report, elections)
+      StartText starts = starts(saved, Map.of(), UnsavedRecords.NONE);
+      report(saved, targets, decide(saved, starts), starts, output, report, elections)
           .ifPresent(plan -> writePlan(plan, output, report));
       return elections.finish();
     }
@@ -255,8 +259,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
         connection.tellsOfBrokers()
             ? connection.recoveryWatch(environment, disks, warnings)
             : null) {
-      LogRecoveryRun logRecovery =
-          new LogRecoveryRun(environment, options, output, watch, connection.tellsOfRecovery());
+      LogRecoveryRun logRecovery = new LogRecoveryRun(environment, options, output, watch);
       if (!looksAtPartitions()) {
         return legacy.watch
             ? logRecovery.repeat(
@@ -268,11 +271,12 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
           new Recall(automated || createEmpty ? elections.admit(context) : context, seen, targets);
       ClusterSnapshot snapshot = recall.snapshot();
       Map<Integer, BrokerRecovery> recovery = logRecovery.estimate(snapshot, wait != null);
-      List<Decision> decisions = decide(snapshot, recovery);
+      StartText starts = starts(snapshot, recovery, recall.unsaved(recovery, output));
+      List<Decision> decisions = decide(snapshot, starts);
       Runnable print =
           () -> {
             Optional<RecoveryPlan> plan =
-                report(snapshot, targets, decisions, recovery, output, report, elections);
+                report(snapshot, targets, decisions, starts, output, report, elections);
             Journals.leftUndone(context.log(), options.journal(), connection)
                 .forEach(output::error);
             elections.warn(recall.notices());
@@ -318,9 +322,18 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     return elections.finish();
   }
 
-  private List<Decision> decide(ClusterSnapshot snapshot, Map<Integer, BrokerRecovery> recovery) {
-    return new RecoveryPlanner(lostBrokers.ids(), recovery)
-        .decide(snapshot).stream()
+  private StartText starts(
+      ClusterSnapshot snapshot, Map<Integer, BrokerRecovery> recovery, UnsavedRecords unsaved) {
+    return new StartText(
+        recovery,
+        StartAdvice.of(Optional.of(snapshot), recovery, unsaved),
+        unsaved,
+        connection.asTyped(options.journal()));
+  }
+
+  private List<Decision> decide(ClusterSnapshot snapshot, StartText starts) {
+    return new RecoveryPlanner(lostBrokers.ids(), starts.recovery())
+        .decide(snapshot, starts.advice()).stream()
             // What keeps whole applications from working comes first.
             .sorted(Comparator.comparing((Decision one) -> !one.id().internal()))
             .toList();
@@ -331,13 +344,14 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
       ClusterSnapshot snapshot,
       Targets targets,
       List<Decision> decisions,
-      Map<Integer, BrokerRecovery> recovery,
+      StartText starts,
       Output output,
       JsonReport report,
       ElectionOutput elections) {
+    Map<Integer, BrokerRecovery> recovery = starts.recovery();
     report.seen(snapshot, decisions, recovery);
     output.line(PartitionReport.heading(snapshot, targets, decisions));
-    output.lines(PartitionReport.brokers(snapshot, decisions, recovery));
+    output.lines(PartitionReport.brokers(snapshot, decisions, recovery, starts.advice()));
     if (snapshotFile == null
         && !connection.tellsOfRecovery()
         && snapshot.brokers().stream()
@@ -362,7 +376,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
         output.table(PartitionReport.reasons(decisions, recovery));
       }
     }
-    List<String> remedies = StartText.remedies(recovery, environment.clock().instant());
+    List<String> remedies = AdviceLine.plain(starts.all());
     output.verbatim(remedies);
     remedies.stream().filter(line -> !line.isEmpty()).forEach(report::warn);
     GapText.sentences(snapshot, details).forEach(output::error);

@@ -66,7 +66,7 @@ public final class Checks {
 
   /** Begins anew on the present cluster. */
   public void connect() {
-    check = Optional.of(new RepairCheck(desk.context()));
+    check = Optional.of(new RepairCheck(desk.context(), desk.incident()::recovery));
     last = Optional.empty();
   }
 
@@ -104,6 +104,7 @@ public final class Checks {
               () -> {
                 last = Optional.of(checked);
                 trouble = Optional.empty();
+                desk.incident().unsaved(checked.findings().symptoms().unsaved());
                 listeners.forEach(Runnable::run);
               });
     } catch (RuntimeException e) {

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.history.SalvageLedger;
+import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.TablePage;
@@ -38,7 +39,7 @@ import java.util.stream.Stream;
 
 /** The step that saves what the disks of stopped brokers hold, and says when they can go. */
 public final class CollectStep {
-  private static final String KEY = "COLLECT";
+  static final String KEY = "COLLECT";
   private static final Duration REFRESH = Duration.ofMinutes(1);
 
   /** What a comparison depends on. */
@@ -86,7 +87,13 @@ public final class CollectStep {
     // Elections come first, and save what they truncate.
     boolean early =
         !desk.incident().decisions().isEmpty()
-            && checks.findings().filter(found -> found.history().anyElection()).isEmpty();
+            && checks
+                .findings()
+                .filter(
+                    found ->
+                        found.history().anyElection()
+                            || !found.symptoms().unsaved().open().isEmpty())
+                .isEmpty();
     basis =
         Optional.of(
                 new Basis(
@@ -169,7 +176,18 @@ public final class CollectStep {
         .map(
             note ->
                 CollectText.note(
-                    note.volume(), note.saved(), desk.incident().lostBrokers().contains(broker)));
+                    note.volume(),
+                    note.saved(),
+                    desk.incident().lostBrokers().contains(broker),
+                    desk.incident()
+                        .advice(broker)
+                        .map(StartAdvice::step)
+                        .orElse(StartAdvice.Step.CHECK)));
+  }
+
+  /** Whether its row stands for the finding about unsaved records, as it can save them. */
+  public boolean replaces(StepRow row) {
+    return row.key().equals(Finding.Kind.UNSAVED_RECORDS.name()) && open();
   }
 
   /** Whether the disks may hold records that a restore should include. */

@@ -11,15 +11,17 @@ import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Decision.Kind;
-import dev.kafkarecovery.plan.KeepDown;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.workflow.election.ElectionWorkflow;
 import dev.kafkarecovery.workflow.election.Proposal;
@@ -62,7 +64,16 @@ public final class Incident {
   private final Map<TopicPartition, LedAgain> ledAgain = new TreeMap<>();
 
   private final List<String> events = new ArrayList<>();
-  private Map<Integer, BrokerRecovery> recovery = Map.of();
+
+  /** The checks read it on their own thread. */
+  private volatile Map<Integer, BrokerRecovery> recovery = Map.of();
+
+  private UnsavedRecords unsaved = UnsavedRecords.NONE;
+  private Map<Integer, StartAdvice> advice = Map.of();
+
+  /** What the advice rests on, besides the partitions and gaps. */
+  private List<Object> advisedBy = List.of();
+
   private @Nullable ClusterSnapshot snapshot;
 
   private int changes;
@@ -141,16 +152,11 @@ public final class Incident {
             && lostBrokers().equals(planner.declaredLost())
             && gaps.equals(decidedGaps)
             && partitions.equals(decided);
-    if (sameEvidence && recovery.equals(planner.recovery())) {
+    advise(partitions, sameEvidence);
+    RecoveryPlanner next = new RecoveryPlanner(lostBrokers(), recovery, StartAdvice.steps(advice));
+    if (sameEvidence && next.equals(planner)) {
       return;
     }
-    Set<Integer> keepDown =
-        sameEvidence
-            ? planner.keepDown()
-            : snapshot()
-                .map(seen -> KeepDown.brokers(seen.with(partitions), lostBrokers()))
-                .orElse(Set.of());
-    RecoveryPlanner next = new RecoveryPlanner(lostBrokers(), recovery, keepDown);
     Map<TopicPartition, Decision> last = decisions;
     decisions = new LinkedHashMap<>();
 
@@ -182,6 +188,52 @@ public final class Incident {
     changes += same && decisions.size() == last.size() ? 0 : 1;
   }
 
+  private void advise(List<PartitionState> partitions, boolean samePartitions) {
+    List<Object> basis = new ArrayList<>(List.of(unsaved));
+    snapshot()
+        .ifPresent(
+            seen -> seen.brokers().forEach(broker -> basis.add(broker.live() ? "" : broker.id())));
+    recovery.forEach(
+        (broker, known) ->
+            basis.add(
+                List.of(
+                    broker,
+                    known.start().verdict(),
+                    known.start().remedy(),
+                    known.start().faults(),
+                    known.start().pending())));
+    if (samePartitions && basis.equals(advisedBy)) {
+      return;
+    }
+    advisedBy = basis;
+    advice =
+        new TreeMap<>(
+            StartAdvice.of(snapshot().map(seen -> seen.with(partitions)), recovery, unsaved));
+    if (snapshot != null) {
+      advice.replaceAll((broker, one) -> one.asOf(partitions));
+    }
+  }
+
+  /** Takes what the last check found out about the records on stopped brokers. */
+  void unsaved(UnsavedRecords checked) {
+    unsaved = checked;
+    decideAgain();
+  }
+
+  /** Whether to start a broker; empty if it is live. */
+  public Optional<StartAdvice> advice(int broker) {
+    return Optional.ofNullable(advice.get(broker));
+  }
+
+  /**
+   * The advice for all stopped brokers in words.
+   *
+   * @param connection the options that reach this cluster
+   */
+  public StartText starts(String connection) {
+    return new StartText(recovery, advice, unsaved, connection);
+  }
+
   private void decideAgain() {
     decide(decisions.values().stream().map(Decision::partition).toList());
   }
@@ -192,6 +244,7 @@ public final class Incident {
         && one.kind() == other.kind()
         && Situation.of(one).equals(Situation.of(other))
         && one.keepDown().equals(other.keepDown())
+        && one.start() == other.start()
         && one.better().equals(other.better())
         && one.brokers().equals(other.brokers())
         && one.loss().equals(other.loss());

@@ -139,19 +139,24 @@ public final class Repairs {
     return checks.findings().flatMap(found -> found.dismissible(kind));
   }
 
+  private static boolean standsFor(StepRow row, Kind kind) {
+    return row.key().equals(kind.name())
+        || (kind == Kind.UNSAVED_RECORDS && row.key().equals(CollectStep.KEY));
+  }
+
   public Binding dismiss(Optional<StepRow> cursor) {
     Optional<Kind> kind =
         checks.steps().stream()
             .map(Checks.Step::kind)
             .filter(
                 one ->
-                    cursor.filter(row -> row.key().equals(one.name())).isPresent()
+                    cursor.filter(row -> standsFor(row, one)).isPresent()
                         && dismissible(one).isPresent())
             .findFirst();
     return Binding.of(
             'x',
             kind.isPresent() ? "dismiss" : "",
-            "leave unrestored records, temporary settings or a damaged journal as they are",
+            "leave unsaved or unrestored records, temporary settings or a damaged journal as they are",
             () ->
                 reviews.open(
                     kind.orElseThrow(),

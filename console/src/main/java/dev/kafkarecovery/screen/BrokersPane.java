@@ -5,12 +5,14 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.plan.BrokerOutlook;
+import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.text.RecoveryText;
+import dev.kafkarecovery.text.VerdictText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.Frame;
 import java.time.Duration;
@@ -28,6 +30,7 @@ final class BrokersPane {
 
   private static final int ID_WIDTH = 5;
   private static final int STATE_WIDTH = 17;
+  private static final String WHY = "f shows why";
   private static final String NEEDS_SOURCE = "(progress needs a source: p)";
 
   private final Incident incident;
@@ -65,7 +68,15 @@ final class BrokersPane {
   }
 
   private boolean warns(Broker broker) {
-    return incident.outlook(broker.id()).filter(BrokerOutlook::warns).isPresent();
+    return incident
+        .advice(broker.id())
+        .filter(one -> !VerdictText.warning(one, /* starting= */ false).isEmpty())
+        .isPresent();
+  }
+
+  private String outlook(Broker broker, boolean starting) {
+    return RecoveryText.outlook(
+        incident.outlook(broker.id()), incident.advice(broker.id()), starting);
   }
 
   private boolean silent(Broker broker) {
@@ -79,8 +90,9 @@ final class BrokersPane {
     return absent.isEmpty() ? 0 : Math.min(most, absent.size()) + 2;
   }
 
-  private String hint() {
-    return focused ? "enter shows the fix" : "f shows the fix";
+  private String hint(Broker broker) {
+    boolean fix = incident.advice(broker.id()).flatMap(StartAdvice::remedy).isPresent();
+    return (focused ? "enter" : "f") + (fix ? " shows the fix" : " shows advice");
   }
 
   /**
@@ -163,11 +175,7 @@ final class BrokersPane {
   }
 
   private boolean hintFits(Broker broker, int width) {
-    String outlook =
-        incident
-            .outlook(broker.id())
-            .map(one -> RecoveryText.outlook(one, /* starting= */ false))
-            .orElse("");
+    String outlook = outlook(broker, /* starting= */ false);
     return !warns(broker)
         && broker.uptime().isEmpty()
         && ID_WIDTH + STATE_WIDTH + NEEDS_SOURCE.length() + Text.width(outlook) < width;
@@ -184,23 +192,25 @@ final class BrokersPane {
     Role role = coming ? Role.WAITING : Role.OFFLINE;
     canvas.put(0, y, Text.left("" + broker.id(), ID_WIDTH), Role.STRONG);
     int x = canvas.put(ID_WIDTH, y, Text.left(state, STATE_WIDTH), role);
-    String outlook =
-        incident.outlook(broker.id()).map(one -> RecoveryText.outlook(one, coming)).orElse("");
+    String outlook = outlook(broker, coming);
     if (warns(broker)) {
       canvas.putRight(canvas.width(), y, outlook, Role.LOSS);
+      if (x + Text.width(outlook) + WHY.length() + 2 <= canvas.width()) {
+        canvas.put(x, y, WHY, Role.NOTICE);
+      }
       return;
     }
     if (recovery.filter(BrokerRecovery::willNotStart).isPresent() && !coming && !lost) {
       String why = recovery.get().start().why();
       String right =
-          Text.width(why) + Text.width(outlook) + hint().length() + 6 <= canvas.width() - x
+          Text.width(why) + Text.width(outlook) + hint(broker).length() + 6 <= canvas.width() - x
               ? outlook
               : "";
-      int room = canvas.width() - x - Text.width(right) - hint().length() - 3;
+      int room = canvas.width() - x - Text.width(right) - hint(broker).length() - 3;
       canvas.put(
           canvas.put(x, y, Text.cutMiddle(why, Math.max(1, room)), Role.LOSS) + 2,
           y,
-          hint(),
+          hint(broker),
           Role.NOTICE);
       canvas.putRight(canvas.width(), y, right, Role.TEXT);
       return;

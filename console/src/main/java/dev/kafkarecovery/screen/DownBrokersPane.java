@@ -1,15 +1,18 @@
 package dev.kafkarecovery.screen;
 
-import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.plan.BrokerOutlook;
+import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.startup.StoppedCluster;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.StartText;
@@ -17,14 +20,11 @@ import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.Copying;
 import dev.kafkarecovery.ui.TextScreen;
-import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** What is known about the brokers that are down: on a screen of its own, and while none serves. */
@@ -34,72 +34,91 @@ record DownBrokersPane(App app, Session session) {
   }
 
   void open() {
-    Instant now = app.clock().instant();
-    List<String> lines = lines(now);
+    StartText text = session.incident().starts(session.options());
+    List<AdviceLine> lines = lines(text);
     // Each is for another host, so they are never copied together.
-    Deque<BrokerRecovery> broken =
-        new TreeMap<>(session.incident().recovery())
-            .values().stream()
-                .filter(BrokerRecovery::willNotStart)
-                .collect(Collectors.toCollection(ArrayDeque::new));
+    Deque<StartAdvice> fixes = new ArrayDeque<>();
+    text.advice().values().stream().filter(one -> one.remedy().isPresent()).forEach(fixes::add);
     app.open(
         new TextScreen(app, () -> "Brokers that are down", width -> wrap(lines, width)) {
           @Override
           public List<Binding> bindings() {
-            return super.bindings().stream()
-                .map(
-                    one -> one.key().equals("y") && !broken.isEmpty() ? copyNext(broken, now) : one)
-                .toList();
+            List<Binding> bindings = new ArrayList<>(reading());
+            bindings.addAll(
+                fixes.isEmpty()
+                    ? Copying.bindings(app, "this text", () -> AdviceLine.plain(lines))
+                    : copyKeys(fixes));
+            return bindings;
           }
         });
   }
 
-  private Binding copyNext(Deque<BrokerRecovery> broken, Instant now) {
-    String fix = "the fix for broker " + broken.element().broker();
-    return Binding.of(
-        'y',
-        "copy " + fix,
-        "copy %s, to paste into a shell on its host".formatted(fix),
-        () -> {
-          Copying.copy(app, StartText.script(broken.element(), now), DecisionText.capital(fix));
-          broken.add(broken.remove());
-        });
+  /** Both keys give one broker's script and nothing else, and then go on to the next broker. */
+  private List<Binding> copyKeys(Deque<StartAdvice> fixes) {
+    Remedy remedy = fixes.element().remedy().orElseThrow();
+    String fix = "the fix for broker " + fixes.element().node();
+    List<String> script = RemedyScript.lines(remedy);
+    return List.of(
+        Binding.of(
+            'y',
+            "copy " + fix,
+            "copy %s, to paste into a shell on its host".formatted(fix),
+            () -> {
+              Copying.copy(app, script, DecisionText.capital(fix));
+              fixes.add(fixes.remove());
+            }),
+        Binding.of(
+            'Y',
+            "show it",
+            "show %s as plain text, to select with the mouse or write to a file".formatted(fix),
+            () -> {
+              Copying.showScript(app, script);
+              fixes.add(fixes.remove());
+            }));
   }
 
-  /** Paths and log lines are data, so none of these lines is taken for a heading. */
-  private static List<TextScreen.Line> wrap(List<String> lines, int width) {
+  private static List<TextScreen.Line> wrap(List<AdviceLine> lines, int width) {
     List<TextScreen.Line> wrapped = new ArrayList<>();
-    for (String line : lines) {
-      boolean command = line.startsWith(StartText.COMMAND);
-      String indent = line.startsWith(" ") ? "  " : "";
+    for (AdviceLine line : lines) {
+      String indent = line.kind().indent();
       Role role =
-          command
-              ? Role.STRONG
-              : line.contains(" will not start: ") && indent.isEmpty() ? Role.LOSS : Role.TEXT;
-      (command
-              ? ShellWord.fold(Sanitizer.clean(line), Math.max(20, width)).stream()
-              : Text.wrap(line.strip(), Math.max(1, width - indent.length())).stream()
-                  .map(part -> indent + part))
-          .forEach(part -> wrapped.add(new TextScreen.Line(part, role)));
+          switch (line.kind()) {
+            case COMMAND, NEXT -> Role.STRONG;
+            case WARNING -> Role.LOSS;
+            case TEXT, DETAIL -> Role.TEXT;
+          };
+      if (line.kind() == AdviceLine.Kind.COMMAND || line.kind() == AdviceLine.Kind.NEXT) {
+        ShellWord.fold(indent + Sanitizer.clean(line.text()), Math.max(20, width))
+            .forEach(part -> wrapped.add(new TextScreen.Line(part, role)));
+      } else {
+        Text.wrap(line.text(), Math.max(1, width - indent.length()))
+            .forEach(part -> wrapped.add(new TextScreen.Line(indent + part, role)));
+      }
     }
     return wrapped;
   }
 
-  private List<String> lines(Instant now) {
+  private List<AdviceLine> lines(StartText text) {
     Incident incident = session.incident();
     if (incident.snapshot().isEmpty()) {
-      return StartText.withoutCluster(session.progress().stopped(), incident.recovery(), now);
+      return text.withoutCluster(session.progress().stopped());
     }
-    List<String> lines =
-        new ArrayList<>(incident.recovery().values().stream().map(StartText::line).toList());
-    incident.snapshot().get().gaps().stream()
-        .filter(gap -> gap.kind() == Gap.Kind.UNCLEAN_ELECTION)
-        .map(GapText::sentence)
-        .forEach(lines::add);
-    StartText.order(BrokerOutlook.of(incident.decisions()), incident.recovery())
-        .ifPresent(lines::add);
-    lines.addAll(StartText.remedies(incident.recovery(), now));
-    return lines.isEmpty() ? List.of("Nothing is known about a broker that is down.") : lines;
+    List<AdviceLine> lines = new ArrayList<>();
+    incident
+        .recovery()
+        .values()
+        .forEach(broker -> lines.add(AdviceLine.of(StartText.line(broker))));
+    for (Gap gap : incident.snapshot().get().gaps()) {
+      if (gap.kind() == Gap.Kind.UNCLEAN_ELECTION && gap.subject().isEmpty()) {
+        lines.add(AdviceLine.of(GapText.sentence(gap)));
+      }
+    }
+    text.order(BrokerOutlook.of(incident.decisions()))
+        .ifPresent(order -> lines.add(AdviceLine.of(order)));
+    lines.addAll(text.all());
+    return lines.isEmpty()
+        ? List.of(AdviceLine.of("Nothing is known about a broker that is down."))
+        : lines;
   }
 
   /** The main screen before any broker has answered. */
@@ -136,7 +155,8 @@ record DownBrokersPane(App app, Session session) {
                       session.incident().recovery().values().stream()
                           .filter(one -> !one.comingBack())
                           .map(StartText::line),
-                      StartText.advice(stopped).stream())
+                      session.incident().starts(session.options()).order(stopped).stream())
+                  .map(AdviceLine::of)
                   .toList(),
               canvas.width() - 4));
     } else if (session.trouble().isPresent()) {

@@ -143,6 +143,7 @@ final class Session {
   List<StepRow> steps() {
     return Stream.of(collect.rows(), repairs.rows(), restore.rows(), orders.rows())
         .flatMap(List::stream)
+        .filter(row -> !collect.replaces(row))
         .toList();
   }
 

@@ -10,6 +10,7 @@ import dev.kafkarecovery.text.Words;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -37,7 +38,7 @@ public final class Copying {
             'Y',
             "",
             "show it as plain text, to select with the mouse or write to a file",
-            () -> app.open(new PlainScreen(app, text.get()))));
+            () -> app.open(new PlainScreen(app, text.get(), Copying::wrap))));
   }
 
   private static String joined(List<String> lines) {
@@ -59,6 +60,11 @@ public final class Copying {
     }
   }
 
+  /** Shows a script without a frame. Its lines are broken so that a shell reads them the same. */
+  public static void showScript(App app, List<String> script) {
+    app.open(new PlainScreen(app, script, ShellWord::fold));
+  }
+
   /** A command goes on with a backslash, so that it can be selected and run. */
   static List<String> wrap(String line, int width) {
     if (line.startsWith("# ")) {
@@ -74,14 +80,14 @@ public final class Copying {
     private final App app;
     private final List<String> text;
 
-    PlainScreen(App app, List<String> text) {
+    PlainScreen(App app, List<String> text, BiFunction<String, Integer, List<String>> wrap) {
       super(
           app,
           () -> "",
           once(
               width ->
                   text.stream()
-                      .flatMap(line -> Copying.wrap(line, width).stream())
+                      .flatMap(line -> wrap.apply(line, width).stream())
                       .map(Line::of)
                       .toList()));
       this.app = app;

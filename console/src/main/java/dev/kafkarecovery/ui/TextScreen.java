@@ -69,7 +69,7 @@ public class TextScreen extends Screen {
         .toList();
   }
 
-  List<Binding> reading() {
+  protected List<Binding> reading() {
     return Stream.concat(
             Stream.of(
                 Binding.of(Key.Kind.ESCAPE, "back", "go back", () -> app.close(this))

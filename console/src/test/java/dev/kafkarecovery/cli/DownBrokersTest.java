@@ -4,20 +4,15 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.text.ShellWord;
-import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Words;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** Causes and remedies from disks and logs that the test writes. */
 final class DownBrokersTest {
@@ -42,43 +37,6 @@ final class DownBrokersTest {
     String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(shell.waitFor()).as(output).isZero();
     return output;
-  }
-
-  private List<String> commands(String... options) {
-    return rig.recovery(
-            Stream.concat(Stream.of("--show-replica-info"), Stream.of(options))
-                .toArray(String[]::new))
-        .out()
-        .lines()
-        .filter(line -> line.startsWith(StartText.COMMAND) && line.contains("set-aside"))
-        .toList();
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"", "--broker-shell=3=env"})
-  void all_faults_are_found_at_once_and_their_remedies_can_be_undone(String shell)
-      throws Exception {
-    Path foreign = Files.createDirectory(disk.resolve("$(old) copy"));
-    Path checkpoint = Files.write(disk.resolve("replication-offset-checkpoint"), new byte[80]);
-    String[] options =
-        Stream.of("--log-dirs=3=" + disk, shell)
-            .filter(one -> !one.isEmpty())
-            .toArray(String[]::new);
-
-    List<String> commands = commands(options);
-    sh(String.join("\n", commands));
-
-    assertThat(List.of(Files.exists(foreign), Files.exists(checkpoint)))
-        .containsExactly(false, false);
-    assertThat(commands(options)).isEmpty();
-    sh(
-        commands.stream()
-            .map(String::strip)
-            .filter(line -> line.startsWith("#"))
-            .map(line -> line.substring(1))
-            .collect(Collectors.joining("\n")));
-    assertThat(List.of(Files.exists(foreign), Files.exists(checkpoint)))
-        .containsExactly(true, true);
   }
 
   @Test

@@ -94,10 +94,6 @@ final class BreakableBroker implements AutoCloseable {
     return run.out().strip();
   }
 
-  String classPath() {
-    return command.get(command.indexOf("-cp") + 1);
-  }
-
   String log() {
     return "--broker-log=%d=%s".formatted(ID, home().resolve("server.log"));
   }
@@ -138,15 +134,6 @@ final class BreakableBroker implements AutoCloseable {
 
   /** Starts it, and waits until it is in sync everywhere. */
   void start() throws Exception {
-    start(PARTITIONS);
-  }
-
-  /** Starts it, and waits only for the partitions that broker 1 leads. */
-  void startAsFollower() throws Exception {
-    start(PARTITIONS.stream().filter(id -> id.topic().equals("shared")).toList());
-  }
-
-  private void start(List<TopicPartition> awaited) throws Exception {
     Path log = home().resolve("server.log");
     int before = Tool.text(log).length();
     Process started = launch();
@@ -158,7 +145,7 @@ final class BreakableBroker implements AutoCloseable {
     new Topics(lab.admin())
         .await(
             "the broker to be in sync",
-            awaited,
+            PARTITIONS,
             info -> info.leader() != null && Topics.inSync(info).contains(ID));
   }
 

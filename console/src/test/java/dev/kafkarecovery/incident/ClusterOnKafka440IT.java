@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
-import dev.kafkarecovery.cluster.StartFault.Cause;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.lab.Await;
 import dev.kafkarecovery.lab.Topics;
@@ -231,11 +230,25 @@ final class ClusterOnKafka440IT extends ClusterContract {
             folder,
             host,
             "--broker-log=%d=%s".formatted(RETURNING, disk.resolveSibling("server.log")));
-    assertThat(byLog.causes()).as(byLog.text()).containsExactly(Cause.CHECKPOINT);
-    PrintedRemedy byDisk = PrintedRemedy.of(folder, host, "--log-dirs=" + disk);
-    assertThat(byDisk.causes()).as(byDisk.text()).containsExactly(Cause.CHECKPOINT);
+    assertThat(byLog.causes()).as(byLog.text()).containsExactly("checkpoint");
+    assertThat(byLog.commands()).isEmpty();
+    Path meta = disk.resolve("meta.properties");
+    List<String> identity =
+        Files.readAllLines(meta).stream().filter(line -> !line.startsWith("#")).toList();
+    Files.delete(meta);
+    PrintedRemedy byDisk =
+        PrintedRemedy.of(
+            folder,
+            host,
+            "--log-dirs=%d=%s".formatted(RETURNING, disk),
+            "--bootstrap-server=" + lab.address(1));
+    assertThat(byDisk.causes())
+        .as(byDisk.text())
+        .containsExactlyInAnyOrder("checkpoint", "meta-properties");
 
-    byLog.apply();
+    assertThat(byDisk.text()).contains("Then start broker " + RETURNING);
+    byDisk.apply();
+    assertThat(Files.readAllLines(meta)).containsExactlyInAnyOrderElementsOf(identity);
     lab.startBroker(RETURNING);
     lab.awaitServing(RETURNING);
     assertThat(clients.read(Map.of(id, 0L)).get(id)).containsOnlyKeys(0L, 1L, 2L);

@@ -2,12 +2,11 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.cluster.StartFault;
-import dev.kafkarecovery.cluster.StartFault.Cause;
+import dev.kafkarecovery.startup.causes.Cause;
+import dev.kafkarecovery.startup.causes.Causes;
 import dev.kafkarecovery.text.StartText;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -42,7 +41,7 @@ record PrintedRemedy(Path folder, List<String> host, String text) {
     return Tool.run(folder, command.get(0), command.stream().skip(1).toArray(String[]::new));
   }
 
-  Set<Cause> causes() {
+  Set<String> causes() {
     return FAULT
         .matcher(text)
         .results()
@@ -51,11 +50,12 @@ record PrintedRemedy(Path folder, List<String> host, String text) {
   }
 
   /** Causes that share their words differ in the name of the file. */
-  private static Cause cause(String clause) {
+  private static String cause(String clause) {
     String path = clause.replaceFirst("^[^/]*(/\\S*)?.*", "$1");
-    return Arrays.stream(Cause.values())
-        .filter(one -> StartFault.of(one, path).clause().equals(clause))
-        .filter(one -> one != Cause.CHECKPOINT || !path.endsWith("leader-epoch-checkpoint"))
+    return Causes.ALL.stream()
+        .filter(one -> one.fault(path).clause().equals(clause))
+        .map(Cause::code)
+        .filter(one -> !one.equals("epoch-checkpoint") || path.endsWith("leader-epoch-checkpoint"))
         .findFirst()
         .orElseThrow(() -> new AssertionError("no cause: " + clause));
   }
@@ -68,22 +68,20 @@ record PrintedRemedy(Path folder, List<String> host, String text) {
   }
 
   /**
-   * Runs each command with {@code sh}, and returns what they print.
+   * Runs the script with {@code sh}, and returns what it prints.
    *
    * @param variables as {@code NAME=VALUE}
    */
   String apply(String... variables) throws Exception {
-    StringBuilder printed = new StringBuilder();
-    for (String command : commands()) {
-      Tool.Run run =
-          run(
-              folder,
-              Stream.of(host, List.of(ENV), List.of(variables), List.of("sh", "-c", command))
-                  .flatMap(List::stream)
-                  .toList());
-      assertThat(run.status()).as("%s%n%s", command, run.err()).isZero();
-      printed.append(run.out());
-    }
-    return printed.toString();
+    String script = String.join("\n", commands());
+    assertThat(script).as(text).isNotEmpty();
+    Tool.Run run =
+        run(
+            folder,
+            Stream.of(host, List.of(ENV), List.of(variables), List.of("sh", "-c", script))
+                .flatMap(List::stream)
+                .toList());
+    assertThat(run.status()).as("%s%n%s", script, run.err()).isZero();
+    return run.out();
   }
 }

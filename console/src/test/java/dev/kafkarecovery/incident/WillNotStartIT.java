@@ -3,7 +3,6 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import dev.kafkarecovery.cluster.StartFault.Cause;
 import dev.kafkarecovery.lab.Await;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.Topics;
@@ -72,30 +71,26 @@ final class WillNotStartIT {
     for (String name : List.of("recovery-point", "replication", "log-start", "cleaner")) {
       cases.put(
           name + " checkpoint",
-          () -> repair(Cause.CHECKPOINT, zeros("logs-1/" + name + "-offset-checkpoint")));
+          () -> repair("checkpoint", zeros("logs-1/" + name + "-offset-checkpoint")));
     }
     cases.put("leader epoch checkpoint", this::epochs);
     cases.put(
         "corrupt partition.metadata",
-        () -> repair(Cause.PARTITION_METADATA, ONLY + zeros("$p/partition.metadata")));
+        () -> repair("partition-metadata", ONLY + zeros("$p/partition.metadata")));
     cases.put(
         "empty partition.metadata",
-        () -> repair(Cause.PARTITION_METADATA, ONLY + ": > $p/partition.metadata"));
+        () -> repair("partition-metadata", ONLY + ": > $p/partition.metadata"));
     cases.put("missing partition.metadata", this::withoutTopicId);
     cases.put("cluster ID of one directory", this::mixedClusters);
     cases.put("cluster ID of all directories", this::otherCluster);
     cases.put("node ID", this::nodeId);
+    cases.put("directory ID", () -> repair("directory-id", "cp logs-1/meta.properties logs-2/"));
     cases.put(
-        "directory ID",
-        () -> repairWithNewId(Cause.DIRECTORY_ID, "cp logs-1/meta.properties logs-2/"));
-    cases.put(
-        "missing meta.properties",
-        () -> repairWithNewId(Cause.META_PROPERTIES, "rm logs-1/meta.properties"));
+        "missing meta.properties", () -> repair("meta-properties", "rm logs-1/meta.properties"));
     cases.put(
         "meta.properties without a cluster ID",
-        () ->
-            repairWithNewId(Cause.META_PROPERTIES, "sed -i /^cluster.id/d logs-1/meta.properties"));
-    cases.put("foreign folder", () -> repair(Cause.FOREIGN_FOLDER, "mkdir logs-2/lost+found"));
+        () -> repair("meta-properties", "sed -i /^cluster.id/d logs-1/meta.properties"));
+    cases.put("foreign folder", () -> repair("foreign-folder", "mkdir logs-2/lost+found"));
     cases.put("foreign file", this::foreignFile);
     cases.put("duplicate partition", this::duplicate);
     cases.put("lock", this::lock);
@@ -103,16 +98,14 @@ final class WillNotStartIT {
         "metadata log without its start",
         () ->
             repair(
-                Cause.METADATA_LOG,
+                "metadata-log",
                 "cd logs-1/__cluster_metadata-0; rm -f 0*; : > 00000000000000000050.log"));
     cases.put(
         "quorum-state",
-        () -> repair(Cause.METADATA_LOG, zeros("logs-1/__cluster_metadata-0/quorum-state")));
+        () -> repair("metadata-log", zeros("logs-1/__cluster_metadata-0/quorum-state")));
     cases.put(
         "epochs of the metadata log",
-        () ->
-            repair(
-                Cause.METADATA_LOG, zeros("logs-1/__cluster_metadata-0/leader-epoch-checkpoint")));
+        () -> repair("metadata-log", zeros("logs-1/__cluster_metadata-0/leader-epoch-checkpoint")));
 
     cases.put("files that Kafka heals", this::healed);
     cases.put("torn segment after a clean stop", this::tornAfterCleanStop);
@@ -171,7 +164,7 @@ final class WillNotStartIT {
     return "head -c 40 /dev/zero > " + file;
   }
 
-  private PrintedRemedy expect(Set<Cause> causes, String... sources) throws Exception {
+  private PrintedRemedy expect(Set<String> causes, String... sources) throws Exception {
     PrintedRemedy told = broker.ask(sources);
     softly
         .assertThat(told.causes())
@@ -181,44 +174,33 @@ final class WillNotStartIT {
   }
 
   /** For a cause that only the log shows. */
-  private PrintedRemedy byLog(Cause cause) throws Exception {
+  private PrintedRemedy byLog(String cause) throws Exception {
     broker.failToStart();
     Files.copy(broker.home().resolve("server.log"), folder.resolve(running + ".log"));
     return expect(Set.of(cause), broker.log());
   }
 
-  private PrintedRemedy byAll(Cause cause) throws Exception {
+  private PrintedRemedy byAll(String cause) throws Exception {
     return expect(Set.of(cause), broker.log(), broker.disk(), broker.cluster());
   }
 
-  private void repair(Cause cause, String damage) throws Exception {
+  private void repair(String cause, String damage) throws Exception {
     broker.sh(damage);
     byLog(cause);
     expect(Set.of(cause), broker.disk());
     apply(byAll(cause));
   }
 
-  /** The remedy asks for a second start. */
-  private void repairWithNewId(Cause cause, String damage) throws Exception {
-    repair(cause, damage);
-    broker.startAsFollower();
-    broker.stop();
-  }
-
   private void apply(PrintedRemedy remedy) throws Exception {
     assertThat(remedy.commands()).as(remedy.text()).isNotEmpty();
-    remedy.apply(
-        "SERVER_PROPERTIES=" + broker.home().resolve("server.properties"),
-        "LOG_DIRS=%1$s/logs-1 %1$s/logs-2".formatted(broker.home()),
-        "SPARE=" + folder,
-        "TMPDIR=" + folder);
+    remedy.apply("SPARE=" + folder);
     expect(Set.of(), broker.disk());
   }
 
   private void epochs() throws Exception {
     String entries = ONLY + "tail -n +3 $p/leader-epoch-checkpoint";
     List<String> before = broker.sh(entries).lines().toList();
-    repair(Cause.EPOCH_CHECKPOINT, ONLY + zeros("$p/leader-epoch-checkpoint"));
+    repair("epoch-checkpoint", ONLY + zeros("$p/leader-epoch-checkpoint"));
     broker.start();
     broker.stop();
     assertThat(broker.sh(entries).lines()).hasSizeGreaterThan(1).containsAll(before);
@@ -227,36 +209,40 @@ final class WillNotStartIT {
   /** A start would succeed, and lose the records. */
   private void withoutTopicId() throws Exception {
     broker.sh(ONLY + "rm $p/partition.metadata");
-    expect(Set.of(Cause.PARTITION_METADATA), broker.disk());
-    apply(byAll(Cause.PARTITION_METADATA));
+    expect(Set.of("partition-metadata"), broker.disk());
+    apply(byAll("partition-metadata"));
   }
 
   private void mixedClusters() throws Exception {
     broker.sh("sed -i '" + OTHER_CLUSTER + "' logs-1/meta.properties");
-    byLog(Cause.CLUSTER_ID);
-    expect(Set.of(Cause.CLUSTER_ID), broker.disk());
-    apply(expect(Set.of(Cause.CLUSTER_ID), broker.log(), broker.cluster()));
+    byLog("cluster-id");
+    expect(Set.of("cluster-id"), broker.disk());
+    apply(byAll("cluster-id"));
   }
 
   /** The directories agree with each other, so the disk alone does not show the fault. */
   private void otherCluster() throws Exception {
     broker.sh("sed -i '" + OTHER_CLUSTER + "' logs-?/meta.properties; " + IMPATIENT);
-    byLog(Cause.CLUSTER_ID);
+    byLog("cluster-id");
     broker.sh(PATIENT);
-    apply(expect(Set.of(Cause.CLUSTER_ID), broker.log(), broker.cluster()));
+    apply(byAll("cluster-id"));
   }
 
   private void nodeId() throws Exception {
     broker.sh("sed -i s/^node.id=.*/node.id=7/ server.properties");
-    apply(byLog(Cause.NODE_ID));
+    byLog("node-id");
+    assertThat(byAll("node-id").text())
+        .contains("Set node.id=2 in " + broker.home().resolve("server.properties"));
+    broker.sh("sed -i s/^node.id=.*/node.id=2/ server.properties");
+    expect(Set.of(), broker.log(), broker.disk(), broker.cluster());
   }
 
   /** The log names neither the file nor what is wrong with it, so its error is shown. */
   private void foreignFile() throws Exception {
     broker.sh(ONLY + "echo > $p/dump.log");
-    assertThat(byLog(Cause.UNKNOWN).text()).contains("For input string: \"dump\"");
-    expect(Set.of(Cause.FOREIGN_FOLDER), broker.disk());
-    apply(byAll(Cause.FOREIGN_FOLDER));
+    assertThat(byLog("unknown").text()).contains("For input string: \"dump\"");
+    expect(Set.of("misnamed-file"), broker.disk());
+    apply(byAll("misnamed-file"));
   }
 
   /** The copy lacks the last records. */
@@ -265,7 +251,7 @@ final class WillNotStartIT {
     broker.start();
     broker.write();
     broker.stop();
-    repair(Cause.DUPLICATE_PARTITION, "mv older/* logs-2");
+    repair("duplicate-partition", "mv older/* logs-2");
   }
 
   private void lock() throws Exception {
@@ -273,11 +259,9 @@ final class WillNotStartIT {
     try (FileChannel channel =
             FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         var held = channel.lock()) {
-      PrintedRemedy remedy = byLog(Cause.LOCK);
+      byLog("lock");
       assertThat(held.isValid()).isTrue();
-      byAll(Cause.LOCK);
-      assumeTrue(!broker.sh("command -v fuser || true").isEmpty(), "fuser is not installed");
-      assertThat(remedy.apply()).contains(Long.toString(ProcessHandle.current().pid()));
+      assertThat(byAll("lock").commands()).isEmpty();
     }
   }
 
@@ -296,7 +280,7 @@ final class WillNotStartIT {
   /** Kafka fails once, and then recovers the log. The metadata log it always recovers. */
   private void tornAfterCleanStop() throws Exception {
     broker.sh(ONLY + TORN_ENDS);
-    assertThat(byLog(Cause.UNKNOWN).text()).contains("CorruptRecordException", "/only-");
+    assertThat(byLog("unknown").text()).contains("CorruptRecordException", "/only-");
   }
 
   /** The last case: the controller keeps its fault. */
@@ -315,20 +299,18 @@ final class WillNotStartIT {
     lab.admin().deleteTopics(List.of("gone")).all().get();
     broker.sh("rm logs-?/.kafka_cleanshutdown; " + IMPATIENT.replace("4000", "12000"));
 
-    PrintedRemedy remedy = byLog(Cause.REGISTRATION);
+    PrintedRemedy remedy = byLog("registration");
     Path controllerLog = lab.serverLog(Lab.CONTROLLER_ID);
     assertThat(Tool.text(controllerLog) + Tool.text(controllerLog.resolveSibling("other.log")))
         .contains("existed in isrMembers, but not in the topics map");
-    Path tool =
-        Files.writeString(
-            folder.resolve("kafka-features.sh"),
-            "#!/bin/sh\nexec java -cp \"$JARS\" org.apache.kafka.tools.FeatureCommand \"$@\"\n");
-    assertThat(tool.toFile().setExecutable(true)).isTrue();
-    var unused =
-        remedy.apply(
-            "PATH=" + folder + ":" + System.getenv("PATH"),
-            "JARS=" + broker.classPath(),
-            "BOOTSTRAP=" + lab.address(1));
+    String downgrade = "downgrade --feature eligible.leader.replicas.version=0";
+    assertThat(remedy.text()).contains("kafka-features.sh " + downgrade);
+    assertThat(
+            lab.runKafkaTool(
+                    "org.apache.kafka.tools.FeatureCommand",
+                    ("--bootstrap-server " + lab.address(1) + " " + downgrade).split(" ", -1))
+                .status())
+        .isZero();
     broker.sh(PATIENT);
   }
 
@@ -336,7 +318,7 @@ final class WillNotStartIT {
     broker.sh(IMPATIENT);
     broker.lab().suspendController();
     try {
-      assertThat(byLog(Cause.NO_QUORUM).commands()).isEmpty();
+      assertThat(byLog("no-quorum").commands()).isEmpty();
       expect(Set.of(), broker.disk());
     } finally {
       broker.lab().resumeController();
@@ -348,14 +330,14 @@ final class WillNotStartIT {
     int port = Integer.parseInt(broker.lab().address(BreakableBroker.ID).replaceFirst(".*:", ""));
     try (var taken = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
       assertThat(taken.getLocalPort()).isEqualTo(port);
-      byLog(Cause.PORT);
-      byAll(Cause.PORT);
+      byLog("port");
+      byAll("port");
     }
   }
 
   private void configuration() throws Exception {
     broker.sh("echo num.io.threads=many >> server.properties");
-    assertThat(byLog(Cause.CONFIGURATION).text()).contains("num.io.threads");
+    assertThat(byLog("configuration").text()).contains("num.io.threads");
     broker.sh("sed -i /=many/d server.properties");
   }
 
@@ -369,7 +351,7 @@ final class WillNotStartIT {
     broker.sh("chown -R 65534 .");
     broker.user(nobody.split(" ", -1));
     try {
-      repair(Cause.PERMISSIONS, ONLY + "chown -R 0 $p");
+      repair("permissions", ONLY + "chown -R 0 $p");
       broker.start();
       broker.assertAllRecordsAreRead();
     } finally {
@@ -392,8 +374,8 @@ final class WillNotStartIT {
       broker.sh("mount -t tmpfs -o size=40m tmpfs logs-1; cp -a sound/logs-1/. logs-1");
       // Otherwise a start frees the few pages that so small a broker needs.
       broker.sh("rm -f logs-1/.kafka_cleanshutdown logs-1/*/*.snapshot logs-1/*/*index");
-      repair(Cause.FULL_VOLUME, "cat /dev/zero > logs-1/java_pid1.hprof || true");
-      assertThat(broker.sh("ls logs-1")).contains("only-").doesNotContain("shared-", "hprof");
+      repair("full-volume", "cat /dev/zero > logs-1/java_pid1.hprof || true");
+      assertThat(broker.sh("ls logs-1")).contains("only-", "shared-").doesNotContain("hprof");
       broker.start();
       broker.assertAllRecordsAreRead();
       broker.stop();

@@ -1,0 +1,244 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.disk.DiskFolder;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.text.ShellWord;
+import dev.kafkarecovery.text.StartText;
+import java.io.IOException;
+import java.nio.channels.FileChannel;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.List;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Remedies are run as printed, or are not printed. */
+final class RemedyTest {
+  @TempDir private Path folder;
+  private StoppedDisk broker;
+  private Partitions orders;
+  private DiskFolder.Log log;
+
+  /** Broker 3 was last in sync, and has 20 records more than broker 2. */
+  @BeforeEach
+  void stop() throws IOException {
+    broker = new StoppedDisk(folder);
+    orders = partition("orders", 0).alive(2, "0:130").dead(3).isr(3);
+    log = broker.put(orders).fill(0, 150);
+  }
+
+  private Path corruptCheckpoint() throws IOException {
+    return Files.write(broker.file("replication-offset-checkpoint"), new byte[40]);
+  }
+
+  private void repair(String... options) throws Exception {
+    JsonNode advice = broker.advice(options);
+    assertThat(advice.get("verdict").asText()).isEqualTo("KEEP_DOWN");
+    assertThat(broker.apply(advice)).isZero();
+    assertThat(broker.verdict(options)).isEqualTo("SAFE");
+  }
+
+  private void assertNoCommand(String... options) {
+    JsonNode advice = broker.advice(options);
+    assertThat(advice.has("remedy")).as(advice.toString()).isFalse();
+    assertThat(advice.get("verdict").asText()).isEqualTo("KEEP_DOWN");
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void all_faults_are_repaired_at_once_and_can_be_undone(boolean shell) throws Exception {
+    String[] options = shell ? new String[] {"--broker-shell=3=env"} : new String[0];
+    Path foreign = Files.createDirectory(broker.file("$(old) copy"));
+    Path checkpoint = corruptCheckpoint();
+    Files.write(log.folder.resolve("leader-epoch-checkpoint"), new byte[40]);
+    String undo =
+        broker
+            .repair("check", "--log-dirs=3=" + broker.disk.directory)
+            .out()
+            .lines()
+            .filter(line -> line.startsWith(StartText.COMMAND + "# "))
+            .map(line -> line.strip().substring(2).replaceAll("set-aside-\\w+", "set-aside-*"))
+            .collect(Collectors.joining("\n"));
+
+    repair(options);
+
+    assertThat(List.of(Files.exists(foreign), Files.exists(checkpoint)))
+        .containsExactly(false, false);
+    assertThat(log.folder.toFile().list()).noneMatch(name -> name.endsWith(".index"));
+    assertThat(broker.sh(undo.replace("set-aside-*", suffix()))).isZero();
+    assertThat(List.of(Files.exists(foreign), Files.exists(checkpoint)))
+        .containsExactly(true, true);
+  }
+
+  private String suffix() {
+    return Stream.of(broker.disk.directory.toFile().list())
+        .filter(name -> name.contains("set-aside"))
+        .findFirst()
+        .orElseThrow()
+        .replaceFirst(".*\\.", "");
+  }
+
+  @Test
+  void script_refuses_a_file_that_has_changed_and_then_changes_nothing() throws Exception {
+    Path foreign = Files.createDirectory(broker.file("old"));
+    Path checkpoint = corruptCheckpoint();
+    JsonNode advice = broker.advice();
+    Files.writeString(checkpoint, "0\n0\n");
+
+    assertThat(broker.apply(advice)).isEqualTo(1);
+    assertThat(List.of(Files.exists(foreign), Files.exists(checkpoint)))
+        .containsExactly(true, true);
+  }
+
+  @Test
+  void script_refuses_while_the_directory_is_locked() throws Exception {
+    assumeTrue(Files.exists(Path.of("/proc/locks")));
+    Path checkpoint = corruptCheckpoint();
+    JsonNode advice = broker.advice();
+    try (FileChannel file =
+            FileChannel.open(
+                broker.file(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+        var lock = file.lock()) {
+      assertThat(lock.isValid()).isTrue();
+      assertThat(broker.apply(advice)).isEqualTo(1);
+    }
+    assertThat(checkpoint).exists();
+  }
+
+  @Test
+  void folded_script_does_the_same_and_its_end_alone_does_nothing() throws Exception {
+    Path checkpoint = corruptCheckpoint();
+    List<String> lines = broker.advice().at("/remedy/script").asText().lines().toList();
+
+    assertThat(broker.sh(String.join("\n", lines.subList(lines.size() - 3, lines.size() - 1))))
+        .isNotZero();
+    assertThat(checkpoint).exists();
+
+    String folded =
+        lines.stream()
+            .flatMap(line -> ShellWord.fold(line, 40).stream())
+            .collect(Collectors.joining("\n"));
+    assertThat(broker.sh(folded)).as(folded).isZero();
+    assertThat(checkpoint).doesNotExist();
+  }
+
+  @Test
+  void link_to_the_directory_is_the_same_directory() throws Exception {
+    Path link = Files.createSymbolicLink(folder.resolve("host/link"), broker.disk.directory);
+
+    assertThat(broker.verdict("--log-dirs=3=" + link)).isEqualTo("SAFE");
+  }
+
+  @Test
+  void directories_that_were_only_found_get_no_command() throws Exception {
+    corruptCheckpoint();
+    String[] found = {"--broker-shell=3=env", "--log-dirs=3=" + folder + "/host/it*"};
+
+    assertThat(broker.adviceWithout(found).has("remedy")).isFalse();
+    broker.configure("broker", broker.disk.directory);
+    assertThat(broker.adviceWithout(found).has("remedy")).isTrue();
+  }
+
+  @Test
+  void renamed_log_gets_its_name_back() throws Exception {
+    Files.move(log.folder, broker.file("orders-0.bak"));
+
+    repair();
+
+    assertThat(log.segment()).exists();
+  }
+
+  @Test
+  void volume_that_is_mounted_one_level_off_gets_no_command() throws Exception {
+    Path inner = Files.createDirectory(broker.file("data"));
+    Files.move(log.folder, inner.resolve("orders-0"));
+    Files.copy(broker.file("meta.properties"), inner.resolve("meta.properties"));
+
+    assertNoCommand();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"100, true", "160, false"})
+  void backup_is_moved_out_only_if_it_has_no_record_of_its_own(int end, boolean moved)
+      throws Exception {
+    new DiskFolder(broker.file("backup"), 3, FakeCluster.ID).log(orders.build()).fill(0, end);
+
+    assertThat(broker.advice().has("remedy")).isEqualTo(moved);
+  }
+
+  @Test
+  void older_copy_is_set_aside_only_where_both_directories_are_configured() throws Exception {
+    DiskFolder second = new DiskFolder(folder.resolve("host/second"), 3, FakeCluster.ID);
+    Path older = second.log(orders.build()).fill(0, 100).folder;
+    String both = "--log-dirs=3=" + second.directory;
+    assertNoCommand(both);
+
+    broker.configure("broker", broker.disk.directory, second.directory);
+    repair(both);
+
+    assertThat(List.of(Files.exists(log.folder), Files.exists(older))).containsExactly(true, false);
+  }
+
+  @Test
+  void cluster_id_is_corrected_only_over_this_clusters_topics() throws Exception {
+    String other = "version=1\ncluster.id=other\nnode.id=3\n";
+    String noLog = "--broker-log=3=" + Files.createFile(folder.resolve("server.log"));
+    Files.writeString(broker.file("meta.properties"), other);
+    repair(noLog);
+    assertThat(Files.readAllLines(broker.file("meta.properties")))
+        .contains("cluster.id=" + FakeCluster.ID);
+
+    Files.writeString(broker.file("meta.properties"), other);
+    broker.rig.fake.put(orders.topicId("another topic"));
+    assertNoCommand(noLog);
+  }
+
+  @Test
+  void node_id_is_written_only_if_no_other_node_can_own_the_logs() throws Exception {
+    Files.delete(broker.file("meta.properties"));
+    repair();
+    assertThat(Files.readAllLines(broker.file("meta.properties"))).contains("node.id=3");
+
+    Files.delete(broker.file("meta.properties"));
+    broker.rig.fake.put(partition("orders", 0).alive(2, "0:150").dead(3).isr(3));
+    assertNoCommand();
+  }
+
+  @Test
+  void topic_id_is_written_only_for_a_log_that_is_known_to_have_it() throws Exception {
+    broker.rig.fake.logs((id, node, offset, most) -> Observed.unknown(Observed.Reason.FAILED, ""));
+    Path file = log.folder.resolve("partition.metadata");
+    String before = Files.readString(file);
+    Files.write(file, new byte[43]);
+    repair();
+    assertThat(file).hasContent(before);
+
+    Files.write(file, new byte[44]);
+    broker.rig.fake.put(
+        partition("orders", 0).topicId("recreated").alive(2, "0:500").dead(3).leader(2).isr(2));
+    assertNoCommand();
+  }
+
+  @Test
+  void segment_under_another_name_is_not_set_aside() throws Exception {
+    Files.writeString(log.folder.resolve("dump.log"), "text");
+    repair();
+
+    Files.move(log.segment(), log.folder.resolve("old.log"));
+    assertNoCommand();
+  }
+}

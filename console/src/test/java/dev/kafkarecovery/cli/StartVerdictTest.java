@@ -1,0 +1,141 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.disk.DiskFolder;
+import dev.kafkarecovery.fake.FakeCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The verdict on broker 3, by its disk and the cluster. */
+final class StartVerdictTest {
+  @TempDir private Path folder;
+  private StoppedDisk broker;
+
+  @BeforeEach
+  void stop() throws IOException {
+    broker = new StoppedDisk(folder);
+  }
+
+  private DiskFolder.Log electedWithout50Records() throws IOException {
+    return broker
+        .put(partition("orders", 0).alive(2, "0:100 2:200").dead(3).leader(2).isr(2))
+        .fill(0, 150);
+  }
+
+  private static List<String> unsaved(JsonNode document) {
+    List<String> subjects = new ArrayList<>();
+    for (JsonNode finding : document.get("findings")) {
+      if (finding.get("kind").asText().equals("UNSAVED_RECORDS")) {
+        finding.get("subjects").forEach(one -> subjects.add(one.asText()));
+      }
+    }
+    return subjects;
+  }
+
+  @Test
+  void follower_that_is_behind_is_safe_only_once_its_disk_is_read() throws IOException {
+    broker.put(partition("orders", 0).alive(2, "0:200").dead(3).leader(2).isr(2)).fill(0, 150);
+
+    assertThat(broker.adviceWithout().get("verdict").asText()).isEqualTo("UNKNOWN");
+    assertThat(broker.verdict()).isEqualTo("SAFE");
+  }
+
+  @Test
+  void records_that_retention_has_deleted_need_no_saving() throws IOException {
+    broker.put(partition("orders", 0).alive(2, 500, "0:900").dead(3).leader(2).isr(2)).fill(0, 150);
+
+    assertThat(broker.verdict()).isEqualTo("SAFE");
+  }
+
+  @Test
+  void unsaved_records_stay_a_finding_until_they_are_dismissed() throws IOException {
+    electedWithout50Records();
+
+    assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
+    assertThat(unsaved(broker.check())).containsExactly("orders-0 on broker 3, offsets 100 to 149");
+    assertThat(broker.adviceWithout().get("verdict").asText()).isEqualTo("SAVE_FIRST");
+
+    assertThat(broker.repair("dismiss", "unsaved", "--yes").status()).isZero();
+
+    assertThat(unsaved(broker.check("--log-dirs=" + broker.disk.directory))).isEmpty();
+    assertThat(broker.verdict()).isEqualTo("SAFE");
+  }
+
+  @Test
+  void last_in_sync_broker_is_safe_with_the_newest_log() throws IOException {
+    broker.put(partition("orders", 0).alive(2, "0:130").dead(3).isr(3)).fill(0, 150);
+
+    assertThat(broker.verdict()).isEqualTo("SAFE");
+  }
+
+  @Test
+  void it_stays_down_if_a_live_replica_has_more_whatever_the_high_watermark() throws IOException {
+    broker
+        .put(partition("orders", 0).alive(2, "0:130").dead(3).isr(3).highWatermark(2, 0))
+        .fill(0, 100);
+
+    assertThat(broker.verdict()).isEqualTo("KEEP_DOWN");
+  }
+
+  @Test
+  void only_replica_that_is_gone_may_be_on_another_volume() throws IOException {
+    broker.rig.fake.put(partition("orders", 0).dead(3).isr(3));
+    broker.put(partition("other", 0).alive(2, "0:10").dead(3).leader(2).isr(2)).fill(0, 10);
+
+    assertThat(broker.verdict()).isEqualTo("UNKNOWN");
+  }
+
+  @Test
+  void records_behind_a_damage_are_saved_first() throws IOException {
+    broker.rig.fake.put(partition("other", 0).alive(2, "0:10").leader(2).isr(2));
+    DiskFolder.Log log = broker.put(partition("orders", 0).dead(3).isr(3)).fill(0, 50);
+    long middle = Files.size(log.segment()) + 100;
+    log.fill(0, 150).damage(middle);
+
+    assertThat(unsaved(broker.check("--log-dirs=" + broker.disk.directory)))
+        .containsExactly("orders-0 on broker 3, offsets 50 to 149");
+  }
+
+  @Test
+  void leader_that_cannot_be_read_makes_it_unknown() throws IOException {
+    broker.put(partition("orders", 0).frozen(2).dead(3).leader(2).isr(2)).fill(0, 150);
+
+    assertThat(broker.verdict()).isEqualTo("UNKNOWN");
+  }
+
+  @Test
+  void controller_without_its_metadata_log_stays_down() throws IOException {
+    broker.put(partition("orders", 0).alive(2, "0:200").dead(3).leader(2).isr(2)).fill(0, 150);
+    broker.configure("broker,controller", broker.disk.directory);
+
+    assertThat(broker.verdict()).isEqualTo("KEEP_DOWN");
+  }
+
+  @Test
+  void copy_that_the_configuration_does_not_name_proves_nothing() throws IOException {
+    broker.put(partition("orders", 0).alive(2, "0:200").dead(3).leader(2).isr(2)).fill(0, 150);
+    DiskFolder real = new DiskFolder(folder.resolve("host/real"), 3, FakeCluster.ID);
+    broker.configure("broker", real.directory);
+
+    assertThat(broker.verdict()).isEqualTo("UNKNOWN");
+  }
+
+  @Test
+  void remedy_is_withheld_while_records_are_unsaved() throws IOException {
+    electedWithout50Records();
+    Files.write(broker.file("replication-offset-checkpoint"), new byte[40]);
+
+    assertThat(broker.advice().has("remedy")).isFalse();
+    assertThat(broker.repair("dismiss", "unsaved", "--yes").status()).isZero();
+    assertThat(broker.advice().at("/remedy/verdict").asText()).isEqualTo("SAFE");
+  }
+}
