@@ -1,0 +1,62 @@
+package dev.kafkarecovery.incident;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+
+/** The operator of {@link RandomAdviceIT} does no more and no less than it is told. */
+final class PrintedAdviceTest {
+  @Test
+  void a_remedy_is_one_script_without_its_undo() {
+    PrintedAdvice advice =
+        PrintedAdvice.parse(
+            """
+            Broker 3 will not start.
+              On kafka-3, as user kafka:
+                if true; then
+                  mv a b
+                fi
+              To undo:
+                # mv b a
+            Then start broker 3.
+            """,
+            3);
+    assertThat(advice.scripts())
+        .containsExactly(
+            new PrintedAdvice.Script(Optional.of("kafka"), "if true; then\n  mv a b\nfi"));
+    assertThat(advice.start()).isTrue();
+  }
+
+  @Test
+  void only_the_commands_under_the_verdict_are_run() {
+    PrintedAdvice advice =
+        PrintedAdvice.parse(
+            """
+            Save first: broker 3 would truncate 50 records.
+              Next: bin/kafka-salvage collect saved
+
+            Next: bin/kafka-repair replicas --lost-brokers 3
+            """,
+            3);
+    assertThat(advice.commands()).containsExactly("bin/kafka-salvage collect saved");
+    assertThat(advice.start()).isFalse();
+  }
+
+  @Test
+  void an_unknown_verdict_and_that_of_another_broker_start_nothing() {
+    String output =
+        """
+        Then start broker 33.
+        It is unknown whether broker 3 is safe to start: no disk was read.
+        """;
+    assertThat(PrintedAdvice.parse(output, 3).hasSteps()).isFalse();
+  }
+
+  @Test
+  void prose_is_followed_if_it_sets_one_setting() {
+    assertThat(
+            PrintedAdvice.parse("  Set node.id=3 in /etc/kafka/server.properties.", 3).settings())
+        .containsExactly(new PrintedAdvice.Setting("node.id", "3", "/etc/kafka/server.properties"));
+  }
+}

@@ -1,0 +1,200 @@
+package dev.kafkarecovery.incident;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.PrintWriter;
+import java.io.StringWriter;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.apache.kafka.common.TopicPartition;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * An operator does exactly what the product prints about a stopped node with a damaged disk. No
+ * record may be lost, no foreign record served, and no healthy node die. {@code -Dadvice.seed} and
+ * {@code -Dadvice.incidents} choose the incidents, and {@code -Dadvice.product} the checkout.
+ */
+@EnabledIfSystemProperty(named = "recovery.long", matches = "true")
+final class RandomAdviceIT {
+  private static final int ENOUGH_FOR_A_SHARE = 20;
+  private static final int PERCENT_BROUGHT_BACK = 80;
+  private static final Path HOME = Tool.BIN.toAbsolutePath().normalize().getParent();
+  private static final Path REPORTS = HOME.resolve("console/target/random-advice");
+
+  @TempDir Path foreign;
+  private final Path product = HOME.resolve(System.getProperty("advice.product", ""));
+  private Optional<AdviceCluster> running = Optional.empty();
+  private boolean nodeIsIntact;
+
+  /** An incident at the moment when the operator is called. */
+  private record Stage(
+      AdviceCluster cluster,
+      AdviceJudge judge,
+      List<TopicPartition> partitions,
+      Map<String, String> known) {}
+
+  private record Outcome(List<String> faults, boolean broughtBack, List<String> steps) {}
+
+  @Test
+  void following_the_advice_loses_nothing_and_mostly_brings_the_node_back() throws Exception {
+    AdviceHost.assumePossible();
+    long first = Long.getLong("advice.seed", 0);
+    List<AdviceDraw> draws = new ArrayList<>();
+    for (int n = 0; n < Integer.getInteger("advice.incidents", ENOUGH_FOR_A_SHARE); n++) {
+      draws.add(AdviceDraw.of(first + n));
+    }
+    if (draws.stream().anyMatch(RandomAdviceIT::needsForeignCluster)) {
+      ForeignCluster.saveTo(foreign);
+    }
+    Path progress = Files.createDirectories(REPORTS).resolve("progress-" + first + ".txt");
+    Files.writeString(progress, "");
+    Map<Long, List<String>> failures = new TreeMap<>();
+    List<Long> leftDown = new ArrayList<>();
+    int survivable = 0;
+    for (AdviceDraw draw : draws) {
+      AdviceTranscript transcript = new AdviceTranscript(report(draw, ".txt"));
+      Outcome outcome = run(draw, transcript);
+      if (!outcome.faults().isEmpty()) {
+        failures.put(draw.seed(), outcome.faults());
+      }
+      if (draw.survivableWithoutElection()) {
+        survivable++;
+        if (!outcome.broughtBack()) {
+          leftDown.add(draw.seed());
+        }
+      }
+      String line = describe(draw, outcome, transcript.seconds());
+      transcript.note(line);
+      append(progress, line);
+    }
+    int back = survivable - leftDown.size();
+    String summary =
+        "Failing seeds: %s. Brought back: %d of %d that need no election; not %s."
+            .formatted(failures.keySet(), back, survivable, leftDown);
+    append(progress, summary);
+    assertThat(failures).as(summary).isEmpty();
+    if (draws.size() >= ENOUGH_FOR_A_SHARE) {
+      assertThat(100 * back).as(summary).isGreaterThanOrEqualTo(PERCENT_BROUGHT_BACK * survivable);
+    }
+  }
+
+  private static boolean needsForeignCluster(AdviceDraw draw) {
+    return draw.has(AdviceDamage.OTHER_CLUSTERS_DISK)
+        || draw.has(AdviceDamage.OTHER_CLUSTERS_METADATA);
+  }
+
+  private static Path report(AdviceDraw draw, String suffix) {
+    return REPORTS.resolve("seed-" + draw.seed() + suffix);
+  }
+
+  private static void append(Path progress, String line) throws Exception {
+    System.out.println(line);
+    Files.writeString(progress, line + "\n", StandardOpenOption.APPEND);
+  }
+
+  private static String describe(AdviceDraw draw, Outcome outcome, double seconds) {
+    return "seed %d, %.0f s: %s, %s%s after %s | %s"
+        .formatted(
+            draw.seed(),
+            seconds,
+            outcome.faults().isEmpty() ? "safe" : "FAILED " + outcome.faults(),
+            outcome.broughtBack() ? "back" : "not back",
+            draw.survivableWithoutElection() ? "" : " (needs an election)",
+            outcome.steps(),
+            draw);
+  }
+
+  /** An incident that cannot be played to its end fails, and the next one gets a new cluster. */
+  private Outcome run(AdviceDraw draw, AdviceTranscript transcript) throws Exception {
+    transcript.note(draw.toString());
+    List<String> steps = new ArrayList<>();
+    try {
+      Stage stage = stage(draw, transcript);
+      Outcome outcome = play(draw, stage, transcript, steps);
+      boolean smallVolume = draw.has(AdviceDamage.FULL_VOLUME);
+      nodeIsIntact = outcome.broughtBack() && outcome.faults().isEmpty() && !smallVolume;
+      keepLog(draw, stage.cluster());
+      return outcome;
+    } catch (Exception | AssertionError e) {
+      StringWriter trace = new StringWriter();
+      e.printStackTrace(new PrintWriter(trace));
+      transcript.note(trace.toString());
+      String fault = "not played to its end: " + e.toString().strip().replaceAll("\\s+", " ");
+      if (running.isPresent()) {
+        keepLog(draw, running.get());
+        List<Integer> dead = running.get().deadBystanders();
+        if (!dead.isEmpty() && !steps.isEmpty()) {
+          fault = "healthy nodes died: " + dead;
+        }
+      }
+      closeCluster();
+      return new Outcome(List.of(fault), false, steps);
+    }
+  }
+
+  private static void keepLog(AdviceDraw draw, AdviceCluster cluster) throws Exception {
+    Files.copy(
+        cluster.node.log(), report(draw, "-server.log"), StandardCopyOption.REPLACE_EXISTING);
+  }
+
+  /** What earlier incidents did to the cluster must not fail this one. */
+  private Stage stage(AdviceDraw draw, AdviceTranscript transcript) throws Exception {
+    if (running.isPresent() && running.get().quorum == draw.quorum()) {
+      try {
+        return stage(draw, running.get(), transcript);
+      } catch (Exception | AssertionError e) {
+        transcript.note("The last incident's cluster is replaced: " + e);
+      }
+    }
+    closeCluster();
+    running = Optional.of(AdviceCluster.start(draw.quorum()));
+    return stage(draw, running.get(), transcript);
+  }
+
+  private Stage stage(AdviceDraw draw, AdviceCluster cluster, AdviceTranscript transcript)
+      throws Exception {
+    cluster.prepare(draw.layout(), nodeIsIntact);
+    transcript.note("The cluster is ready.");
+    AdviceJudge judge = new AdviceJudge(cluster);
+    AdviceIncident incident = new AdviceIncident(draw, cluster, judge, transcript);
+    Map<String, String> known = incident.bringAbout(foreign);
+    transcript.note(judge.noteReadable() + " acknowledged records are on the disks.");
+    return new Stage(cluster, judge, incident.partitions(), known);
+  }
+
+  private Outcome play(
+      AdviceDraw draw, Stage stage, AdviceTranscript transcript, List<String> steps)
+      throws Exception {
+    AdviceCluster cluster = stage.cluster();
+    AdviceOperator operator = new AdviceOperator(product, draw, cluster, transcript, stage.known());
+    boolean back;
+    try {
+      back = operator.work(stage.partitions());
+    } finally {
+      steps.addAll(operator.steps());
+    }
+    assertThat(cluster.deadBystanders()).as("healthy nodes that died").isEmpty();
+    List<String> faults = stage.judge().faults(stage.partitions(), operator.salvage());
+    assertThat(cluster.deadBystanders()).as("healthy nodes that died").isEmpty();
+    return new Outcome(faults, back && cluster.node.isAlive(), steps);
+  }
+
+  @AfterEach
+  void closeCluster() throws Exception {
+    Optional<AdviceCluster> cluster = running;
+    running = Optional.empty();
+    if (cluster.isPresent()) {
+      cluster.get().close();
+    }
+  }
+}
