@@ -52,13 +52,12 @@ record DownBrokers(
     }
   }
 
-  /** Reads the logs and disks of the brokers that a cluster does not have as live. */
+  /** Reads the logs and disks of the brokers that are down. */
   Map<Integer, BrokerRecovery> read(Cluster cluster) throws InterruptedException {
     if (!connection.tellsOfBrokers()) {
       return Map.of();
     }
-    List<Broker> brokers = cluster.snapshot(Targets.of(Set.of()), FIRST_READING).brokers();
-    return read(brokers.stream().filter(one -> !one.live()).toList(), /* patient= */ false);
+    return read(cluster.snapshot(Targets.of(Set.of()), FIRST_READING).down(), /* patient= */ false);
   }
 
   /** Prints what was read, with the verdicts of a check. */

@@ -63,7 +63,7 @@ record LogRecoveryRun(
     if (watch == null) {
       return Map.of();
     }
-    watch.watch(snapshot.brokers().stream().filter(broker -> !broker.live()).toList());
+    watch.watch(snapshot.down());
     boolean needsLogs = waits || !options.yes();
     var unused =
         watch.await(one -> !needsLogs || !one.start().pending(), DownBrokers.FIRST_READING);

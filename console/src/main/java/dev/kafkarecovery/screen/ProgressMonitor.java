@@ -79,7 +79,7 @@ final class ProgressMonitor {
   }
 
   void see(ClusterSnapshot snapshot) {
-    absent = snapshot.brokers().stream().filter(broker -> !broker.live()).toList();
+    absent = snapshot.down();
     if (!selected) {
       selected = true;
       sources.editor().ifPresent(editor -> select(editor, snapshot.clusterId()));

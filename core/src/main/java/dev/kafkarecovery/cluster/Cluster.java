@@ -27,6 +27,9 @@ public interface Cluster extends AutoCloseable {
   /** The leader epoch of every partition without a leader, by the metadata alone. */
   Map<TopicPartition, Integer> offline(Duration timeLimit) throws InterruptedException;
 
+  /** The partitions of which a broker has a replica, by the metadata alone. */
+  Set<TopicPartition> assignedTo(int broker, Duration timeLimit) throws InterruptedException;
+
   /** Whether this user lacks ALTER on the cluster, which elections and reassignments need. */
   boolean deniesChanges(Duration timeLimit) throws InterruptedException;
 

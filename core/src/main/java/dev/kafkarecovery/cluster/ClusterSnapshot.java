@@ -57,6 +57,14 @@ public record ClusterSnapshot(
     return brokers.stream().anyMatch(Broker::live) && brokers.stream().noneMatch(Broker::serving);
   }
 
+  /**
+   * The brokers that are down. Without a controller to fence them, they stay live in the metadata.
+   */
+  public List<Broker> down() {
+    boolean frozen = has(Gap.Kind.CONTROLLER) && !bootstrapOnly();
+    return brokers.stream().filter(broker -> frozen ? !broker.serving() : !broker.live()).toList();
+  }
+
   public Optional<Broker> broker(int id) {
     return brokers.stream().filter(broker -> broker.id() == id).findFirst();
   }

@@ -174,6 +174,13 @@ public final class KafkaCluster implements Cluster {
   }
 
   @Override
+  public Set<TopicPartition> assignedTo(int node, Duration timeLimit) throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    return brokers.askAny(
+        broker -> new MetadataReader(broker, deadline).assignedTo(node), deadline);
+  }
+
+  @Override
   public boolean deniesChanges(Duration timeLimit) throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
     return brokers.askAny(

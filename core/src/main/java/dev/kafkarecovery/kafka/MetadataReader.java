@@ -15,6 +15,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -100,7 +101,10 @@ final class MetadataReader {
     Observed<Map<TopicPartition, DescribeTopicPartitionsResponsePartition>> eligible =
         eligible(topics(found.stream().map(Found::id).toList()));
     // Before Kafka 4.0, only its replicas show that a broker is down.
-    for (MetadataResponseTopic topic : metadata.topics()) {
+    boolean onlyBrokers = targets.listed().filter(Set::isEmpty).isPresent();
+    MetadataResponseData assigned =
+        onlyBrokers && !described.isKnown() ? metadata(Optional.empty()) : metadata;
+    for (MetadataResponseTopic topic : assigned.topics()) {
       for (MetadataResponsePartition partition : topic.partitions()) {
         for (int id : partition.replicaNodes()) {
           brokers.computeIfAbsent(id, missing -> new Broker(missing, "", 0, "", absent));
@@ -149,6 +153,19 @@ final class MetadataReader {
     return found(metadata(Optional.empty()), Targets.ALL_OFFLINE).stream()
         .filter(one -> one.metadata().errorCode() != Errors.LISTENER_NOT_FOUND.code())
         .collect(Collectors.toMap(Found::id, one -> one.metadata().leaderEpoch()));
+  }
+
+  /** The partitions of which a node has a replica. */
+  Set<TopicPartition> assignedTo(int node) throws BrokerException, InterruptedException {
+    Set<TopicPartition> assigned = new HashSet<>();
+    for (var topic : metadata(Optional.empty()).topics()) {
+      for (var partition : topic.partitions()) {
+        if (partition.replicaNodes().contains(node)) {
+          assigned.add(new TopicPartition(topic.name(), partition.partitionIndex()));
+        }
+      }
+    }
+    return assigned;
   }
 
   /** Whether this user has a permission on the cluster. */

@@ -309,6 +309,14 @@ public final class FakeCluster implements Cluster {
   }
 
   @Override
+  public synchronized Set<TopicPartition> assignedTo(int broker, Duration timeLimit) {
+    return partitions.values().stream()
+        .filter(state -> state.replica(broker).isPresent())
+        .map(PartitionState::id)
+        .collect(Collectors.toSet());
+  }
+
+  @Override
   public boolean deniesChanges(Duration timeLimit) {
     return denied;
   }
