@@ -63,7 +63,9 @@ final class CollectRun {
               .open(cluster, snapshot.clusterId());
       Journals.notices(context.log()).forEach(output::error);
       DiskComparison comparison = new DiskComparison(context);
-      CollectProposal proposal = comparison.withDamagedLogs(comparison.compare(snapshot, brokers));
+      CollectProposal proposal =
+          comparison.withFollowers(
+              comparison.withDamagedLogs(comparison.compare(snapshot, brokers)));
       if (!proposal.running().isEmpty()) {
         throw new UsageException(CollectText.live(proposal));
       }

@@ -8,7 +8,9 @@ import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** The words for a {@link StartAdvice}. No other text tells the operator to start a broker. */
@@ -58,7 +60,13 @@ public final class VerdictText {
               "Next: " + collect(unsaved.directory().get()) + " " + connection));
     }
     for (StartRisk risk : verdict.risks()) {
-      if (risk.kind() == StartRisk.Kind.TRUNCATES_OTHERS && !risk.brokers().isEmpty()) {
+      if (risk.kind() == StartRisk.Kind.TRUNCATES_OTHERS
+          && risk.partitions().size() > ELECTIONS_NAMED) {
+        lines.add(
+            AdviceLine.detail(
+                "The console groups them under \"keep %d down\": select those rows, and press c."
+                    .formatted(advice.node())));
+      } else if (risk.kind() == StartRisk.Kind.TRUNCATES_OTHERS) {
         elections(risk.partitions(), connection)
             .forEach(
                 command -> lines.add(new AdviceLine(AdviceLine.Kind.NEXT, "Next: " + command)));
@@ -85,9 +93,6 @@ public final class VerdictText {
 
   private static List<String> elections(List<TopicPartition> partitions, String connection) {
     String tool = "bin/kafka-unclean-recovery.sh %s --automated-recovery ";
-    if (partitions.size() > ELECTIONS_NAMED) {
-      return List.of(tool.formatted("--all-offline-partitions") + connection);
-    }
     List<String> commands = new ArrayList<>();
     for (TopicPartition id : partitions) {
       commands.add(
@@ -122,9 +127,9 @@ public final class VerdictText {
       }
     }
     if (verdict.kind() == StartVerdict.Kind.SAVE_FIRST) {
-      reasons.add(0, truncation(verdict.unsaved()));
+      reasons.add(0, truncation(advice.node(), verdict.unsaved()));
     } else if (!verdict.unsaved().isEmpty()) {
-      reasons.add("it also " + truncation(verdict.unsaved()));
+      reasons.add("it also " + truncation(advice.node(), verdict.unsaved()));
     } else if (verdict.kind() == StartVerdict.Kind.SAFE) {
       reasons.add(
           0,
@@ -139,12 +144,14 @@ public final class VerdictText {
     return reasons;
   }
 
-  private static String truncation(List<LogTail> tails) {
+  private static String truncation(int node, List<LogTail> tails) {
     long offsets = tails.stream().mapToLong(tail -> tail.to() - tail.from()).sum();
+    Set<String> logs = new LinkedHashSet<>();
+    for (LogTail tail : tails) {
+      logs.add(tail.id() + (tail.broker() == node ? "" : " on broker " + tail.broker()));
+    }
     return "would truncate up to %s of %s when it starts, and they are not saved."
-        .formatted(
-            Words.count(offsets, "record"),
-            Words.few(tails.stream().map(tail -> tail.id().toString()).toList()));
+        .formatted(Words.count(offsets, "record"), Words.few(logs));
   }
 
   private static String reason(StartRisk risk) {
@@ -152,12 +159,14 @@ public final class VerdictText {
     String brokers = Words.brokers(risk.brokers());
     return switch (risk.kind()) {
       case TRUNCATES_OTHERS ->
-          "Kafka would elect it for %s without all the records, and the other replicas would truncate to its log. %s first."
-              .formatted(
-                  partitions,
-                  risk.brokers().isEmpty()
-                      ? "Bring another replica online and elect it"
-                      : "Elect another replica");
+          "Kafka would elect it for %s without all the records, and the other replicas would truncate to its log. Elect another replica of these partitions first."
+              .formatted(partitions);
+      case TRUNCATES_STOPPED ->
+          "Kafka would elect it for %s without all the records, and the other replicas would truncate to its log. Bring %s back first, and let it lead."
+              .formatted(partitions, risk.brokers().isEmpty() ? "another replica" : brokers);
+      case OLDEST_SEGMENTS_MISSING ->
+          "the oldest segments of %s were removed from its disk. Once it leads, the other replicas delete those offsets too. If they are needed, copy them back from another replica first."
+              .formatted(partitions);
       case TRUNCATES_UNLISTED ->
           "it lost records of offline partitions that are not listed here, %s. Bring those online first."
               .formatted(risk.detail());
@@ -200,7 +209,7 @@ public final class VerdictText {
           "the directories that were read may not be those that it uses: %s. Name exactly its log.dirs and metadata.log.dir, as in --log-dirs ID=DIR,ID=DIR."
               .formatted(risk.detail());
       case LOGS_NOT_FOUND ->
-          "its logs of %s are in none of the directories that were read. Name its other directories. If it has none, it would lead with empty logs: elect first."
+          "its logs of %s are in none of the directories that were read. Name its other directories. If it has none, those logs are gone: add --broker-log, which shows that."
               .formatted(partitions);
       case NOT_COMPARED ->
           risk.partitions().isEmpty()
@@ -217,9 +226,7 @@ public final class VerdictText {
       case OTHERS_ARE_NEWER ->
           "%s has newer records of %s. If it can come back, let it go first: otherwise they have to be salvaged."
               .formatted(brokers, partitions);
-      case DROPS_ABANDONED ->
-          "once it leads %s, %s drops older records that it does not have. An earlier leader had abandoned those."
-              .formatted(partitions, brokers);
+
       case SEGMENTS_NOT_VERIFIED ->
           "the segments that it will recover are too large to be verified here. After a power failure or disk errors, run kafka-salvage collect first: Kafka truncates a log at the first damage.";
     };

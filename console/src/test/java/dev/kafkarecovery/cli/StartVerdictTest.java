@@ -138,4 +138,30 @@ final class StartVerdictTest {
     assertThat(broker.repair("dismiss", "unsaved", "--yes").status()).isZero();
     assertThat(broker.advice().at("/remedy/verdict").asText()).isEqualTo("SAFE");
   }
+
+  @Test
+  void abandoned_records_on_a_live_replica_are_saved_before_it_follows() throws IOException {
+    broker.put(partition("orders", 0).alive(2, "0:150").dead(3).isr(3)).fill(0, 100).fill(2, 120);
+
+    assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
+    assertThat(unsaved(broker.check())).isEmpty();
+  }
+
+  @Test
+  void last_known_leader_stays_down_without_its_log() throws IOException {
+    broker.rig.fake.put(partition("orders", 0).dead(2).dead(3).elr(2).lastKnownElr(3));
+    broker.configure("broker", broker.disk.directory);
+
+    assertThat(broker.verdict()).isEqualTo("KEEP_DOWN");
+  }
+
+  @Test
+  void replica_that_may_be_in_another_directory_makes_it_unknown() throws IOException {
+    broker.put(partition("orders", 0).alive(2, "0:200").dead(3).leader(2).isr(2)).fill(0, 150);
+    broker.rig.fake.put(partition("other", 0).alive(2, "0:10").dead(3).leader(2).isr(2));
+
+    assertThat(broker.verdict()).isEqualTo("UNKNOWN");
+    broker.configure("broker", broker.disk.directory);
+    assertThat(broker.verdict()).isEqualTo("SAFE");
+  }
 }

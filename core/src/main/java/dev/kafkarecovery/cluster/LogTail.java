@@ -1,7 +1,8 @@
 package dev.kafkarecovery.cluster;
 
 /**
- * The end of a stopped broker's log, which the broker removes when it starts.
+ * The end of a log that is removed when a stopped broker starts: its own, or that of a replica
+ * which then follows it.
  *
  * @param from the first offset that is removed
  * @param to the log end offset

@@ -15,6 +15,8 @@ public record StartRisk(
   public enum Kind {
     /** Kafka would elect it, and replicas with newer records would truncate to its log. */
     TRUNCATES_OTHERS(StartVerdict.Kind.KEEP_DOWN),
+    /** The same where a replica that is down should lead, or no replica is live. */
+    TRUNCATES_STOPPED(StartVerdict.Kind.KEEP_DOWN),
     /** The same for offline partitions that a snapshot does not list. */
     TRUNCATES_UNLISTED(StartVerdict.Kind.KEEP_DOWN),
 
@@ -40,7 +42,9 @@ public record StartRisk(
     RUNNING(StartVerdict.Kind.UNKNOWN),
     /** The directories that were read may not be those that it uses. */
     DIRECTORIES_UNCONFIRMED(StartVerdict.Kind.UNKNOWN),
-    /** Logs that it would lead with are in none of the directories that were read. */
+    /** Kafka would elect it, and its followers would delete the offsets that its log lacks. */
+    OLDEST_SEGMENTS_MISSING(StartVerdict.Kind.UNKNOWN),
+    /** Logs of its replicas are in none of the directories that were read. */
     LOGS_NOT_FOUND(StartVerdict.Kind.UNKNOWN),
     /** Kafka would elect it without its log, which may be lost or on a volume that is not there. */
     LEADS_EMPTY(StartVerdict.Kind.UNKNOWN),
@@ -50,10 +54,9 @@ public record StartRisk(
     REPAIR_NOT_VISIBLE(StartVerdict.Kind.UNKNOWN),
     /** No broker answers, or no controller does. */
     NO_CLUSTER(StartVerdict.Kind.UNKNOWN),
-    /** Another stopped broker has newer records, which its own verdict protects. */
+    /** Another stopped broker has newer records, and had better be started first. */
     OTHERS_ARE_NEWER(StartVerdict.Kind.SAFE),
-    /** Live replicas truncate records that an earlier leader had dropped already. */
-    DROPS_ABANDONED(StartVerdict.Kind.SAFE),
+
     /** Segments that Kafka will recover were too large to be read in full. */
     SEGMENTS_NOT_VERIFIED(StartVerdict.Kind.SAFE);
 

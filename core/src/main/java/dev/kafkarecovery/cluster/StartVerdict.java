@@ -9,7 +9,7 @@ import java.util.Set;
  * What starting a stopped node would do to records and to other nodes.
  *
  * @param risks the worst first
- * @param unsaved what the node would remove from its own logs
+ * @param unsaved what its start would remove from its own logs, or from those of its followers
  * @param offline the partitions of the node that had no leader when this was decided
  */
 public record StartVerdict(

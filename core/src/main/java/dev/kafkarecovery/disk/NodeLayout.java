@@ -19,12 +19,14 @@ import java.util.Set;
  *
  * @param missing directories that are named or configured, and do not exist
  * @param doubt why the node may use other directories than these; empty if it is known not to
- * @param configured its configuration or its log names exactly these directories
+ * @param complete its configuration or its log shows that it has no other log directory
+ * @param configured and that it uses each of these
  */
 public record NodeLayout(
     List<Path> directories,
     List<Path> missing,
     String doubt,
+    boolean complete,
     boolean configured,
     Optional<NodeConfig> config) {
   private static final List<String> BESIDE =
@@ -47,13 +49,19 @@ public record NodeLayout(
       } else if (!site.named() && !used.covers(loaded)) {
         doubt = "its log names other directories than " + config.get().file();
       }
-      return new NodeLayout(used.paths(), used.missing(), doubt, doubt.isEmpty(), config);
+      return new NodeLayout(
+          used.paths(), used.missing(), doubt, doubt.isEmpty(), doubt.isEmpty(), config);
     }
     boolean confirmed = !loaded.paths().isEmpty() && loaded.missing().isEmpty();
     if (!site.named() && confirmed) {
       // A log does not name a separate metadata.log.dir, which therefore stays unread.
       return new NodeLayout(
-          loaded.paths(), List.of(), "", /* configured= */ true, Optional.empty());
+          loaded.paths(),
+          List.of(),
+          "",
+          /* complete= */ true,
+          /* configured= */ true,
+          Optional.empty());
     }
     String doubt = "";
     if (!site.named()) {
@@ -62,7 +70,12 @@ public record NodeLayout(
       doubt = "its log names more directories than were given";
     }
     return new NodeLayout(
-        given.paths(), given.missing(), doubt, /* configured= */ false, Optional.empty());
+        given.paths(),
+        given.missing(),
+        doubt,
+        confirmed && given.covers(loaded),
+        /* configured= */ false,
+        Optional.empty());
   }
 
   /** The one configuration that names a directory of the node, or else the node and a directory. */

@@ -1,6 +1,5 @@
 package dev.kafkarecovery.plan;
 
-import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -42,18 +41,15 @@ public record StartAdvice(
     KEEP_DOWN
   }
 
-  /** For each node that is not live in the snapshot, or that a source tells of. */
+  /** For each node that is down in the snapshot, or that a source tells of. */
   public static Map<Integer, StartAdvice> of(
       Optional<ClusterSnapshot> snapshot,
       Map<Integer, BrokerRecovery> recovery,
       UnsavedRecords unsaved) {
     Set<Integer> nodes = new TreeSet<>(recovery.keySet());
-    for (Broker broker : snapshot.map(ClusterSnapshot::brokers).orElse(List.of())) {
-      if (broker.live()) {
-        nodes.remove(broker.id());
-      } else {
-        nodes.add(broker.id());
-      }
+    if (snapshot.isPresent()) {
+      snapshot.get().brokers().forEach(broker -> nodes.remove(broker.id()));
+      snapshot.get().down().forEach(broker -> nodes.add(broker.id()));
     }
     Map<Integer, StartAdvice> advice = new TreeMap<>();
     for (int node : nodes) {
@@ -69,7 +65,7 @@ public record StartAdvice(
     StartVerdict verdict;
     boolean running = start.verdict().filter(one -> one.has(StartRisk.Kind.RUNNING)).isPresent();
     if (start.verdict().isPresent() && !running) {
-      verdict = unsaved.apply(start.verdict().get());
+      verdict = unsaved.apply(node, start.verdict().get());
     } else {
       StartRisk.Kind missing =
           start.pending() ? StartRisk.Kind.BEING_READ : StartRisk.Kind.DISK_NOT_READ;
@@ -78,9 +74,11 @@ public record StartAdvice(
       if (snapshot.isPresent()) {
         verdict = StartRisks.of(node, snapshot.get(), Map.of()).with(verdict.risks());
       }
-      verdict = verdict.withUnsaved(unsaved.of(node));
+      // A snapshot does not say whether its tails are saved, so only the journalled ones count.
+      verdict = unsaved.apply(node, verdict.withUnsaved(List.of()));
     }
-    Optional<Remedy> remedy = start.remedy().map(one -> one.withAfter(unsaved.apply(one.after())));
+    Optional<Remedy> remedy =
+        start.remedy().map(one -> one.withAfter(unsaved.apply(node, one.after())));
     return new StartAdvice(
         node,
         verdict,

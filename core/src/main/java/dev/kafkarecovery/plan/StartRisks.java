@@ -28,11 +28,13 @@ import java.util.TreeSet;
  *   <li>Where another broker leads, the node truncates what the leader lacks.
  *   <li>Where nobody leads and the node was last in sync, Kafka elects it without looking at its
  *       log, and the other replicas truncate to that log.
- *   <li>Where nobody leads and it was not in sync, nothing happens until there is a leader.
+ *   <li>Where nobody leads and it was not in sync, only a recovery can truncate its log. The
+ *       verdict of the node that does lead counts what this one would then lose.
  * </ul>
  */
 public final class StartRisks {
   private final int node;
+  private final boolean noController;
   private final Map<TopicPartition, Long> damage;
   private final Map<StartRisk.Kind, List<TopicPartition>> partitions =
       new EnumMap<>(StartRisk.Kind.class);
@@ -40,8 +42,9 @@ public final class StartRisks {
   private final List<LogTail> unsaved = new ArrayList<>();
   private final Set<TopicPartition> offline = new HashSet<>();
 
-  private StartRisks(int node, Map<TopicPartition, Long> damage) {
+  private StartRisks(int node, boolean noController, Map<TopicPartition, Long> damage) {
     this.node = node;
+    this.noController = noController;
     this.damage = damage;
   }
 
@@ -52,7 +55,7 @@ public final class StartRisks {
    */
   public static StartVerdict of(
       int node, ClusterSnapshot snapshot, Map<TopicPartition, Long> damage) {
-    StartRisks found = new StartRisks(node, damage);
+    StartRisks found = new StartRisks(node, snapshot.has(Gap.Kind.CONTROLLER), damage);
     for (PartitionState partition : snapshot.partitions()) {
       Optional<Replica> own = partition.replica(node);
       if (own.isEmpty()) {
@@ -83,7 +86,10 @@ public final class StartRisks {
 
   /** Whether Kafka may elect this node for an offline partition by itself once it serves. */
   public static boolean mayLead(PartitionState partition, int node) {
-    return partition.offline() && partition.lastInSync().contains(node);
+    // The last known leader is elected once the members of the ELR have returned after a crash.
+    boolean lastLeader =
+        partition.isr().isEmpty() && partition.lastKnownElr().equals(List.of(node));
+    return partition.offline() && (lastLeader || partition.lastInSync().contains(node));
   }
 
   /** Whether a log that is kept has every record of a copy, but for those that have expired. */
@@ -103,12 +109,19 @@ public final class StartRisks {
     }
     int leader = partition.leader().orElse(-1);
     Optional<ReplicaLog> leaders = leader == node ? Optional.empty() : partition.log(leader);
+    if (leaders.isEmpty() && noController) {
+      // The leader has stopped too, and the verdict is unknown for want of a controller.
+      return;
+    }
     if (leaders.isEmpty()) {
       add(StartRisk.Kind.NOT_COMPARED, partition, leader < 0 ? List.of() : List.of(leader));
       return;
     }
     // Retention has deleted these offsets on the leader, so they would have expired here too.
-    boolean expired = log.get().endOffset() <= leaders.get().startOffset();
+    long end = log.get().endOffset();
+    boolean expired =
+        end <= leaders.get().startOffset()
+            && Truncation.divergence(leaders.get(), log.get()).orElse(end) >= end;
     OptionalLong from = Truncation.offset(leaders.get(), log.get());
     if (expired) {
       return;
@@ -116,7 +129,7 @@ public final class StartRisks {
     if (from.isEmpty()) {
       add(StartRisk.Kind.NOT_COMPARED, partition, List.of(leader));
     } else if (from.getAsLong() < log.get().endOffset()) {
-      truncates(partition, from.getAsLong(), log.get());
+      truncates(partition, node, from.getAsLong(), log.get());
     }
   }
 
@@ -128,7 +141,10 @@ public final class StartRisks {
     Optional<ReplicaLog> log = own.log().asOptional();
     Long cut = damage.get(partition.id());
     if (log.isPresent() && cut != null) {
-      truncates(partition, cut, log.get());
+      long from = Math.max(cut, keptByLiveReplicas(partition, log.get()));
+      if (from < log.get().endOffset()) {
+        truncates(partition, node, from, log.get());
+      }
     }
     if (!mayLead(partition, node)) {
       return;
@@ -137,12 +153,15 @@ public final class StartRisks {
     if (emptyLeader.isPresent()) {
       add(StartRisk.Kind.ELECTS_EMPTY_BROKER, partition, List.of(emptyLeader.get()));
     }
-    if (KeepDown.returnsWithLess(partition, own)) {
-      boolean endangersOthers = KeepDown.of(List.of(partition), Set.of()).containsKey(node);
-      add(
-          endangersOthers ? StartRisk.Kind.TRUNCATES_OTHERS : StartRisk.Kind.LEADS_EMPTY,
-          partition,
-          partition.brokers(Replica::online));
+    boolean withoutLog =
+        own.log().isUnknown(Reason.NO_REPLICA)
+            || own.storage().flatMap(Replica.Storage::notLoadable).isPresent();
+    if (withoutLog || KeepDown.returnsWithLess(partition, own)) {
+      if (partition.replicas().stream().anyMatch(other -> survives(partition, other))) {
+        truncatesOthers(partition);
+      } else {
+        add(StartRisk.Kind.LEADS_EMPTY, partition, List.of());
+      }
     } else if (own.log().isUnknown(Reason.NOT_SUPPLIED)) {
       add(StartRisk.Kind.LOGS_NOT_FOUND, partition, List.of());
     } else if (own.log().isUnknown(Reason.FAILED)) {
@@ -174,13 +193,52 @@ public final class StartRisks {
     }
     boolean newer = led.endsBefore(theirs.get().lastEpoch(), theirs.get().endOffset());
     if (newer && (other.online() || damaged)) {
-      add(StartRisk.Kind.TRUNCATES_OTHERS, partition, partition.brokers(Replica::online));
-    } else if (newer) {
+      truncatesOthers(partition);
+      return;
+    }
+    if (newer) {
       // Two stopped brokers can each be ahead somewhere, and one of them has to be first.
       add(StartRisk.Kind.OTHERS_ARE_NEWER, partition, broker);
-    } else if (other.online()) {
-      add(StartRisk.Kind.DROPS_ABANDONED, partition, broker);
     }
+    OptionalLong from = Truncation.offset(led, theirs.get());
+    if (other.readable() && other.log().isKnown() && from.isPresent()) {
+      truncates(partition, other.broker(), from.getAsLong(), theirs.get());
+    } else if (other.readable()) {
+      add(StartRisk.Kind.NOT_COMPARED, partition, broker);
+    }
+  }
+
+  private boolean survives(PartitionState partition, Replica other) {
+    return other.broker() != node
+        && !other.log().isUnknown(Reason.NO_REPLICA)
+        && !KeepDown.returnsWithLess(partition, other);
+  }
+
+  /** An election is the way out only if no replica that is down may lead without a loss. */
+  private void truncatesOthers(PartitionState partition) {
+    List<Integer> inSync =
+        partition.brokers(
+            other ->
+                !other.online()
+                    && survives(partition, other)
+                    && partition.lastInSync().contains(other.broker()));
+    boolean electable = inSync.isEmpty() && !partition.brokers(Replica::online).isEmpty();
+    add(
+        electable ? StartRisk.Kind.TRUNCATES_OTHERS : StartRisk.Kind.TRUNCATES_STOPPED,
+        partition,
+        inSync);
+  }
+
+  /** Up to which offset a live replica has the records of this log. */
+  private static long keptByLiveReplicas(PartitionState partition, ReplicaLog log) {
+    long kept = 0;
+    for (int broker : partition.brokers(Replica::online)) {
+      Optional<ReplicaLog> live = partition.log(broker);
+      if (live.isPresent()) {
+        kept = Math.max(kept, Truncation.offset(live.get(), log).orElse(0));
+      }
+    }
+    return kept;
   }
 
   private static ReplicaLog endingAt(ReplicaLog log, long end) {
@@ -197,8 +255,8 @@ public final class StartRisks {
         start, end, epochs, Math.min(end, log.highWatermark()), OptionalLong.empty());
   }
 
-  private void truncates(PartitionState partition, long from, ReplicaLog log) {
-    unsaved.add(new LogTail(partition.id(), partition.topicId(), node, from, log.endOffset()));
+  private void truncates(PartitionState partition, int broker, long from, ReplicaLog log) {
+    unsaved.add(new LogTail(partition.id(), partition.topicId(), broker, from, log.endOffset()));
   }
 
   private void add(StartRisk.Kind kind, PartitionState partition, List<Integer> others) {

@@ -2,7 +2,10 @@ package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,12 +27,23 @@ public record UnsavedRecords(List<LogTail> open, Set<LogTail> settled, Optional<
     settled = Set.copyOf(settled);
   }
 
-  List<LogTail> of(int broker) {
-    return open.stream().filter(tail -> tail.broker() == broker).toList();
-  }
-
-  StartVerdict apply(StartVerdict verdict) {
-    return verdict.withUnsaved(
-        verdict.unsaved().stream().filter(tail -> !settled.contains(tail)).toList());
+  /** The verdict without what is settled, and with what was seen on this broker earlier. */
+  StartVerdict apply(int broker, StartVerdict verdict) {
+    List<LogTail> tails = new ArrayList<>();
+    Set<TopicPartition> compared = new HashSet<>();
+    for (LogTail tail : verdict.unsaved()) {
+      if (tail.broker() == broker) {
+        compared.add(tail.id());
+      }
+      if (!settled.contains(tail)) {
+        tails.add(tail);
+      }
+    }
+    for (LogTail tail : open) {
+      if (tail.broker() == broker && !compared.contains(tail.id())) {
+        tails.add(tail);
+      }
+    }
+    return verdict.withUnsaved(tails);
   }
 }

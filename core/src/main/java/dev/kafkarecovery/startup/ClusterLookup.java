@@ -38,7 +38,7 @@ final class ClusterLookup {
     try {
       Set<TopicPartition> wanted = disk.partitions();
       wanted.addAll(inForeignFolders(disk));
-      wanted.addAll(cluster.offline(LIMIT).keySet());
+      wanted.addAll(cluster.assignedTo(disk.node(), LIMIT));
       ClusterSnapshot snapshot = cluster.snapshot(Targets.of(wanted), LIMIT);
       Optional<Controllers> controllers =
           snapshot.has(Gap.Kind.CONTROLLER) ? Optional.empty() : cluster.controllers(QUORUM_LIMIT);

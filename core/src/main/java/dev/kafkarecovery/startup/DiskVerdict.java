@@ -3,6 +3,8 @@ package dev.kafkarecovery.startup;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartRisk.Kind;
 import dev.kafkarecovery.cluster.StartVerdict;
@@ -46,7 +48,7 @@ final class DiskVerdict {
     verdict.checkDirectories();
     verdict.checkMetadataLog();
     if (evidence.cluster().isEmpty()) {
-      verdict.checkWithoutCluster();
+      verdict.checkDiskAlone("no broker answers");
       return new StartVerdict(verdict.risks, List.of(), Set.of());
     }
     return verdict.compare(evidence.cluster().get()).with(verdict.risks);
@@ -132,8 +134,8 @@ final class DiskVerdict {
   }
 
   /** The disk's own records of what it held are all that there is to compare it with. */
-  private void checkWithoutCluster() {
-    add(Kind.NO_CLUSTER, "no broker answers");
+  private void checkDiskAlone(String why) {
+    add(Kind.NO_CLUSTER, why);
     Set<TopicPartition> expected = new HashSet<>();
     disk.directories().forEach(directory -> expected.addAll(directory.checkpointed()));
     evidence.records().ifPresent(records -> expected.addAll(records.partitions()));
@@ -149,28 +151,76 @@ final class DiskVerdict {
   private StartVerdict compare(ClusterView cluster) {
     ClusterSnapshot seen = cluster.snapshot();
     if (seen.has(Gap.Kind.CONTROLLER)) {
-      add(Kind.NO_CLUSTER, "no controller responds");
+      checkDiskAlone("no controller responds");
     }
     if (seen.has(Gap.Kind.TOPIC)) {
       add(Kind.NOT_COMPARED, "some of its topics are hidden from this user");
     }
     disk.directories().forEach(directory -> checkTopics(cluster, directory));
-    List<TopicPartition> wouldLead = new ArrayList<>();
+    List<PartitionState> described = disk.describe(seen.partitions());
+    List<TopicPartition> offline = new ArrayList<>();
     List<TopicPartition> movedAway = new ArrayList<>();
-    for (PartitionState partition : seen.partitions()) {
-      if (StartRisks.mayLead(partition, disk.node())) {
-        wouldLead.add(partition.id());
-      } else if (partition.offline() && partition.replica(disk.node()).isEmpty()) {
-        for (LogFolder log : disk.logs(partition.id())) {
-          if (log.hasRecords() && cluster.partitionOf(log).isPresent()) {
-            movedAway.add(partition.id());
-          }
+    List<TopicPartition> headless = new ArrayList<>();
+    for (PartitionState partition : described) {
+      if (!partition.offline()) {
+        continue;
+      }
+      boolean assigned = partition.replica(disk.node()).isPresent();
+      if (assigned) {
+        offline.add(partition.id());
+      }
+      for (LogFolder log : disk.logs(partition.id())) {
+        if (!assigned && log.hasRecords() && cluster.partitionOf(log).isPresent()) {
+          movedAway.add(partition.id());
+        } else if (StartRisks.mayLead(partition, disk.node())
+            && othersKeepItsHead(partition, log)) {
+          headless.add(partition.id());
         }
       }
     }
     add(Kind.REMOVES_FORMER_REPLICA, movedAway);
-    ClusterSnapshot described = seen.with(disk.describe(seen.partitions()));
-    return StartRisks.of(disk.node(), described, damage(wouldLead));
+    add(Kind.OLDEST_SEGMENTS_MISSING, headless);
+    add(Kind.LOGS_NOT_FOUND, inOtherDirectories(seen.partitions()));
+    return StartRisks.of(disk.node(), seen.with(described), damage(offline));
+  }
+
+  /** Followers delete what lies before their leader's log start. */
+  private boolean othersKeepItsHead(PartitionState partition, LogFolder log) {
+    Optional<ReplicaLog> own = partition.log(disk.node());
+    if (own.isEmpty() || !log.lacksOldestSegments()) {
+      return false;
+    }
+    for (Replica other : partition.replicas()) {
+      if (other
+          .latestLog()
+          .filter(theirs -> theirs.startOffset() < own.get().startOffset())
+          .isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** The node's replicas that may be in a directory which was not read, with unsaved records. */
+  private List<TopicPartition> inOtherDirectories(List<PartitionState> partitions) {
+    List<TopicPartition> absent = new ArrayList<>();
+    if (disk.layout().complete()) {
+      return absent;
+    }
+    for (PartitionState partition : partitions) {
+      TopicPartition id = partition.id();
+      if (!partition.offline()
+          && partition.replica(disk.node()).isPresent()
+          && disk.logs(id).isEmpty()) {
+        boolean assignedSince =
+            evidence.records().filter(known -> known.topicId(id).isEmpty()).isPresent();
+        boolean wasHere = disk.directories().stream().anyMatch(directory -> directory.held(id));
+        if (!assignedSince && !wasHere) {
+          absent.add(id);
+        }
+      }
+    }
+    return absent;
   }
 
   /**

@@ -35,11 +35,17 @@ public record UnsavedCheck(RecoveryContext context) {
       Consumer<FileException> notJournalled) {
     UnsavedLedger ledger = history.unsaved();
     Set<LogTail> tails = new LinkedHashSet<>(ledger.open());
+    // Another broker's log is at risk only while it follows this one, so that is no finding.
+    Set<LogTail> ofFollowers = new HashSet<>();
     for (BrokerRecovery broker : recovery.values()) {
-      broker.start().verdict().ifPresent(verdict -> tails.addAll(verdict.unsaved()));
-      broker.start().remedy().ifPresent(remedy -> tails.addAll(remedy.after().unsaved()));
+      List<LogTail> seen = new ArrayList<>();
+      broker.start().verdict().ifPresent(verdict -> seen.addAll(verdict.unsaved()));
+      broker.start().remedy().ifPresent(remedy -> seen.addAll(remedy.after().unsaved()));
+      for (LogTail tail : seen) {
+        (tail.broker() == broker.broker() ? tails : ofFollowers).add(tail);
+      }
     }
-    if (tails.isEmpty()) {
+    if (tails.isEmpty() && ofFollowers.isEmpty()) {
       return UnsavedRecords.NONE;
     }
     SavedRanges ranges = new SavedRanges(history);
@@ -48,6 +54,7 @@ public record UnsavedCheck(RecoveryContext context) {
     for (LogTail tail : tails) {
       (ledger.isDismissed(tail) || ranges.hold(tail) ? settled : open).add(tail);
     }
+    ofFollowers.stream().filter(ranges::hold).forEach(settled::add);
     List<LogTail> found = open.stream().filter(tail -> !ledger.open().contains(tail)).toList();
     List<LogTail> saved = ledger.open().stream().filter(settled::contains).toList();
     if (context.readOnly().isEmpty() && !(found.isEmpty() && saved.isEmpty())) {

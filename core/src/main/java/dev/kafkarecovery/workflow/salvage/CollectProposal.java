@@ -151,7 +151,7 @@ public record CollectProposal(
     return with(rest, unsaved);
   }
 
-  private CollectProposal with(List<Removal> compared, List<Tail> tails) {
+  CollectProposal with(List<Removal> compared, List<Tail> tails) {
     return new CollectProposal(
         snapshot,
         brokers,

@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.salvage.DamageSearch;
 import dev.kafkarecovery.workflow.RecoveryContext;
@@ -21,7 +22,11 @@ import dev.kafkarecovery.workflow.salvage.CollectProposal.Unreadable;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -128,6 +133,38 @@ public record DiskComparison(RecoveryContext context) {
     return from.equals(OptionalLong.of(end))
         ? Optional.empty()
         : Optional.of(new Tail(partition.id(), broker, from, end));
+  }
+
+  /** Adds what other replicas truncate if Kafka elects the broker of a disk when it returns. */
+  public CollectProposal withFollowers(CollectProposal proposal) {
+    List<Removal> removals = new ArrayList<>(proposal.removals());
+    List<Tail> unsaved = new ArrayList<>(proposal.unsaved());
+    Map<TopicPartition, PartitionState> partitions = new HashMap<>();
+    proposal
+        .snapshot()
+        .partitions()
+        .forEach(partition -> partitions.put(partition.id(), partition));
+    record Log(TopicPartition id, int broker) {}
+    Set<Log> planned = new HashSet<>();
+    unsaved.forEach(tail -> planned.add(new Log(tail.id(), tail.broker())));
+    for (int leader : proposal.brokers()) {
+      for (LogTail tail : StartRisks.of(leader, proposal.snapshot(), Map.of()).unsaved()) {
+        if (tail.broker() == leader || !planned.add(new Log(tail.id(), tail.broker()))) {
+          continue;
+        }
+        PartitionState partition = Objects.requireNonNull(partitions.get(tail.id()));
+        List<Replica> both =
+            List.of(
+                partition.replica(leader).orElseThrow(),
+                partition.replica(tail.broker()).orElseThrow());
+        removals.add(
+            new Removal(
+                partition.withReplicas(both),
+                new PlannedElection(tail.id(), leader, Optional.empty(), "")));
+        unsaved.add(new Tail(tail.id(), tail.broker(), OptionalLong.of(tail.from()), tail.to()));
+      }
+    }
+    return proposal.with(removals, unsaved);
   }
 
   /**
