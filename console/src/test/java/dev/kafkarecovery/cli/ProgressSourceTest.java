@@ -4,6 +4,9 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.sun.net.httpserver.HttpServer;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.DiskFolder;
+import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.lab.Await;
 import dev.kafkarecovery.screen.HeadlessConsole;
 import java.io.IOException;
@@ -237,17 +240,17 @@ final class ProgressSourceTest {
         .contains("--jmx=", "--metrics-url=");
   }
 
-  private Path diskWithForeignFolder(int broker) throws IOException {
-    Path disk =
-        Files.createDirectories(folder.resolve("disk-" + broker + "/old copy")).resolveSibling("");
-    Files.writeString(disk.resolve("meta.properties"), "version=1\nnode.id=%d\n".formatted(broker));
-    return disk;
+  private Path diskWithForeignFolder(int broker, String topic) throws IOException {
+    DiskFolder disk = new DiskFolder(folder.resolve("disk-" + broker), broker, FakeCluster.ID);
+    disk.log(rig.fake.state(new TopicPartition(topic, 0))).fill(5, 100);
+    Files.createDirectory(disk.directory.resolve("old copy"));
+    return disk.directory;
   }
 
   @Test
   void shell_that_is_typed_finds_the_causes_and_each_fix_is_copied_alone() throws Exception {
     rig.fake.put(partition("bar", 0).alive(1, "5:90").dead(4).isr(4));
-    List<Path> disks = List.of(diskWithForeignFolder(3), diskWithForeignFolder(4));
+    List<Path> disks = List.of(diskWithForeignFolder(3, "foo"), diskWithForeignFolder(4, "bar"));
     List<String> scripts = new ArrayList<>();
     console(
         console -> {
@@ -260,6 +263,9 @@ final class ProgressSourceTest {
           scripts.add(console.clipboard());
           console.press("y");
           scripts.add(console.clipboard());
+          assertThat(console.press("Y"))
+              .contains(disks.get(0).toString())
+              .doesNotContain(disks.get(1).toString(), "#");
         });
     for (int n = 0; n < 2; n++) {
       assertThat(disks.get(n).resolve("old copy")).exists();

@@ -153,9 +153,11 @@ final class RemedyTest {
     assertThat(broker.adviceWithout(found).has("remedy")).isTrue();
   }
 
-  @Test
-  void renamed_log_gets_its_name_back() throws Exception {
-    Files.move(log.folder, broker.file("orders-0.bak"));
+  @ParameterizedTest
+  @ValueSource(strings = {"orders-0.bak", "backup/orders-0"})
+  void misplaced_log_is_put_back(String place) throws Exception {
+    Files.createDirectories(broker.file(place).getParent());
+    Files.move(log.folder, broker.file(place));
 
     repair();
 
@@ -239,6 +241,32 @@ final class RemedyTest {
     repair();
 
     Files.move(log.segment(), log.folder.resolve("old.log"));
+    assertNoCommand();
+  }
+
+  @Test
+  void partial_copy_with_the_same_end_is_the_one_that_is_set_aside() throws Exception {
+    Path oldest = log.segment();
+    log.roll().fill(0, 200);
+    DiskFolder second = new DiskFolder(folder.resolve("host/second"), 3, FakeCluster.ID);
+    Path whole = second.log(orders.build()).fill(0, 150).roll().fill(0, 200).folder;
+    Files.delete(oldest);
+    Files.delete(oldest.resolveSibling("00000000000000000000.index"));
+    broker.configure("broker", broker.disk.directory, second.directory);
+
+    repair("--log-dirs=3=" + second.directory);
+
+    assertThat(List.of(Files.exists(log.folder), Files.exists(whole))).containsExactly(false, true);
+  }
+
+  @Test
+  void epochs_of_a_log_that_begins_in_tiered_storage_are_not_rebuilt() throws Exception {
+    Path oldest = log.segment();
+    log.roll().fill(0, 200);
+    Files.delete(oldest);
+    Files.writeString(broker.file("log-start-offset-checkpoint"), "0\n1\norders 0 0\n");
+    Files.write(log.folder.resolve("leader-epoch-checkpoint"), new byte[40]);
+
     assertNoCommand();
   }
 }

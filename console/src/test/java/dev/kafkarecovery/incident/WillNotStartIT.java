@@ -105,7 +105,9 @@ final class WillNotStartIT {
         () -> repair("metadata-log", zeros("logs-1/__cluster_metadata-0/quorum-state")));
     cases.put(
         "epochs of the metadata log",
-        () -> repair("metadata-log", zeros("logs-1/__cluster_metadata-0/leader-epoch-checkpoint")));
+        () ->
+            repair(
+                "epoch-checkpoint", zeros("logs-1/__cluster_metadata-0/leader-epoch-checkpoint")));
 
     cases.put("files that Kafka heals", this::healed);
     cases.put("torn segment after a clean stop", this::tornAfterCleanStop);

@@ -15,8 +15,7 @@ final class KafkaFiles {
           "cleaner-offset-checkpoint");
 
   private static final Pattern FOLDER =
-      Pattern.compile(
-          "remote-log-index-cache|.+-\\d{1,9}|\\S+-\\d{1,9}\\.\\S+-(delete|future|stray)");
+      Pattern.compile(".+-\\d{1,9}|\\S+-\\d{1,9}\\.\\S+-(delete|future|stray)");
   private static final Pattern MISNAMED =
       Pattern.compile(
           "(?![+-]?\\d{1,20}\\.).*\\.(log|index|timeindex|txnindex|snapshot|cleaned|swap)");

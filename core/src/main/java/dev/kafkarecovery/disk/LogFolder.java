@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -35,6 +36,7 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
     private boolean indexed = true;
     private volatile Optional<String> topicId = Optional.empty();
     private volatile boolean corruptEpochs;
+    private volatile OptionalLong firstEpochStart = OptionalLong.empty();
     private volatile String unread = "";
 
     Content(
@@ -61,9 +63,17 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
         if (files.containsKey(EPOCH_FILE)) {
           String epochs = folder.resolve(EPOCH_FILE).text(MAX_TEXT);
           corruptEpochs = !KafkaFiles.checkpoint(epochs, /* ofEpochs= */ true);
+          List<String> lines = epochs.lines().limit(3).toList();
+          if (!corruptEpochs && lines.size() == 3) {
+            String entry = lines.get(2).strip();
+            firstEpochStart =
+                OptionalLong.of(Long.parseLong(entry.substring(entry.lastIndexOf(' ') + 1)));
+          }
         }
       } catch (IOException e) {
         unread = BrokerDisk.reason(e);
+      } catch (NumberFormatException e) {
+        corruptEpochs = true;
       }
     }
   }
@@ -135,6 +145,29 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
   /** Whether each segment has its offset index. Kafka recovers one that does not. */
   boolean indexed() {
     return content.indexed;
+  }
+
+  /**
+   * Whether segments before its first are gone, and not by retention: Kafka then moves the first
+   * entry of the epoch checkpoint too. So it is with a log whose start is in tiered storage.
+   */
+  public boolean lacksOldestSegments() {
+    return !content.segments.isEmpty()
+        && content.firstEpochStart.orElse(Long.MAX_VALUE) < content.segments.firstKey();
+  }
+
+  /** Whether it has each segment of a copy of its log, but for those that have expired. */
+  public boolean hasSegmentsOf(LogFolder copy) {
+    for (Map.Entry<Long, Long> segment : copy.content.segments.entrySet()) {
+      boolean expired =
+          content.segments.floorKey(segment.getKey()) == null
+              && content.firstEpochStart.isPresent()
+              && !lacksOldestSegments();
+      if (!expired && content.segments.getOrDefault(segment.getKey(), 0L) < segment.getValue()) {
+        return false;
+      }
+    }
+    return true;
   }
 
   public boolean hasRecords() {

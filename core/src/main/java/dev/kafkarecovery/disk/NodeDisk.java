@@ -10,6 +10,7 @@ import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -90,6 +91,24 @@ public record NodeDisk(
     return directories.stream()
         .filter(one -> path.startsWith(one.path()))
         .max(Comparator.comparingInt(one -> one.path().getNameCount()));
+  }
+
+  /**
+   * Whether a path, which need not exist and may lead through links, is in one of the directories.
+   */
+  public boolean contains(Path path) throws IOException {
+    for (Path folder = path; folder != null; folder = folder.getParent()) {
+      Optional<Host.Location> real;
+      try {
+        real = host.locate(folder);
+      } catch (AccessDeniedException e) {
+        continue;
+      }
+      if (real.isPresent()) {
+        return directoryOf(real.get().path()).isPresent();
+      }
+    }
+    return false;
   }
 
   /** A file or folder in one of the directories; empty if there is none. */
@@ -186,7 +205,7 @@ public record NodeDisk(
     Replica unread =
         new Replica(node, Replica.State.NOT_LIVE, Observed.unknown(Reason.NOT_LIVE, ""));
     Replica own = stopped.describe(unread, partition, DiskHints.NONE);
-    if (own.log().isUnknown(Reason.NOT_SUPPLIED) && layout.configured()) {
+    if (own.log().isUnknown(Reason.NOT_SUPPLIED) && layout.complete()) {
       own =
           own.withLog(Observed.unknown(Reason.NO_REPLICA, "none of its directories has this log"));
     }

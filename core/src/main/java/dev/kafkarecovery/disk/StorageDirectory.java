@@ -22,6 +22,7 @@ import java.util.TreeSet;
  * changed since an earlier reading is taken from that.
  */
 public final class StorageDirectory {
+  private static final String REMOTE_INDEX_CACHE = "remote-log-index-cache";
   private static final int MAX_TEXT = 32 << 20;
   private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
 
@@ -110,7 +111,7 @@ public final class StorageDirectory {
     List<LogFolder> fresh = new ArrayList<>();
     for (Map.Entry<String, Host.Stat> entry : entries.entrySet()) {
       String name = entry.getKey();
-      if (!entry.getValue().directory()) {
+      if (!entry.getValue().directory() || name.equals(REMOTE_INDEX_CACHE)) {
         continue;
       }
       LogFolder before = known.get(name);
@@ -291,6 +292,26 @@ public final class StorageDirectory {
   /** Why files could not be read. */
   Set<String> unread() {
     return unread;
+  }
+
+  /** Whether its recovery points name this partition. */
+  public boolean held(TopicPartition id) {
+    return checkpoints.recoveryPoints().offset(id).isPresent();
+  }
+
+  /** Whether the broker has run with tiered storage. It marks only its first directory. */
+  public boolean usesTieredStorage() {
+    return entries.containsKey(REMOTE_INDEX_CACHE);
+  }
+
+  /** Whether a log may begin in tiered storage, by its log start checkpoint. */
+  public boolean beginsBeforeSegments(TopicPartition id, LogFolder folder) {
+    return !folder.segments().isEmpty()
+        && checkpoints
+            .logStarts()
+            .offset(id)
+            .filter(start -> start < folder.segments().firstKey())
+            .isPresent();
   }
 
   /** The partitions that it held when Kafka last wrote its recovery points. */

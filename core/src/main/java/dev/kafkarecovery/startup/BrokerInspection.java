@@ -232,7 +232,7 @@ final class BrokerInspection implements AutoCloseable {
             known.verdict(),
             known.remedy());
     if (faults.isEmpty() || byLog.comingBack() || byLog.silent()) {
-      return (locked && byLog.timeLeft().isUnknown(Reason.NOT_REQUESTED) ? byLock(byLog) : byLog)
+      return (locked && byLog.timeLeft().isUnknown(Reason.NOT_REQUESTED) ? byLock() : byLog)
           .with(start);
     }
     String detail = "will not start: " + start.why();
@@ -247,15 +247,16 @@ final class BrokerInspection implements AutoCloseable {
         start);
   }
 
-  private BrokerRecovery byLock(BrokerRecovery byLog) {
+  private BrokerRecovery byLock() {
+    String detail = "a process holds its lock: it is starting, or cut off";
     return new BrokerRecovery(
         broker.id(),
         BrokerRecovery.State.UNKNOWN,
         OptionalInt.empty(),
         OptionalInt.empty(),
-        byLog.timeLeft(),
+        Observed.unknown(Reason.RECOVERING, detail),
         0,
-        "a process holds its lock: it is starting, or cut off");
+        detail);
   }
 
   @Override

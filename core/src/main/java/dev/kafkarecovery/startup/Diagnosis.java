@@ -5,7 +5,6 @@ import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.disk.NodeDisk;
-import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.startup.causes.Cause;
 import dev.kafkarecovery.startup.causes.Causes;
 import dev.kafkarecovery.startup.causes.Evidence;
@@ -106,16 +105,6 @@ public record Diagnosis(
         || !disk.unread().isEmpty()) {
       return false;
     }
-    if (fault.path().isEmpty()) {
-      return true;
-    }
-    // The log names a directory as it is configured, which may be through a link.
-    for (Path path = Path.of(fault.path()); path != null; path = path.getParent()) {
-      Optional<Host.Location> real = disk.host().locate(path);
-      if (real.isPresent()) {
-        return disk.directoryOf(real.get().path()).isPresent();
-      }
-    }
-    return false;
+    return fault.path().isEmpty() || disk.contains(Path.of(fault.path()));
   }
 }

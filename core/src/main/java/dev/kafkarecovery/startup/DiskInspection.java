@@ -82,10 +82,21 @@ final class DiskInspection {
       }
       Set<Cause> logged = log.faults().stream().map(Causes::of).collect(Collectors.toSet());
       String suffix = "set-aside-" + STAMP.format(disk.host().now());
-      return Diagnosis.of(new Evidence(disk, view, logged, log.owner(), suffix), log.faults());
+      return Diagnosis.of(
+          new Evidence(disk, view, logged, ownerOnHost(disk, log), suffix), log.faults());
     } finally {
       cluster.ifPresent(Cluster::close);
     }
+  }
+
+  /** A log on this machine may be a copy, unless the directories that it names are here too. */
+  private static OptionalLong ownerOnHost(NodeDisk disk, FromLog log) throws IOException {
+    for (StartFault fault : log.faults()) {
+      if (!fault.path().isEmpty() && disk.contains(Path.of(fault.path()))) {
+        return log.owner();
+      }
+    }
+    return disk.host().remote() ? log.owner() : OptionalLong.empty();
   }
 
   /** Asking a cluster that has never answered would only delay what the disk shows. */

@@ -69,7 +69,8 @@ final class LogFile implements LogFeed {
 
   @Override
   public OptionalLong owner() throws IOException {
-    Optional<Host.Stat> stat = host.remote() ? host.stat(file) : Optional.empty();
+    Optional<Host.Stat> stat =
+        host.remote() || file.endsWith("server.log") ? host.stat(file) : Optional.empty();
     return stat.isPresent() ? OptionalLong.of(stat.get().owner()) : OptionalLong.empty();
   }
 

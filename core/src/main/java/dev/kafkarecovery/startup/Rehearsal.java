@@ -22,6 +22,7 @@ import dev.kafkarecovery.startup.causes.Fix;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -108,18 +109,23 @@ record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy>
    */
   private static List<StartRisk> recordsSetAside(
       Evidence before, NodeDisk after, List<FileOperation> operations) throws IOException {
+    Set<Path> putBack = new HashSet<>();
+    for (FileOperation operation : operations) {
+      if (operation instanceof FileOperation.Move move
+          && after.directoryOf(move.to()).isPresent()) {
+        putBack.add(move.path());
+      }
+    }
     List<StartRisk> risks = new ArrayList<>();
     for (FileOperation operation : operations) {
       Path path = operation.path();
-      boolean renamed =
-          operation instanceof FileOperation.Move move && after.directoryOf(move.to()).isPresent();
       boolean folderLeaves =
-          !renamed
-              && after.stat(path).isEmpty()
+          after.stat(path).isEmpty()
               && before.disk().stat(path).filter(Host.Stat::directory).isPresent();
       for (LogFolder log : folderLeaves ? before.disk().logsIn(path) : List.<LogFolder>of()) {
         boolean dispensable =
             !log.hasRecords()
+                || putBack.contains(log.path())
                 || log.name().equals(MetadataFolder.NAME)
                 || log.name().endsWith("-delete");
         if (!dispensable && !keptElsewhere(before, after, log)) {
@@ -139,7 +145,10 @@ record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy>
     TopicPartition id = copy.partition().orElseThrow();
     for (LogFolder kept : after.logs(id)) {
       boolean contained = kept.log().filter(one -> StartRisks.contains(one, log.get())).isPresent();
-      if (contained && kept.topicId().equals(copy.topicId()) && !kept.damaged()) {
+      if (contained
+          && kept.topicId().equals(copy.topicId())
+          && !kept.damaged()
+          && kept.hasSegmentsOf(copy)) {
         return true;
       }
     }

@@ -87,12 +87,22 @@ final class RemedyConditions {
     boolean moves =
         operation instanceof FileOperation.Move || operation instanceof FileOperation.MoveOffVolume;
     if (moves && disk.stat(path).filter(Host.Stat::directory).isPresent()) {
-      // A log that has grown since is no longer the one that was compared.
       for (LogFolder log : disk.logsIn(path)) {
         if (!log.name().equals(MetadataFolder.NAME)) {
-          require(log.path().resolve("%020d.log".formatted(log.segments().lastKey())));
+          requireUnchanged(log);
+          for (LogFolder kept : log.partition().map(disk::logs).orElse(List.of())) {
+            requireUnchanged(kept);
+          }
         }
       }
+    }
+  }
+
+  /** A log that has grown, shrunk or gone is no longer the one that was compared. */
+  private void requireUnchanged(LogFolder log) throws IOException {
+    if (!log.segments().isEmpty()) {
+      require(log.path().resolve("%020d.log".formatted(log.segments().firstKey())));
+      require(log.path().resolve("%020d.log".formatted(log.segments().lastKey())));
     }
   }
 

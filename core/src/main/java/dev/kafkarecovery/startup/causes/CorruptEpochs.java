@@ -2,7 +2,6 @@ package dev.kafkarecovery.startup.causes;
 
 import dev.kafkarecovery.cluster.FileOperation;
 import dev.kafkarecovery.disk.LogFolder;
-import dev.kafkarecovery.disk.MetadataFolder;
 import dev.kafkarecovery.disk.StorageDirectory;
 import dev.kafkarecovery.startup.causes.Cause.Trait;
 import java.nio.file.Path;
@@ -21,13 +20,15 @@ record CorruptEpochs(LogFolder folder) implements DiskFault {
           .advice("Kafka rebuilds the file if it is set aside together with the offset indexes.")
           .warning(
               "Do not remove the file alone: without its epochs this replica can diverge from the others.")
-          .onDisk(CorruptEpochs::find, "Sets the file aside with the offset indexes.");
+          .onDisk(
+              CorruptEpochs::find,
+              "Sets the file aside with the offset indexes, unless the log may begin in tiered storage.");
 
   private static List<DiskFault> find(Evidence evidence) {
     List<DiskFault> faults = new ArrayList<>();
     for (StorageDirectory directory : evidence.directories()) {
       for (LogFolder folder : directory.folders()) {
-        if (folder.corruptEpochs() && !folder.name().equals(MetadataFolder.NAME)) {
+        if (folder.corruptEpochs()) {
           faults.add(new CorruptEpochs(folder));
         }
       }
@@ -46,6 +47,10 @@ record CorruptEpochs(LogFolder folder) implements DiskFault {
    */
   @Override
   public Fix fix(Evidence evidence) {
+    if (mayBeTiered(evidence)) {
+      return Fix.unclear(
+          "This log may begin in tiered storage. A file that Kafka rebuilds lacks those epochs, and a leader without them deletes the remote segments. Restore the file from a backup or from another replica with the same log, or elect another replica and move this folder out of the log directory.");
+    }
     List<FileOperation> operations = new ArrayList<>();
     for (String name : folder.files().keySet()) {
       if (name.endsWith(".index")) {
@@ -57,6 +62,20 @@ record CorruptEpochs(LogFolder folder) implements DiskFault {
         operations,
         List.of(
             "Set the file aside together with the offset indexes. Kafka then reads the partition's segments, and rebuilds both."),
-        "The start scans this partition. Epochs that are only in tiered storage are not rebuilt.");
+        "The start scans this partition.");
+  }
+
+  private boolean mayBeTiered(Evidence evidence) {
+    if (folder.partition().isEmpty()
+        || folder.segments().isEmpty()
+        || folder.segments().firstKey() == 0) {
+      return false;
+    }
+    StorageDirectory directory = evidence.disk().directoryOf(folder.path()).orElseThrow();
+    // The scan reports it as damage if the cluster says that the topic is tiered.
+    return directory.beginsBeforeSegments(folder.partition().get(), folder)
+        || folder.log().isEmpty()
+        || folder.damaged()
+        || evidence.directories().stream().anyMatch(StorageDirectory::usesTieredStorage);
   }
 }

@@ -27,7 +27,6 @@ record DamagedMetadataLog(Path path, Optional<String> damage) implements DiskFau
           .sign("CorruptRecordException", "(/[^ ]*" + MetadataFolder.NAME + ")")
           .sign("Error loading metadata log record")
           .sign("Error loading metadata snapshot")
-          .sign("checkpoint file", CorruptCheckpoint.SIGN + FOLDER)
           .sign("partition metadata file", "partition metadata file [\\[(]?" + FOLDER)
           .traits(Trait.BLAMES_FILE)
           .advice("A plain broker fetches the metadata log again if it is set aside.")
@@ -45,9 +44,7 @@ record DamagedMetadataLog(Path path, Optional<String> damage) implements DiskFau
       }
       LogFolder files = directory.metadataFiles().get();
       Optional<String> damage = directory.metadata().flatMap(MetadataFolder::damage);
-      if (files.corruptEpochs()) {
-        damage = Optional.of(LogFolder.EPOCH_FILE + " is corrupt");
-      } else if (files.corruptTopicFile()) {
+      if (files.corruptTopicFile()) {
         damage = Optional.of(LogFolder.TOPIC_FILE + " is corrupt");
       }
       if (damage.isPresent() || evidence.logged().contains(CAUSE)) {

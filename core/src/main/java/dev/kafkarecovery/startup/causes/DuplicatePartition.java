@@ -99,7 +99,11 @@ record DuplicatePartition(LogFolder first, LogFolder second) implements DiskFaul
       return Optional.empty();
     }
     ReplicaLog other = second.log().get();
-    boolean firstIsOlder = first.log().get().endsBefore(other.lastEpoch(), other.endOffset());
+    // An interrupted move leaves a copy with the same end, and fewer segments.
+    boolean firstIsOlder =
+        first.log().get().sameEnd(other)
+            ? !first.hasSegmentsOf(second)
+            : first.log().get().endsBefore(other.lastEpoch(), other.endOffset());
     return Optional.of(firstIsOlder ? first : second);
   }
 }

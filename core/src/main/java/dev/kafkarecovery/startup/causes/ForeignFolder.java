@@ -26,7 +26,7 @@ record ForeignFolder(StorageDirectory directory, String name) implements DiskFau
           .advice("Look at what the folder holds before you move it: it may be the broker's data.")
           .onDisk(
               ForeignFolder::find,
-              "Gives a renamed log its name back. Moves any other folder out, unless it has records that no other log has.");
+              "Puts a misplaced log back. Moves any other folder out, unless it has records that no other log has.");
 
   private static List<DiskFault> find(Evidence evidence) {
     List<DiskFault> faults = new ArrayList<>();
@@ -49,35 +49,45 @@ record ForeignFolder(StorageDirectory directory, String name) implements DiskFau
       return Fix.unclear(
           "This folder is a log directory itself, and the one around it has no logs. The volume is probably mounted one level off. Correct the mount, or name this folder in log.dirs.");
     }
-    if (logs.size() == 1 && logs.get(0).path().equals(path())) {
-      Optional<TopicPartition> id = logs.get(0).partition();
-      if (id.isPresent() && evidence.disk().logs(id.get()).isEmpty()) {
-        return renameBack(evidence, logs.get(0), id.get());
+    List<FileOperation> operations = new ArrayList<>();
+    List<String> advice = new ArrayList<>();
+    for (LogFolder log : logs) {
+      if (isOnlyLog(evidence, log, logs)) {
+        TopicPartition id = log.partition().orElseThrow();
+        operations.add(new FileOperation.Move(log.path(), directory.path().resolve(id.toString())));
+        advice.add(
+            "%s is the broker's only log of %s. Put it back in its place."
+                .formatted(log.path(), id));
       }
     }
-    return Fix.of(
-        evidence.moveOut(path()),
+    if (operations.stream().anyMatch(move -> move.path().equals(path()))) {
+      return new Fix(operations, advice, "");
+    }
+    operations.add(evidence.moveOut(path()));
+    advice.add(
         name.equals(NodeDisk.LOST_AND_FOUND)
             ? "Move the folder out of the log directory. For good, use a subdirectory of the volume in log.dirs."
-            : "Move the folder out of the log directory.",
-        Warnings.LEAVES_VOLUME);
+            : "Move the folder out of the log directory.");
+    return new Fix(operations, advice, Warnings.LEAVES_VOLUME);
   }
 
-  private Fix renameBack(Evidence evidence, LogFolder log, TopicPartition id) {
-    boolean presentTopic =
-        evidence.cluster().isPresent()
-            ? evidence.cluster().get().partitionOf(log).isPresent()
-            : log.topicId().isPresent()
-                && log.topicId().equals(evidence.records().flatMap(known -> known.topicId(id)));
-    if (presentTopic) {
-      return Fix.of(
-          new FileOperation.Move(path(), directory.path().resolve(id.toString())),
-          "It is the broker's only log of %s. Give it its name back.".formatted(id),
-          "");
+  /** Whether the node has a replica of this log's partition, and no other folder for it. */
+  private static boolean isOnlyLog(Evidence evidence, LogFolder log, List<LogFolder> all) {
+    Optional<TopicPartition> id = log.partition();
+    if (id.isEmpty()
+        || !evidence.disk().logs(id.get()).isEmpty()
+        || all.stream().filter(other -> other.partition().equals(id)).count() > 1) {
+      return false;
     }
-    return Fix.of(
-        evidence.moveOut(path()),
-        "Move the folder out of the log directory.",
-        Warnings.LEAVES_VOLUME);
+    if (evidence.cluster().isPresent()) {
+      return evidence
+          .cluster()
+          .get()
+          .partitionOf(log)
+          .flatMap(one -> one.replica(evidence.node()))
+          .isPresent();
+    }
+    return log.topicId().isPresent()
+        && log.topicId().equals(evidence.records().flatMap(known -> known.topicId(id.get())));
   }
 }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.startup.causes;
 
 import dev.kafkarecovery.cluster.FileOperation;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.disk.LogFolder;
 import dev.kafkarecovery.disk.MetaProperties;
@@ -32,7 +33,7 @@ record Ownership(Evidence evidence, StorageDirectory directory) {
     ClusterView cluster = evidence.cluster().get();
     boolean hasLogs = !directory.logs().isEmpty();
     boolean hasMetadata = directory.metadataFiles().isPresent();
-    boolean logsMatch = !partitions().isEmpty();
+    boolean logsMatch = !partitions().isEmpty() || inOwnMetadataLog(cluster);
     Set<String> inMetadata =
         directory
             .metadata()
@@ -47,13 +48,27 @@ record Ownership(Evidence evidence, StorageDirectory directory) {
     return proven ? Optional.of(cluster.snapshot().clusterId()) : Optional.empty();
   }
 
+  /** Whether a metadata log that is labelled as this cluster's knows the topics, deleted or not. */
+  private boolean inOwnMetadataLog(ClusterView cluster) {
+    for (StorageDirectory other : evidence.directories()) {
+      Optional<MetadataRecords> records = other.metadata().flatMap(MetadataFolder::records);
+      if (records.isPresent()
+          && !other.path().equals(directory.path())
+          && other.meta().clusterId().equals(cluster.snapshot().clusterId())) {
+        return directory.logs().values().stream()
+            .allMatch(log -> log.topicId().filter(records.get().topicIds()::contains).isPresent());
+      }
+    }
+    return false;
+  }
+
   /** Why {@link #clusterId} is empty, and what to do. */
   String whyNotThisCluster() {
     if (evidence.cluster().isEmpty()) {
       return "No broker answers, so the topic IDs in this directory cannot be compared with the cluster's.";
     }
     return directory.folders().isEmpty()
-        ? "The directory has no logs, so its volume is probably not mounted, or another one is. Mount the volume of broker %d."
+        ? "The directory has no logs, so its volume is probably not mounted, or another one is. Mount the volume of broker %d. Only if that is lost for good, format the new one with kafka-storage.sh, and run this again before any start."
             .formatted(evidence.node())
         : "The data in this directory does not have this cluster's topic IDs. Check that the right volume is mounted, and that the broker is pointed at the controllers or the ZooKeeper that it had.";
   }
@@ -66,8 +81,8 @@ record Ownership(Evidence evidence, StorageDirectory directory) {
     boolean mayVote = directory.metadataFiles().isPresent() && evidence.voter().orElse(true);
     List<PartitionState> partitions = partitions();
     if (partitions.isEmpty()) {
-      // The metadata log of a plain broker is the same on each of them.
-      return directory.logs().isEmpty() && !mayVote;
+      // The metadata log of a plain broker is the same on each, and nobody serves deleted topics.
+      return !mayVote;
     }
     Set<Integer> owners = new TreeSet<>(partitions.get(0).assignment());
     partitions.forEach(partition -> owners.retainAll(partition.assignment()));
@@ -82,9 +97,32 @@ record Ownership(Evidence evidence, StorageDirectory directory) {
         .allMatch(other -> partitions.stream().anyMatch(one -> aheadOf(one, other)));
   }
 
+  /** Whether the node would lead with none of these logs, or one of those was written to lately. */
+  boolean isRecent() {
+    boolean anyOffline = false;
+    for (PartitionState partition : partitions()) {
+      if (!partition.offline()) {
+        continue;
+      }
+      anyOffline = true;
+      int lastEpoch = log(partition).map(ReplicaLog::lastEpoch).orElse(ReplicaLog.NO_EPOCH);
+      // Losing the leader began an epoch of its own.
+      if (lastEpoch >= partition.leaderEpoch() - 1
+          || partition.brokers(Replica::online).stream()
+              .anyMatch(other -> aheadOf(partition, other))) {
+        return true;
+      }
+    }
+    return !anyOffline;
+  }
+
+  private Optional<ReplicaLog> log(PartitionState partition) {
+    return Objects.requireNonNull(directory.logs().get(partition.id())).log();
+  }
+
   private boolean aheadOf(PartitionState partition, int other) {
     Optional<ReplicaLog> theirs = partition.log(other);
-    Optional<ReplicaLog> here = Objects.requireNonNull(directory.logs().get(partition.id())).log();
+    Optional<ReplicaLog> here = log(partition);
     return partition.offline()
         && theirs.isPresent()
         && here.isPresent()

@@ -22,7 +22,7 @@ record WrongNodeId(StorageDirectory directory, int stored) implements DiskFault 
               "Kafka's message suggests removing the data: do not. Do not guess the ID in meta.properties either: Kafka then deletes the logs that are not assigned to it.")
           .onDisk(
               new Finder(),
-              "Corrects the file, if the metadata log assigns the node's replicas to this directory's ID. Names the setting to change if the configuration is wrong.");
+              "Corrects the file, if the directory ID or the replicas in that directory prove the node. Names the setting to change if the configuration is wrong.");
 
   private static final class Finder implements Probe {
     @Override
@@ -91,8 +91,10 @@ record WrongNodeId(StorageDirectory directory, int stored) implements DiskFault 
     Ownership data = new Ownership(evidence, directory);
     MetaProperties meta = directory.meta();
     boolean assignedToNode = data.directoryId().equals(Optional.of(meta.directoryId()));
-    boolean onlyMetadata = directory.logs().isEmpty() && data.ofNode() && !isBroker(evidence);
-    if (data.clusterId().isEmpty() || !(assignedToNode || onlyMetadata)) {
+    // Without directory IDs, the volume of a broker that this one has replaced looks the same.
+    boolean byReplicas =
+        data.directoryId().isEmpty() && data.ofNode() && data.isRecent() && !isBroker(evidence);
+    if (data.clusterId().isEmpty() || !(assignedToNode || byReplicas)) {
       return Fix.unclear(
           "Nothing proves that this is the data of broker %d. Mount the volume of broker %d, or run this host as node %d."
               .formatted(evidence.node(), evidence.node(), stored));
