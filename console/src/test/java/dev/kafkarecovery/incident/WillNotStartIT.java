@@ -102,7 +102,7 @@ final class WillNotStartIT {
                 "cd logs-1/__cluster_metadata-0; rm -f 0*; : > 00000000000000000050.log"));
     cases.put(
         "quorum-state",
-        () -> repair("metadata-log", zeros("logs-1/__cluster_metadata-0/quorum-state")));
+        () -> repair("quorum-state", zeros("logs-1/__cluster_metadata-0/quorum-state")));
     cases.put(
         "epochs of the metadata log",
         () ->

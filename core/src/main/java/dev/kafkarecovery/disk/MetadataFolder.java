@@ -16,21 +16,23 @@ import java.util.regex.Pattern;
  *     quorum is dynamic; empty if neither names any
  */
 public record MetadataFolder(
-    Optional<String> damage, Optional<MetadataRecords> records, Map<Integer, String> voters) {
+    Optional<String> damage,
+    boolean corruptQuorumState,
+    Optional<MetadataRecords> records,
+    Map<Integer, String> voters) {
   public static final String NAME = MetadataLogScan.FOLDER;
+  public static final String QUORUM_STATE = "quorum-state";
   private static final Pattern VOTER = Pattern.compile("\"voterId\" *: *(\\d{1,9})");
 
   static MetadataFolder read(DiskFile folder, int node) throws IOException {
     MetadataRecords records = new MetadataRecords(node);
     MetadataLogScan.Result scan = MetadataLogScan.read(folder, records);
-    Optional<String> damage = scan.fatalDamage();
+    boolean corrupt = false;
     Map<Integer, String> voters = new TreeMap<>();
-    DiskFile file = folder.resolve("quorum-state");
+    DiskFile file = folder.resolve(QUORUM_STATE);
     if (file.exists()) {
       String state = file.text(1 << 20).strip();
-      if (!state.matches("(?s)\\{.*data_version.*}")) {
-        damage = Optional.of("quorum-state is corrupt");
-      }
+      corrupt = !state.matches("(?s)\\{.*data_version.*}");
       VOTER.matcher(state).results().forEach(one -> voters.put(Integer.valueOf(one.group(1)), ""));
     }
     Optional<MetadataLog.Content> content = scan.content().asOptional();
@@ -39,6 +41,6 @@ public record MetadataFolder(
           voters.putAll(known.voterDirectories());
           records.endsAt(known.epoch(), known.endOffset());
         });
-    return new MetadataFolder(damage, content.map(any -> records), voters);
+    return new MetadataFolder(scan.fatalDamage(), corrupt, content.map(any -> records), voters);
   }
 }

@@ -106,6 +106,7 @@ public final class Causes {
                   "Correct the path, the password or the JAAS entry in its configuration. Its data is not affected."),
           Permissions.CAUSE,
           LOCK,
+          CorruptQuorumState.CAUSE,
           DamagedMetadataLog.CAUSE,
           WrongClusterId.CAUSE,
           WrongNodeId.CAUSE,

@@ -23,7 +23,6 @@ record DamagedMetadataLog(Path path, Optional<String> damage) implements DiskFau
       new Cause("metadata-log", "its metadata log is damaged")
           .withPath("%s is damaged")
           .sign("Inconsistent snapshot state")
-          .sign("Error while reading the Quorum status", "file " + FOLDER)
           .sign("CorruptRecordException", "(/[^ ]*" + MetadataFolder.NAME + ")")
           .sign("Error loading metadata log record")
           .sign("Error loading metadata snapshot")
