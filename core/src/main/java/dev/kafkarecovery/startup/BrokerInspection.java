@@ -13,6 +13,7 @@ import dev.kafkarecovery.disk.DiskCheck;
 import dev.kafkarecovery.disk.NodeDisk;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.startup.DiskInspection.FromLog;
+import dev.kafkarecovery.startup.causes.Cause;
 import dev.kafkarecovery.time.Ticker;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
@@ -59,6 +60,7 @@ final class BrokerInspection implements AutoCloseable {
   private volatile Optional<BrokerRecovery> latest = Optional.empty();
   private Optional<LogFeed> feed = Optional.empty();
   private List<String> loggedDirectories = List.of();
+  private Set<Cause> stuckOn = Set.of();
   private OptionalLong logOwner = OptionalLong.empty();
 
   BrokerInspection(
@@ -118,7 +120,8 @@ final class BrokerInspection implements AutoCloseable {
         NodeDisk read = inspection.read(site, log);
         disk = Optional.of(read.check());
         // Its lock may be invisible from here.
-        return starting ? Diagnosis.ofRunning(log.faults()) : inspection.diagnose(read, log);
+        boolean runs = starting || read.running();
+        return runs ? inspection.diagnoseRunning(read, log) : inspection.diagnose(read, log);
       }
       problem = site.problem();
     } catch (IOException | HostException | InvalidPathException e) {
@@ -150,7 +153,7 @@ final class BrokerInspection implements AutoCloseable {
   }
 
   private void tellDisk(BrokerRecovery byLog) {
-    FromLog now = new FromLog(byLog.start().faults(), loggedDirectories, logOwner);
+    FromLog now = new FromLog(byLog.start().faults(), stuckOn, loggedDirectories, logOwner);
     boolean changed = !now.equals(fromLog) || starting != byLog.comingBack();
     fromLog = now;
     starting = byLog.comingBack();
@@ -185,6 +188,8 @@ final class BrokerInspection implements AutoCloseable {
         // A file of several brokers, or of another one, names other directories.
         boolean own = Set.of(broker.id()).containsAll(read.get().log().nodes());
         loggedDirectories = own ? read.get().log().directories() : List.of();
+        List<BrokerRun> runs = read.get().log().runs();
+        stuckOn = own && !runs.isEmpty() ? runs.get(runs.size() - 1).stuckOn() : Set.of();
         logOwner = logOwner.isPresent() ? logOwner : source.owner();
         return Optional.of(LogVerdict.of(broker.id(), read.get(), checked));
       }

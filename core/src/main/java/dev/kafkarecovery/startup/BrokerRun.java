@@ -11,10 +11,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /** What one process of a broker has written to its log. Times are seconds of the log's clock. */
 final class BrokerRun {
@@ -265,6 +267,15 @@ final class BrokerRun {
       faults.add((ofDirectory ? sign.withPath(failedDirectory) : sign).shown());
     }
     return faults;
+  }
+
+  /** The causes that it has logged without giving up, if it has not begun to load logs. */
+  Set<Cause> stuckOn() {
+    Set<Cause> causes = new HashSet<>();
+    if (stage.compareTo(Stage.LOADING) < 0 && !ending()) {
+      signs.values().forEach(one -> causes.add(one.fault().cause()));
+    }
+    return causes;
   }
 
   /** It has said that it gives up, has shut down, or was told to. */

@@ -50,6 +50,16 @@ public record Diagnosis(
         Optional.empty());
   }
 
+  /** The same faults for a node that has to be stopped before they are repaired. */
+  Diagnosis whileRunning() {
+    return new Diagnosis(
+        logged,
+        faults,
+        List.of("Its start is stuck on this. Stop it, and run this again."),
+        Optional.of(StartVerdict.of(StartRisk.Kind.RUNNING, "")),
+        Optional.empty());
+  }
+
   public static Diagnosis of(Evidence evidence, List<StartFault> logged) throws IOException {
     Rehearsal disk = Rehearsal.of(evidence);
     List<StartFault> faults = new ArrayList<>(disk.faults());

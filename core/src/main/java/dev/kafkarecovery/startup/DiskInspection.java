@@ -37,11 +37,14 @@ final class DiskInspection {
   /**
    * What the node's log contributes.
    *
+   * @param stuckOn see {@link BrokerRun#stuckOn}
    * @param directories the log directories that it last named; may be empty
    * @param owner see {@link LogFeed#owner}
    */
-  record FromLog(List<StartFault> faults, List<String> directories, OptionalLong owner) {
-    static final FromLog NOTHING = new FromLog(List.of(), List.of(), OptionalLong.empty());
+  record FromLog(
+      List<StartFault> faults, Set<Cause> stuckOn, List<String> directories, OptionalLong owner) {
+    static final FromLog NOTHING =
+        new FromLog(List.of(), Set.of(), List.of(), OptionalLong.empty());
   }
 
   DiskInspection(int node, BrokerDisks disks, StartInspector.Clusters clusters) {
@@ -68,11 +71,23 @@ final class DiskInspection {
     return now;
   }
 
+  /**
+   * The files of a running node change, so they are judged only where they confirm what its start
+   * is stuck on. Kafka retries a wrong cluster ID for a minute, and then is often restarted at
+   * once.
+   */
+  Diagnosis diagnoseRunning(NodeDisk disk, FromLog log) throws IOException, InterruptedException {
+    if (log.stuckOn().stream().anyMatch(cause -> cause.probe().isPresent())) {
+      Diagnosis found = diagnose(disk, log);
+      if (found.faults().stream().map(Causes::of).anyMatch(log.stuckOn()::contains)) {
+        return disk.running() ? found.whileRunning() : found;
+      }
+    }
+    return Diagnosis.ofRunning(log.faults());
+  }
+
   /** Compares the disk with the cluster, and rehearses the remedies. */
   Diagnosis diagnose(NodeDisk disk, FromLog log) throws IOException, InterruptedException {
-    if (disk.running()) {
-      return Diagnosis.ofRunning(log.faults());
-    }
     Optional<Cluster> cluster = open(disk);
     try {
       Optional<ClusterView> view =
