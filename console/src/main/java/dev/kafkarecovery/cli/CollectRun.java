@@ -3,7 +3,9 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.text.CollectText;
@@ -20,6 +22,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -47,6 +50,7 @@ final class CollectRun {
       throw new UsageException(
           "--log-dirs is required: the log directories of a stopped broker, mounted here. Or add --broker-shell");
     }
+    disks.trustTopicIds(partitions -> topicIds(environment, partitions));
     try (Cluster cluster = connection.open(environment, disks)) {
       if (connection.hosts().any()) {
         unreached(cluster, disks).forEach(output::error);
@@ -132,6 +136,18 @@ final class CollectRun {
       } else {
         output.error(CollectText.incomplete(proposal.brokers()));
       }
+    }
+  }
+
+  /** On a connection of its own, since it is asked in the middle of a snapshot. */
+  private Set<String> topicIds(Environment environment, Set<TopicPartition> partitions) {
+    try (Cluster cluster = connection.open(environment, new BrokerDisks(List.of()))) {
+      return cluster.snapshot(Targets.of(partitions), DiskComparison.LOOK).partitions().stream()
+          .map(PartitionState::topicId)
+          .collect(Collectors.toSet());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Set.of();
     }
   }
 

@@ -14,6 +14,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
@@ -102,7 +103,11 @@ record BrokerDisk(
           contents,
           running);
     } catch (NoSuchFileException e) {
-      throw refused(directory, "it has no meta.properties: specify one of the broker's log.dirs");
+      throw refused(
+          directory,
+          exists(directory)
+              ? "it has no meta.properties: specify one of the broker's log.dirs"
+              : "it does not exist: write DIR or ID=DIR, with one of the broker's log.dirs");
     } catch (IOException | UncheckedIOException e) {
       throw refused(directory, reason(e));
     }
@@ -112,7 +117,8 @@ record BrokerDisk(
   BrokerDisk requireStopped() {
     if (running) {
       throw refused(
-          directory, "broker %d is running on it, and its files may change".formatted(broker));
+          directory,
+          "broker %d is running on it, and its files may change: leave it out".formatted(broker));
     }
     return this;
   }
@@ -198,5 +204,31 @@ record BrokerDisk(
     return failure instanceof AccessDeniedException denied
         ? "no permission to read %s".formatted(denied.getFile())
         : "%s (%s)".formatted(failure.getMessage(), failure.getClass().getSimpleName());
+  }
+
+  private static boolean exists(DiskFile directory) {
+    try {
+      return directory.host().stat(directory.path()).isPresent();
+    } catch (IOException e) {
+      return true;
+    }
+  }
+
+  /** Whether each log has a topic ID, and some have one of these. Others are of deleted topics. */
+  boolean hasTopicsOf(Set<String> topicIds) {
+    boolean any = false;
+    for (DiskLog log : logs.values().stream().flatMap(List::stream).toList()) {
+      Optional<String> own;
+      try {
+        own = KafkaFiles.topicId(log.folder().resolve(LogFolder.TOPIC_FILE).text(256));
+      } catch (IOException e) {
+        return false;
+      }
+      if (own.isEmpty()) {
+        return false;
+      }
+      any |= topicIds.contains(own.get());
+    }
+    return any;
   }
 }

@@ -39,6 +39,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -119,6 +120,7 @@ public final class BrokerDisks {
   private volatile String clusterId = "";
   private final MetadataLogs metadataLogs = new MetadataLogs();
   private final AtomicInteger revision = new AtomicInteger();
+  private volatile Predicate<BrokerDisk> mislabelled = disk -> false;
 
   /**
    * Opens directories. Which broker's they are is written there.
@@ -453,15 +455,32 @@ public final class BrokerDisks {
     all().forEach(disk -> check(disk, id));
   }
 
-  private static boolean belongs(BrokerDisk disk, String clusterId) {
-    return disk.clusterId().isEmpty() || disk.clusterId().equals(clusterId);
+  /**
+   * From now on, accepts a directory with another cluster's ID if its logs have this cluster's
+   * topic IDs. Its records must be saved before that ID may be corrected.
+   *
+   * @param topicIds asks the cluster for the topic IDs of some partitions
+   */
+  public void trustTopicIds(Function<Set<TopicPartition>, Set<String>> topicIds) {
+    Map<Path, Boolean> known = new ConcurrentHashMap<>();
+    mislabelled =
+        disk ->
+            known.computeIfAbsent(
+                disk.directory().path(),
+                any -> disk.hasTopicsOf(topicIds.apply(disk.logs().keySet())));
+  }
+
+  private boolean belongs(BrokerDisk disk, String clusterId) {
+    return disk.clusterId().isEmpty()
+        || disk.clusterId().equals(clusterId)
+        || mislabelled.test(disk);
   }
 
   private Stream<BrokerDisk> all() {
     return Stream.concat(disks(), withMetadata.values().stream());
   }
 
-  private static void check(BrokerDisk disk, String clusterId) {
+  private void check(BrokerDisk disk, String clusterId) {
     if (!belongs(disk, clusterId)) {
       throw BrokerDisk.refused(
           disk.directory(),

@@ -261,6 +261,20 @@ final class BrokerDisksTest {
   }
 
   @Test
+  void wrong_cluster_id_is_accepted_only_over_that_clusters_topics() throws Exception {
+    disk.log(P).fill(1, 10);
+    BrokerDisks foreign = open();
+    foreign.trustTopicIds(partitions -> Set.of("b3RoZXItdG9waWMtaWQtMQ"));
+    BrokerDisks mislabelled = open();
+    mislabelled.trustTopicIds(partitions -> Set.of(DiskFolder.TOPIC_ID));
+
+    mislabelled.check("cluster-2");
+
+    assertThat(mislabelled.partitions()).containsExactly(P);
+    assertThatThrownBy(() -> foreign.check("cluster-2")).isInstanceOf(ClusterException.class);
+  }
+
+  @Test
   void directories_of_running_brokers_and_other_clusters_are_refused() throws Exception {
     BrokerDisks disks = open();
     assertThatThrownBy(() -> disks.check("cluster-2"))
