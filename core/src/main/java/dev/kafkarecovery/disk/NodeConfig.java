@@ -17,6 +17,7 @@ import java.util.Set;
  * @param idSetting {@code node.id} or {@code broker.id}, whichever gives the ID
  * @param roles {@code process.roles}; empty with ZooKeeper
  * @param directories {@code log.dirs}, then {@code metadata.log.dir}
+ * @param logDirs the value of {@code log.dirs}
  * @param complete false if it also has a variable or a relative path, which only the node can
  *     resolve
  */
@@ -26,6 +27,7 @@ public record NodeConfig(
     String idSetting,
     String roles,
     List<Path> directories,
+    String logDirs,
     boolean complete) {
   /** Empty if the file cannot be read, as is common, or names no absolute directory. */
   static Optional<NodeConfig> read(Host host, Path file) {
@@ -35,10 +37,13 @@ public record NodeConfig(
     } catch (IOException | IllegalArgumentException e) {
       return Optional.empty();
     }
-    String named =
-        settings.getProperty("log.dirs", settings.getProperty("log.dir", ""))
-            + ","
-            + settings.getProperty("metadata.log.dir", "");
+    String roles = settings.getProperty("process.roles", "").strip();
+    String logDirs = settings.getProperty("log.dirs", settings.getProperty("log.dir", ""));
+    String named = logDirs;
+    // With ZooKeeper, Kafka ignores it.
+    if (!roles.isEmpty()) {
+      named += "," + settings.getProperty("metadata.log.dir", "");
+    }
     boolean complete = true;
     Set<Path> directories = new LinkedHashSet<>();
     for (String entry : named.split(",", -1)) {
@@ -59,8 +64,9 @@ public record NodeConfig(
             file,
             BrokerDisk.nodeId(settings),
             settings.containsKey("node.id") ? "node.id" : "broker.id",
-            settings.getProperty("process.roles", "").strip(),
+            roles,
             List.copyOf(directories),
+            logDirs,
             complete));
   }
 

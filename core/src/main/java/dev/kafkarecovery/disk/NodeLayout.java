@@ -44,7 +44,9 @@ public record NodeLayout(
     if (config.isPresent()) {
       Located used = Located.of(site.host(), config.get().directories());
       String doubt = "";
-      if (site.named() && !used.covers(given)) {
+      if (site.named() && !used.missing().containsAll(given.missing())) {
+        doubt = "%s was named, and does not exist".formatted(given.missing().get(0));
+      } else if (site.named() && !used.covers(given)) {
         doubt = "%s does not list every directory that was named".formatted(config.get().file());
       } else if (!site.named() && !used.covers(loaded)) {
         doubt = "its log names other directories than " + config.get().file();

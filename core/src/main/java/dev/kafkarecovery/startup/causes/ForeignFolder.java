@@ -4,8 +4,10 @@ import dev.kafkarecovery.cluster.FileOperation;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.LogFolder;
 import dev.kafkarecovery.disk.MetaProperties;
+import dev.kafkarecovery.disk.NodeConfig;
 import dev.kafkarecovery.disk.NodeDisk;
 import dev.kafkarecovery.disk.StorageDirectory;
+import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -47,7 +49,8 @@ record ForeignFolder(StorageDirectory directory, String name) implements DiskFau
     boolean isLogDirectory = evidence.disk().stat(path().resolve(MetaProperties.FILE)).isPresent();
     if (isLogDirectory && directory.logs().isEmpty()) {
       return Fix.unclear(
-          "This folder is a log directory itself, and the one around it has no logs. The volume is probably mounted one level off. Correct the mount, or name this folder in log.dirs.");
+          "This folder is a log directory itself, and the one around it has no logs. The volume is probably mounted one level off. Stop automatic restarts, and correct the mount or the configuration.",
+          correctedSetting(evidence));
     }
     List<FileOperation> operations = new ArrayList<>();
     List<String> advice = new ArrayList<>();
@@ -69,6 +72,26 @@ record ForeignFolder(StorageDirectory directory, String name) implements DiskFau
             ? "Move the folder out of the log directory. For good, use a subdirectory of the volume in log.dirs."
             : "Move the folder out of the log directory.");
     return new Fix(operations, advice, Warnings.LEAVES_VOLUME);
+  }
+
+  /** The setting that names this folder in place of the directory around it; may be empty. */
+  private String correctedSetting(Evidence evidence) throws IOException {
+    Optional<NodeConfig> config = evidence.disk().layout().config();
+    if (config.isEmpty() || !evidence.disk().layout().configured()) {
+      return "";
+    }
+    List<String> entries = new ArrayList<>();
+    boolean listed = false;
+    for (String entry : config.get().logDirs().split(",", -1)) {
+      Path named = Path.of(entry.strip());
+      Optional<Path> real = evidence.disk().host().locate(named).map(Host.Location::path);
+      boolean around = real.equals(Optional.of(directory.path()));
+      entries.add((around ? named.resolve(name) : named).toString());
+      listed |= around;
+    }
+    String setting =
+        listed ? "log.dirs=" + String.join(",", entries) : "metadata.log.dir=" + path();
+    return "Set %s in %s, unless you correct the mount.".formatted(setting, config.get().file());
   }
 
   /** Whether the node has a replica of this log's partition, and no other folder for it. */
