@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.disk.BrokerDisks;
@@ -52,12 +53,20 @@ record DownBrokers(
     }
   }
 
-  /** Reads the logs and disks of the brokers that are down. */
+  /** Reads the logs and disks of the nodes that are down. */
   Map<Integer, BrokerRecovery> read(Cluster cluster) throws InterruptedException {
     if (!connection.tellsOfBrokers()) {
       return Map.of();
     }
-    return read(cluster.snapshot(Targets.of(Set.of()), FIRST_READING).down(), /* patient= */ false);
+    ClusterSnapshot snapshot = cluster.snapshot(Targets.of(Set.of()), FIRST_READING);
+    List<Broker> down = new ArrayList<>(snapshot.down());
+    // The metadata lists no dedicated controller, and no broker that was removed.
+    for (int node : disks.nodes()) {
+      if (snapshot.broker(node).isEmpty()) {
+        down.add(new Broker(node, "", 0, "", Broker.State.NOT_REGISTERED));
+      }
+    }
+    return read(down, /* patient= */ false);
   }
 
   /** Prints what was read, with the verdicts of a check. */

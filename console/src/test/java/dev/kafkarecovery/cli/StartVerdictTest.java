@@ -9,6 +9,7 @@ import dev.kafkarecovery.fake.FakeCluster;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,6 +69,7 @@ final class StartVerdictTest {
 
     assertThat(unsaved(broker.check("--log-dirs=" + broker.disk.directory))).isEmpty();
     assertThat(broker.verdict()).isEqualTo("SAFE");
+    assertThat(broker.advice().get("explanation").asText()).contains("orders-0");
   }
 
   @Test
@@ -118,6 +120,55 @@ final class StartVerdictTest {
     broker.configure("broker,controller", broker.disk.directory);
 
     assertThat(broker.verdict()).isEqualTo("KEEP_DOWN");
+  }
+
+  @Test
+  void dedicated_controller_gets_a_verdict_although_no_metadata_lists_it() throws IOException {
+    broker.rig.fake.put(partition("orders", 0).alive(2, "0:200").leader(2).isr(2));
+    DiskFolder empty = new DiskFolder(folder.resolve("controller"), 100, FakeCluster.ID);
+
+    JsonNode node = broker.check("--log-dirs=100=" + empty.directory).at("/stoppedBrokers/0");
+
+    assertThat(node.get("broker").asInt()).isEqualTo(100);
+    assertThat(node.get("verdict").asText()).isEqualTo("KEEP_DOWN");
+  }
+
+  @Test
+  void metadata_log_dir_is_ignored_with_zookeeper() throws IOException {
+    broker.put(partition("orders", 0).alive(2, "0:200").dead(3).leader(2).isr(2)).fill(0, 150);
+    broker.configure("", broker.disk.directory);
+    Files.writeString(
+        broker.disk.directory.resolveSibling("server.properties"),
+        "metadata.log.dir=" + folder.resolve("never-made"),
+        StandardOpenOption.APPEND);
+
+    assertThat(broker.verdict()).isEqualTo("SAFE");
+  }
+
+  @Test
+  void mistyped_directory_behind_a_shell_is_not_passed_over() throws IOException {
+    broker.put(partition("orders", 0).alive(2, "0:200").dead(3).leader(2).isr(2)).fill(0, 150);
+    broker.configure("broker", broker.disk.directory);
+    Path mistyped = broker.disk.directory.resolveSibling("dsik");
+
+    JsonNode advice = broker.adviceWithout("--broker-shell=env", "--log-dirs=3=" + mistyped);
+
+    assertThat(advice.get("verdict").asText()).isEqualTo("UNKNOWN");
+  }
+
+  @Test
+  void tiered_log_without_its_epochs_makes_it_unknown() throws IOException {
+    DiskFolder.Log log = broker.put(partition("orders", 0).dead(3).isr(3)).fill(0, 100);
+    Path offloaded = log.segment();
+    log.roll().fill(0, 150);
+    Files.delete(offloaded);
+    Files.delete(offloaded.resolveSibling("00000000000000000000.index"));
+    Files.delete(log.folder.resolve("leader-epoch-checkpoint"));
+    assertThat(broker.verdict()).isEqualTo("SAFE");
+
+    Files.createDirectory(broker.file("remote-log-index-cache"));
+
+    assertThat(broker.verdict()).isEqualTo("UNKNOWN");
   }
 
   @Test

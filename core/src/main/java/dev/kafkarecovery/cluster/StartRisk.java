@@ -44,6 +44,8 @@ public record StartRisk(
     DIRECTORIES_UNCONFIRMED(StartVerdict.Kind.UNKNOWN),
     /** Kafka would elect it, and its followers would delete the offsets that its log lacks. */
     OLDEST_SEGMENTS_MISSING(StartVerdict.Kind.UNKNOWN),
+    /** Logs that may begin in tiered storage have no epochs, so as leader it would delete those. */
+    TIERED_EPOCHS_MISSING(StartVerdict.Kind.UNKNOWN),
     /** Logs of its replicas are in none of the directories that were read. */
     LOGS_NOT_FOUND(StartVerdict.Kind.UNKNOWN),
     /** Kafka would elect it without its log, which may be lost or on a volume that is not there. */
@@ -57,6 +59,10 @@ public record StartRisk(
     /** Another stopped broker has newer records, and had better be started first. */
     OTHERS_ARE_NEWER(StartVerdict.Kind.SAFE),
 
+    /** It is not in sync for offline partitions, and only the controllers' files could elect it. */
+    NOT_IN_SYNC(StartVerdict.Kind.SAFE),
+    /** It truncates records that somebody chose not to save. */
+    TRUNCATES_DISMISSED(StartVerdict.Kind.SAFE),
     /** Segments that Kafka will recover were too large to be read in full. */
     SEGMENTS_NOT_VERIFIED(StartVerdict.Kind.SAFE);
 

@@ -147,6 +147,7 @@ public final class StartRisks {
       }
     }
     if (!mayLead(partition, node)) {
+      add(StartRisk.Kind.NOT_IN_SYNC, partition, List.of());
       return;
     }
     Optional<Integer> emptyLeader = KeepDown.wipedLastLeader(partition);

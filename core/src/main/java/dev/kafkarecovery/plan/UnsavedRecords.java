@@ -1,6 +1,7 @@
 package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.file.Path;
@@ -16,15 +17,18 @@ import java.util.Set;
  *
  * @param open seen now or earlier, and neither saved nor dismissed
  * @param settled seen now, but saved or dismissed
+ * @param dismissed those of the settled ones that are not saved
  * @param directory a new salvage directory that could take them; empty if none is known
  */
-public record UnsavedRecords(List<LogTail> open, Set<LogTail> settled, Optional<Path> directory) {
+public record UnsavedRecords(
+    List<LogTail> open, Set<LogTail> settled, Set<LogTail> dismissed, Optional<Path> directory) {
   public static final UnsavedRecords NONE =
-      new UnsavedRecords(List.of(), Set.of(), Optional.empty());
+      new UnsavedRecords(List.of(), Set.of(), Set.of(), Optional.empty());
 
   public UnsavedRecords {
     open = List.copyOf(open);
     settled = Set.copyOf(settled);
+    dismissed = Set.copyOf(dismissed);
   }
 
   /** The verdict without what is settled, and with what was seen on this broker earlier. */
@@ -44,6 +48,9 @@ public record UnsavedRecords(List<LogTail> open, Set<LogTail> settled, Optional<
         tails.add(tail);
       }
     }
-    return verdict.withUnsaved(tails);
+    List<TopicPartition> givenUp =
+        verdict.unsaved().stream().filter(dismissed::contains).map(LogTail::id).toList();
+    StartRisk loss = new StartRisk(StartRisk.Kind.TRUNCATES_DISMISSED, givenUp, List.of(), "");
+    return verdict.withUnsaved(tails).with(givenUp.isEmpty() ? List.of() : List.of(loss));
   }
 }

@@ -15,6 +15,7 @@ import dev.kafkarecovery.disk.MetadataRecords;
 import dev.kafkarecovery.disk.NodeDisk;
 import dev.kafkarecovery.disk.RecoveryDamage;
 import dev.kafkarecovery.disk.StorageDirectory;
+import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.plan.StartRisks;
 import dev.kafkarecovery.startup.causes.ClusterView;
 import dev.kafkarecovery.startup.causes.Evidence;
@@ -47,6 +48,7 @@ final class DiskVerdict {
     DiskVerdict verdict = new DiskVerdict(evidence);
     verdict.checkDirectories();
     verdict.checkMetadataLog();
+    verdict.checkTieredLogs();
     if (evidence.cluster().isEmpty()) {
       verdict.checkDiskAlone("no broker answers");
       return new StartVerdict(verdict.risks, List.of(), Set.of());
@@ -70,6 +72,24 @@ final class DiskVerdict {
       add(Kind.DIRECTORIES_UNCONFIRMED, disk.layout().doubt());
     }
     disk.unread().stream().limit(1).forEach(why -> add(Kind.DISK_NOT_READ, why));
+  }
+
+  private void checkTieredLogs() {
+    if (disk.directories().stream().noneMatch(StorageDirectory::usesTieredStorage)) {
+      return;
+    }
+    List<TopicPartition> withoutEpochs = new ArrayList<>();
+    for (StorageDirectory directory : disk.directories()) {
+      for (Map.Entry<TopicPartition, LogFolder> entry : directory.logs().entrySet()) {
+        LogFolder log = entry.getValue();
+        Host.Stat epochs = log.files().get(LogFolder.EPOCH_FILE);
+        boolean beginsLater = !log.segments().isEmpty() && log.segments().firstKey() > 0;
+        if (beginsLater && (epochs == null || epochs.size() == 0)) {
+          withoutEpochs.add(entry.getKey());
+        }
+      }
+    }
+    add(Kind.TIERED_EPOCHS_MISSING, withoutEpochs);
   }
 
   private void checkMetadataLog() {

@@ -51,8 +51,16 @@ public record UnsavedCheck(RecoveryContext context) {
     SavedRanges ranges = new SavedRanges(history);
     List<LogTail> open = new ArrayList<>();
     Set<LogTail> settled = new HashSet<>();
+    Set<LogTail> dismissed = new HashSet<>();
     for (LogTail tail : tails) {
-      (ledger.isDismissed(tail) || ranges.hold(tail) ? settled : open).add(tail);
+      if (ranges.hold(tail)) {
+        settled.add(tail);
+      } else if (ledger.isDismissed(tail)) {
+        settled.add(tail);
+        dismissed.add(tail);
+      } else {
+        open.add(tail);
+      }
     }
     ofFollowers.stream().filter(ranges::hold).forEach(settled::add);
     List<LogTail> found = open.stream().filter(tail -> !ledger.open().contains(tail)).toList();
@@ -65,7 +73,10 @@ public record UnsavedCheck(RecoveryContext context) {
       }
     }
     return new UnsavedRecords(
-        open, settled, Optional.of(context.collectFolder().orElseGet(this::inStateFolder)));
+        open,
+        settled,
+        dismissed,
+        Optional.of(context.collectFolder().orElseGet(this::inStateFolder)));
   }
 
   private Path inStateFolder() {

@@ -43,6 +43,7 @@ import java.util.stream.Collectors;
  */
 public final class FakeCluster implements Cluster {
   public static final String ID = "fake-cluster";
+  private static final Gap NO_QUORUM = new Gap(Gap.Kind.CONTROLLER, "", "no majority");
 
   /** What is asked of a cluster. */
   public enum Call {
@@ -84,6 +85,8 @@ public final class FakeCluster implements Cluster {
   private int largestRequest = Integer.MAX_VALUE;
 
   private final FakeTopics topics = new FakeTopics();
+
+  private int lostVoter = -1;
 
   public FakeCluster(Clock clock) {
     this.clock = clock;
@@ -222,16 +225,21 @@ public final class FakeCluster implements Cluster {
                       targets.listed().map(ids -> ids.contains(state.id())).orElse(state.offline()))
               .map(this::seen)
               .toList();
+      List<Gap> gaps = new ArrayList<>();
+      frozen.forEach(
+          broker -> gaps.add(new Gap(Gap.Kind.BROKER_LOGS, "" + broker, noAnswer(timeLimit))));
+      if (lostVoter >= 0) {
+        gaps.add(NO_QUORUM);
+      }
       return new ClusterSnapshot(
-          clusterId,
-          clock.instant(),
-          brokers(),
-          partitions.size(),
-          seen,
-          frozen.stream()
-              .map(broker -> new Gap(Gap.Kind.BROKER_LOGS, "" + broker, noAnswer(timeLimit)))
-              .toList());
+          clusterId, clock.instant(), brokers(), partitions.size(), seen, gaps);
     }
+  }
+
+  /** This broker dies with the quorum, and so stays live in the metadata. */
+  public synchronized void loseQuorumWith(int broker) {
+    lostVoter = broker;
+    repairs().gaps.add(NO_QUORUM);
   }
 
   @Override
@@ -281,6 +289,8 @@ public final class FakeCluster implements Cluster {
                 Optional.of(List.of(Partitions.LOG_DIR)).filter(any -> one.online())));
       }
     }
+    brokers.computeIfPresent(
+        lostVoter, (id, one) -> one.with(new Broker.Unreachable("refused", List.of())));
     return List.copyOf(brokers.values());
   }
 

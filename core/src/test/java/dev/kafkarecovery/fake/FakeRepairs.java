@@ -206,7 +206,9 @@ public final class FakeRepairs implements ClusterRepairs {
                         one.host(),
                         one.port(),
                         racks.getOrDefault(one.id(), ""),
-                        one.state()))
+                        one.state(),
+                        Optional.empty(),
+                        one.unreachable()))
             .toList();
     return new ClusterHealth(
         new ClusterSnapshot(
