@@ -126,6 +126,9 @@ record FindingsOutput(Findings findings, String connection) {
     }
     output.line(FindingText.verdict(texts.stream().map(FindingText::finding).toList()));
     FindingText.limit(findings).filter(any -> details).ifPresent(output::line);
+    for (StartAdvice advice : findings.symptoms().starts().values()) {
+      VerdictText.beforeElections(advice).ifPresent(output::line);
+    }
     next(texts).forEach(output::line);
   }
 

@@ -1,7 +1,6 @@
 package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.Gap;
-import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.presenter.Incident;
@@ -20,11 +19,10 @@ import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.Copying;
 import dev.kafkarecovery.ui.TextScreen;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /** What is known about the brokers that are down: on a screen of its own, and while none serves. */
@@ -34,47 +32,55 @@ record DownBrokersPane(App app, Session session) {
   }
 
   void open() {
-    StartText text = session.incident().starts(session.options());
-    List<AdviceLine> lines = lines(text);
-    // Each is for another host, so they are never copied together.
-    Deque<StartAdvice> fixes = new ArrayDeque<>();
-    text.advice().values().stream().filter(one -> one.remedy().isPresent()).forEach(fixes::add);
-    app.open(
-        new TextScreen(app, () -> "Brokers that are down", width -> wrap(lines, width)) {
-          @Override
-          public List<Binding> bindings() {
-            List<Binding> bindings = new ArrayList<>(reading());
-            bindings.addAll(
-                fixes.isEmpty()
-                    ? Copying.bindings(app, "this text", () -> AdviceLine.plain(lines))
-                    : copyKeys(fixes));
-            return bindings;
-          }
-        });
+    app.open(new AdviceScreen(width -> wrap(lines(text()), width)));
   }
 
-  /** Both keys give one broker's script and nothing else, and then go on to the next broker. */
-  private List<Binding> copyKeys(Deque<StartAdvice> fixes) {
-    Remedy remedy = fixes.element().remedy().orElseThrow();
-    String fix = "the fix for broker " + fixes.element().node();
-    List<String> script = RemedyScript.lines(remedy);
-    return List.of(
-        Binding.of(
-            'y',
-            "copy " + fix,
-            "copy %s, to paste into a shell on its host".formatted(fix),
-            () -> {
-              Copying.copy(app, script, DecisionText.capital(fix));
-              fixes.add(fixes.remove());
-            }),
-        Binding.of(
-            'Y',
-            "show it",
-            "show %s as plain text, to select with the mouse or write to a file".formatted(fix),
-            () -> {
-              Copying.showScript(app, script);
-              fixes.add(fixes.remove());
-            }));
+  /** Follows the disks, since a script is run while it is open. */
+  private final class AdviceScreen extends TextScreen {
+    private int copied;
+
+    AdviceScreen(IntFunction<List<Line>> content) {
+      super(app, () -> "Brokers that are down", content);
+    }
+
+    @Override
+    public List<Binding> bindings() {
+      List<Binding> bindings = new ArrayList<>(reading());
+      List<StartAdvice> fixes =
+          text().advice().values().stream().filter(one -> one.remedy().isPresent()).toList();
+      bindings.addAll(
+          fixes.isEmpty()
+              ? Copying.bindings(app, "this text", () -> AdviceLine.plain(lines(text())))
+              : copyKeys(fixes.get(copied % fixes.size())));
+      return bindings;
+    }
+
+    /** Both keys give one broker's script and nothing else, and then go on to the next broker. */
+    private List<Binding> copyKeys(StartAdvice advice) {
+      String fix = "the fix for broker " + advice.node();
+      List<String> script = RemedyScript.lines(advice.remedy().orElseThrow());
+      return List.of(
+          Binding.of(
+              'y',
+              "copy " + fix,
+              "copy %s, to paste into a shell on its host".formatted(fix),
+              () -> {
+                Copying.copy(app, script, DecisionText.capital(fix));
+                copied++;
+              }),
+          Binding.of(
+              'Y',
+              "show it",
+              "show %s as plain text, to select with the mouse or write to a file".formatted(fix),
+              () -> {
+                Copying.showScript(app, RemedyScript.forSelection(script));
+                copied++;
+              }));
+    }
+  }
+
+  private StartText text() {
+    return session.incident().starts(session.options());
   }
 
   private static List<TextScreen.Line> wrap(List<AdviceLine> lines, int width) {

@@ -25,7 +25,7 @@ public final class RemedyScript {
     lines.add("(");
     lines.add("refuse() { echo \"Nothing was changed: $1. %s.\" >&2; exit 1; }".formatted(AGAIN));
     lines.add(
-        "same() { [ \"$(stat -L -c \"$1\" \"$3\")\" = \"$2\" ] || refuse \"$3 has changed\"; }");
+        "same() { [ \"$(stat -L -c \"$1\" \"$3\" 2>/dev/null)\" = \"$2\" ] || refuse \"$3 is not as it was read\"; }");
     if (remedy.preconditions().stream().anyMatch(one -> one.stamp().isEmpty())) {
       lines.add("absent() { if [ -e \"$1\" ]; then refuse \"$1 exists\"; fi; }");
     }
@@ -48,6 +48,17 @@ public final class RemedyScript {
     }
     lines.add("change echo Done.");
     lines.add(")");
+    return lines;
+  }
+
+  /**
+   * The script for a selection with the mouse. Many terminals then add blanks to each line, and a
+   * blank after a backslash would cut a path in two.
+   */
+  public static List<String> forSelection(List<String> script) {
+    List<String> lines = new ArrayList<>(script);
+    lines.add(0, "sed 's/ *$//' <<'END' | sh");
+    lines.add("END");
     return lines;
   }
 

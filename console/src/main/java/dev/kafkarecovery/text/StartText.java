@@ -132,14 +132,20 @@ public record StartText(
     for (StartAdvice one : advice.values()) {
       BrokerRecovery known = recovery.get(one.node());
       BrokerStart start = known == null ? BrokerStart.NONE : known.start();
+      boolean hasDisk = start.verdict().isPresent() || start.pending();
       boolean warns = one.step().compareTo(StartAdvice.Step.SAVE) >= 0;
-      if (!start.faults().isEmpty()) {
+      if (one.remedy().isPresent()) {
+        lines.add(AdviceLine.of(""));
+        lines.add(AdviceLine.of(VerdictText.beforeRemedy(one.node())));
         faults(one.node(), start, lines);
-        one.remedy().ifPresent(remedy -> remedy(remedy, lines));
+        remedy(one.remedy().get(), lines);
       }
-      if (warns || one.faulty() || (start.verdict().isPresent() && !starting(one.node()))) {
+      if (warns || one.faulty() || (hasDisk && !starting(one.node()))) {
         lines.add(AdviceLine.of(""));
         lines.addAll(VerdictText.lines(one, unsaved, connection));
+        if (one.remedy().isEmpty()) {
+          faults(one.node(), start, lines);
+        }
       } else if (!starting(one.node())) {
         unread.add(one.node());
       }
@@ -195,10 +201,11 @@ public record StartText(
       lines.add(
           AdviceLine.detail("Stop its automatic restarts first: see below whether to start it."));
     }
+    remedy.costs().forEach(cost -> lines.add(AdviceLine.detail("Cost: " + cost)));
     lines.add(AdviceLine.detail(place(remedy) + ":"));
     RemedyScript.lines(remedy)
         .forEach(command -> lines.add(new AdviceLine(AdviceLine.Kind.COMMAND, command)));
-    remedy.costs().forEach(cost -> lines.add(AdviceLine.detail("Cost: " + cost)));
+
     lines.add(AdviceLine.detail("To undo, before it has started again:"));
     RemedyScript.undo(remedy)
         .forEach(command -> lines.add(new AdviceLine(AdviceLine.Kind.COMMAND, "# " + command)));

@@ -70,7 +70,7 @@ record SymptomText(Findings all) {
                                   one.name(), one.coordinator().producerEpoch(), one.newest())));
       case UNSAVED_RECORDS ->
           lines(
-              "Only these brokers' disks had these records, and a broker truncates them when it starts. Save them first, with its disk in --log-dirs or behind --broker-shell. To do without them: kafka-repair dismiss unsaved, or x in the console.",
+              "Only these brokers' disks had these records, and a broker truncates them when it starts. Save them before that, with its disk in --log-dirs or behind --broker-shell, or after r in the console. To do without them: kafka-repair dismiss unsaved, or x in the console.",
               symptoms.unsaved().open().stream()
                   .map(
                       tail ->

@@ -8,8 +8,10 @@ import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -54,10 +56,16 @@ public final class VerdictText {
         .skip(1)
         .forEach(reason -> lines.add(AdviceLine.detail(DecisionText.capital(reason))));
     if (!verdict.unsaved().isEmpty() && unsaved.directory().isPresent()) {
+      boolean namesDisk =
+          connection.contains("--log-dirs") || connection.contains("--broker-shell");
+      String next = namesDisk ? "Next: " : "Next, with its disk in --log-dirs: ";
       lines.add(
           new AdviceLine(
-              AdviceLine.Kind.NEXT,
-              "Next: " + collect(unsaved.directory().get()) + " " + connection));
+              AdviceLine.Kind.NEXT, next + collect(unsaved.directory().get()) + " " + connection));
+    }
+    if (verdict.has(StartRisk.Kind.NOT_REPAIRED)) {
+      // The repair may bring back the very logs whose absence calls for an election.
+      return lines;
     }
     for (StartRisk risk : verdict.risks()) {
       if (risk.kind() == StartRisk.Kind.TRUNCATES_OTHERS
@@ -75,10 +83,34 @@ public final class VerdictText {
     return lines;
   }
 
-  /** The same in one line, without commands. */
+  /** What precedes the faults and the script of a node that has a remedy. */
+  static String beforeRemedy(int node) {
+    return "Repair broker %d before it starts: there is a script for all its faults."
+        .formatted(node);
+  }
+
+  /** For a node whose safe start ends the wait of offline partitions; otherwise empty. */
+  public static Optional<String> beforeElections(StartAdvice advice) {
+    StartVerdict verdict = advice.outcome();
+    Set<TopicPartition> led = new HashSet<>(verdict.offline());
+    for (StartRisk risk : verdict.risks()) {
+      if (risk.kind() == StartRisk.Kind.NOT_IN_SYNC) {
+        risk.partitions().forEach(led::remove);
+      }
+    }
+    if (verdict.kind() != StartVerdict.Kind.SAFE || led.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "Before any election, %s as shown above: it was last in sync for %s."
+            .formatted(clause(advice.node(), advice.step()), Words.count(led.size(), "partition")));
+  }
+
+  /** The verdict and its reasons in one line, without commands. */
   public static String sentence(StartAdvice advice) {
     List<String> reasons = reasons(advice);
-    return headline(advice)
+    return (advice.remedy().isPresent() ? beforeRemedy(advice.node()) + " " : "")
+        + headline(advice)
         + " "
         + reasons.get(0)
         + reasons.stream()
@@ -122,19 +154,23 @@ public final class VerdictText {
       boolean outweighed =
           verdict.kind() == StartVerdict.Kind.KEEP_DOWN
               && risk.kind().verdict() == StartVerdict.Kind.SAFE;
-      if (!outweighed) {
-        reasons.add(reason(risk));
+      if (risk.kind() == StartRisk.Kind.NOT_REPAIRED) {
+        reasons.add(0, reason(risk));
+      } else if (!outweighed) {
+        boolean asItIs = verdict.has(StartRisk.Kind.NOT_REPAIRED);
+        reasons.add((asItIs ? "Unless the repair changes it: " : "") + reason(risk));
       }
     }
     if (verdict.kind() == StartVerdict.Kind.SAVE_FIRST) {
       reasons.add(0, truncation(advice.node(), verdict.unsaved()));
     } else if (!verdict.unsaved().isEmpty()) {
       reasons.add("it also " + truncation(advice.node(), verdict.unsaved()));
-    } else if (verdict.kind() == StartVerdict.Kind.SAFE) {
+    } else if (verdict.kind() == StartVerdict.Kind.SAFE
+        && !verdict.has(StartRisk.Kind.TRUNCATES_DISMISSED)) {
       reasons.add(
           0,
           advice.remedy().isPresent()
-              ? "once the commands print Done, it removes no unsaved record and harms no other node. That was rehearsed on a view of its disk."
+              ? "once the commands print Done, its start removes no unsaved record and harms no other node. That was rehearsed on a view of its disk. If anybody has elected a leader since, run this again first."
               : "its disk was read, and it removes no unsaved record and harms no other node.");
     }
     if (advice.rehearsed().isPresent() && advice.remedy().isEmpty()) {
@@ -167,11 +203,14 @@ public final class VerdictText {
       case OLDEST_SEGMENTS_MISSING ->
           "the oldest segments of %s were removed from its disk. Once it leads, the other replicas delete those offsets too. If they are needed, copy them back from another replica first."
               .formatted(partitions);
+      case TIERED_EPOCHS_MISSING ->
+          "its logs of %s have no leader-epoch-checkpoint. If they begin in tiered storage, Kafka deletes the remote segments once it leads. Restore the file, or let another replica lead and move these folders out of the log directory."
+              .formatted(partitions);
       case TRUNCATES_UNLISTED ->
           "it lost records of offline partitions that are not listed here, %s. Bring those online first."
               .formatted(risk.detail());
       case LEADS_EMPTY ->
-          "it would lead %s without its log, which no other replica has. Check that all its volumes are mounted. If that data is gone for good, a start loses nothing more, and the partitions begin empty."
+          "it would lead %s without its log, which no other replica has. Check that all its volumes are mounted. If that data is gone for good, a start loses nothing more, and the partitions begin empty; --create-empty-replicas does the same on a live broker."
               .formatted(partitions);
       case STALE_LEADER ->
           "it is not in sync, and Kafka would elect it by itself, since unclean.leader.election.enable is true (%s). Bring the last in-sync broker back first, or set that to false."
@@ -186,7 +225,7 @@ public final class VerdictText {
           "this cluster has none of the topics in %s, so Kafka would remove or misuse those logs. Check that the right volume is mounted."
               .formatted(risk.detail());
       case DATA_MISSING ->
-          "%s, so it could lead with empty logs. Check that the right volumes are mounted, and name all its directories."
+          "%s, so it could lead with empty logs. Check that the right volumes are mounted, and name all its directories. If a volume is lost for good, format its replacement, and run this again."
               .formatted(
                   risk.partitions().isEmpty()
                       ? risk.detail()
@@ -224,9 +263,15 @@ public final class VerdictText {
           "%s, so its logs were not compared with the leaders'. A start truncates records that an unclean election left only on its disk. If the cluster needs this broker to come back, copy its disk first if there may have been one."
               .formatted(risk.detail());
       case OTHERS_ARE_NEWER ->
-          "%s has newer records of %s. If it can come back, let it go first: otherwise they have to be salvaged."
+          "%s has newer records of %s. To keep them in the topic, bring that broker back first, and run this again before you start this one."
               .formatted(brokers, partitions);
 
+      case NOT_IN_SYNC ->
+          "it is not in sync for %s. Keep it down if the controllers' own configuration has unclean.leader.election.enable=true, which cannot be read from here: Kafka would elect it."
+              .formatted(partitions);
+      case TRUNCATES_DISMISSED ->
+          "it truncates records of %s that were dismissed and never saved. Until it starts, kafka-salvage collect can still save them."
+              .formatted(partitions);
       case SEGMENTS_NOT_VERIFIED ->
           "the segments that it will recover are too large to be verified here. After a power failure or disk errors, run kafka-salvage collect first: Kafka truncates a log at the first damage.";
     };

@@ -70,7 +70,9 @@ public final class Copying {
     if (line.startsWith("# ")) {
       return Text.wrap(line.substring(2), width - 2).stream().map("# "::concat).toList();
     }
-    return line.startsWith(StartText.COMMAND) || line.startsWith("bin/")
+    return line.startsWith(StartText.COMMAND)
+            || line.startsWith("bin/")
+            || line.stripLeading().startsWith("Next")
         ? ShellWord.fold(line, width)
         : Text.wrap(line, width);
   }
@@ -79,6 +81,7 @@ public final class Copying {
   private static final class PlainScreen extends TextScreen {
     private final App app;
     private final List<String> text;
+    private String shown = "";
 
     PlainScreen(App app, List<String> text, BiFunction<String, Integer, List<String>> wrap) {
       super(
@@ -96,6 +99,7 @@ public final class Copying {
 
     @Override
     Canvas frame(Canvas canvas, String position) {
+      shown = position.isEmpty() ? "" : " (shown: lines %s)".formatted(position);
       return canvas;
     }
 
@@ -105,7 +109,7 @@ public final class Copying {
       bindings.add(
           Binding.of(
               'w',
-              "write to a file",
+              "write to a file" + shown,
               "write it to a file",
               () ->
                   app.open(

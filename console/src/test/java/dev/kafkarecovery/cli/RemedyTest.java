@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.disk.DiskFolder;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.StartText;
 import java.io.IOException;
@@ -128,10 +129,11 @@ final class RemedyTest {
         .isNotZero();
     assertThat(checkpoint).exists();
 
+    // A selection with the mouse can have blanks at the ends of its lines.
     String folded =
-        lines.stream()
+        RemedyScript.forSelection(lines).stream()
             .flatMap(line -> ShellWord.fold(line, 40).stream())
-            .collect(Collectors.joining("\n"));
+            .collect(Collectors.joining("   \n"));
     assertThat(broker.sh(folded)).as(folded).isZero();
     assertThat(checkpoint).doesNotExist();
   }
@@ -169,8 +171,13 @@ final class RemedyTest {
     Path inner = Files.createDirectory(broker.file("data"));
     Files.move(log.folder, inner.resolve("orders-0"));
     Files.copy(broker.file("meta.properties"), inner.resolve("meta.properties"));
+    broker.configure("broker", broker.disk.directory);
 
     assertNoCommand();
+    String printed = broker.repair("check", "--log-dirs=3=" + broker.disk.directory).out();
+    assertThat(printed)
+        .contains("log.dirs=host/it's a disk/data ")
+        .doesNotContain("--automated-recovery");
   }
 
   @ParameterizedTest
@@ -257,6 +264,60 @@ final class RemedyTest {
     repair("--log-dirs=3=" + second.directory);
 
     assertThat(List.of(Files.exists(log.folder), Files.exists(whole))).containsExactly(false, true);
+  }
+
+  @Test
+  void script_refuses_once_the_copy_that_was_to_stay_is_gone() throws Exception {
+    DiskFolder second = new DiskFolder(folder.resolve("host/second"), 3, FakeCluster.ID);
+    Path older = second.log(orders.build()).fill(0, 140).folder;
+    broker.configure("broker", broker.disk.directory, second.directory);
+    JsonNode advice = broker.advice("--log-dirs=3=" + second.directory);
+    Files.move(log.folder, folder.resolve("elsewhere"));
+
+    assertThat(broker.apply(advice)).isEqualTo(1);
+    assertThat(older).isDirectory();
+  }
+
+  @Test
+  void start_that_retries_a_wrong_cluster_id_gets_its_remedy() throws Exception {
+    Files.writeString(broker.file("meta.properties"), "version=1\ncluster.id=other\nnode.id=3\n");
+    String launch =
+        "[2026-03-02 04:11:07,412] INFO Registered kafka:type=kafka.Log4jController MBean\n"
+            + "[2026-03-02 04:11:08,412] INFO [BrokerServer id=3] Transition from SHUTDOWN to STARTING\n";
+    Path serverLog = Files.writeString(folder.resolve("server.log"), launch);
+    String option = "--broker-log=3=" + serverLog;
+    assertThat(broker.advice(option).has("remedy")).isFalse();
+
+    Files.writeString(
+        serverLog,
+        launch
+            + "[2026-03-02 04:11:09,412] ERROR [RaftManager id=3] Unexpected error INCONSISTENT_CLUSTER_ID in FETCH response\n");
+
+    assertThat(broker.apply(broker.advice(option))).isZero();
+    assertThat(Files.readAllLines(broker.file("meta.properties")))
+        .contains("cluster.id=" + FakeCluster.ID);
+  }
+
+  @Test
+  void cached_remote_indexes_are_no_fault() throws Exception {
+    Path cache = Files.createDirectory(broker.file("remote-log-index-cache"));
+    Files.createFile(cache.resolve("0_hxM4pqcmRkC1VSvvHQbmHA.index"));
+
+    assertThat(broker.verdict()).isEqualTo("SAFE");
+  }
+
+  @Test
+  void voter_that_no_controller_could_fence_gets_its_remedy() throws Exception {
+    corruptCheckpoint();
+    broker.configure("broker", broker.disk.directory);
+    broker.rig.fake.put(partition("orders", 0).alive(2, "0:130").frozen(3).leader(3).isr(3));
+    broker.rig.fake.loseQuorumWith(3);
+
+    JsonNode advice = broker.advice();
+
+    assertThat(advice.at("/remedy/verdict").asText()).as(advice.toString()).isEqualTo("UNKNOWN");
+    assertThat(broker.apply(advice)).isZero();
+    assertThat(broker.verdict()).isEqualTo("UNKNOWN");
   }
 
   @Test

@@ -1,11 +1,15 @@
 package dev.kafkarecovery.disk;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Reassignment;
+import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.host.BrokerShells;
@@ -17,8 +21,11 @@ import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.progress.SourceAddresses;
 import dev.kafkarecovery.progress.SourceTrial;
 import dev.kafkarecovery.salvage.Salvager;
+import dev.kafkarecovery.startup.Diagnosis;
 import dev.kafkarecovery.startup.LogSources;
 import dev.kafkarecovery.startup.StartInspector;
+import dev.kafkarecovery.startup.causes.ClusterView;
+import dev.kafkarecovery.startup.causes.Evidence;
 import java.io.OutputStream;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -27,9 +34,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -74,6 +83,9 @@ final class ShellSpeed {
             count + " logs, shell against local",
             () -> read(disk, shells, partitions),
             () -> read(disk, new BrokerShells(), partitions));
+        if (count == 3_000) {
+          advise(disk, shells, partitions);
+        }
       }
       salvage(work, shells, command);
     }
@@ -111,6 +123,43 @@ final class ShellSpeed {
             .addLogs(partitions, Set.of(), DiskHints.NONE, new ArrayList<>(), LIMIT)
             .stream()
             .allMatch(one -> one.log(3).orElseThrow().endOffset() == 500));
+  }
+
+  /** Times the verdict and the rehearsal of two remedies, beside the reading that they follow. */
+  private static void advise(DiskFolder disk, BrokerShells shells, List<PartitionState> partitions)
+      throws Exception {
+    Files.write(disk.directory.resolve("replication-offset-checkpoint"), new byte[40]);
+    Files.createDirectory(disk.directory.resolve("backup"));
+    double[] reading = new double[ROUNDS];
+    double[] advising = new double[ROUNDS];
+    for (int round = 0; round < ROUNDS; round++) {
+      long began = System.nanoTime();
+      BrokerDisks disks = open(disk, shells);
+      List<PartitionState> read =
+          disks.addLogs(partitions, Set.of(), DiskHints.NONE, new ArrayList<>(), LIMIT);
+      BrokerSite site = disks.site(BROKER).join();
+      NodeDisk node =
+          NodeDisk.read(site.host(), 3, NodeLayout.of(site, 3, List.of()), Optional.empty(), disks);
+      reading[round] = (System.nanoTime() - began) / 1e9;
+      ClusterView cluster =
+          new ClusterView(
+              new ClusterSnapshot(
+                  "c", Instant.EPOCH, List.of(BROKER), read.size(), read, List.of()),
+              Optional.of(new Controllers(/* zooKeeper= */ false, Map.of(100, ""), 1)),
+              any -> Optional.empty());
+      advising[round] =
+          seconds(
+              () -> {
+                Evidence evidence =
+                    new Evidence(
+                        node, Optional.of(cluster), Set.of(), OptionalLong.empty(), "aside");
+                Remedy remedy = Diagnosis.of(evidence, List.of()).remedy().orElseThrow();
+                require(
+                    remedy.operations().size() == 2
+                        && remedy.after().kind() == StartVerdict.Kind.SAFE);
+              });
+    }
+    print("3000 logs, verdict and rehearsal against reading", advising, reading);
   }
 
   private static void salvage(Path work, BrokerShells shells, ShellCommand command)
@@ -208,13 +257,16 @@ final class ShellSpeed {
       times[1][round] = seconds(baseline);
       times[0][round] = seconds(ours);
     }
-    Stream.of(times).forEach(Arrays::sort);
+    print(what, times[0], times[1]);
+  }
+
+  private static void print(String what, double[] ours, double[] baseline) {
+    Arrays.sort(ours);
+    Arrays.sort(baseline);
+    int median = ROUNDS / 2;
     System.out.printf(
         "%s: %.2f s against %.2f s, ratio %.2f%n",
-        what,
-        times[0][ROUNDS / 2],
-        times[1][ROUNDS / 2],
-        times[0][ROUNDS / 2] / times[1][ROUNDS / 2]);
+        what, ours[median], baseline[median], ours[median] / baseline[median]);
   }
 
   private static void require(boolean done) {

@@ -62,7 +62,7 @@ record CorruptEpochs(LogFolder folder) implements DiskFault {
         operations,
         List.of(
             "Set the file aside together with the offset indexes. Kafka then reads the partition's segments, and rebuilds both."),
-        "The start scans this partition.");
+        "The start scans each partition whose epochs are rebuilt.");
   }
 
   private boolean mayBeTiered(Evidence evidence) {
