@@ -56,6 +56,7 @@ record PrintedRemedy(Path folder, List<String> host, String text) {
         .filter(one -> one.fault(path).clause().equals(clause))
         .map(Cause::code)
         .filter(one -> !one.equals("epoch-checkpoint") || path.endsWith("leader-epoch-checkpoint"))
+        .filter(one -> !one.equals("quorum-state") || path.endsWith("quorum-state"))
         .findFirst()
         .orElseThrow(() -> new AssertionError("no cause: " + clause));
   }
