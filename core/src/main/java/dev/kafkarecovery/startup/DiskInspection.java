@@ -34,6 +34,9 @@ final class DiskInspection {
   private final StartInspector.Clusters clusters;
   private Optional<NodeDisk> last = Optional.empty();
 
+  /** Stays while the disk does, so that the undo on the screen fits a script that was copied. */
+  private String suffix = "";
+
   /**
    * What the node's log contributes.
    *
@@ -66,6 +69,7 @@ final class DiskInspection {
     NodeDisk now = NodeDisk.read(site.host(), node, layout, last, disks);
     if (last.isPresent() && !now.running() && now.differsFrom(last.get())) {
       disks.reload(node);
+      suffix = "";
     }
     last = Optional.of(now);
     return now;
@@ -96,7 +100,9 @@ final class DiskInspection {
         return Diagnosis.ofRunning(List.of());
       }
       Set<Cause> logged = log.faults().stream().map(Causes::of).collect(Collectors.toSet());
-      String suffix = "set-aside-" + STAMP.format(disk.host().now());
+      if (suffix.isEmpty()) {
+        suffix = "set-aside-" + STAMP.format(disk.host().now());
+      }
       return Diagnosis.of(
           new Evidence(disk, view, logged, ownerOnHost(disk, log), suffix), log.faults());
     } finally {
