@@ -134,7 +134,10 @@ final class AdviceJudge {
         }
         ends.entrySet().removeIf(end -> consumer.position(end.getKey()) >= end.getValue());
       }
-      assertThat(ends).as("log ends that a consumer does not reach").isEmpty();
+      // The node can die meanwhile, as when its volume fills again. Its disk is then judged.
+      if (cluster.node.isAlive()) {
+        assertThat(ends).as("log ends that a consumer does not reach").isEmpty();
+      }
     }
     return served;
   }
