@@ -319,7 +319,7 @@ public record RepairReview(
               case RECORDS ->
                   "These records stay missing from their topics. The files are kept, and kafka-salvage produce can still restore them.";
               case UNSAVED ->
-                  "These records are lost once their broker starts, and its start verdict no longer warns of that.";
+                  "These records are lost once their broker starts, and its start verdict no longer waits for them.";
               case SETTINGS ->
                   "These settings stay in force, and this tool will no longer revert them.";
               case JOURNALS ->
