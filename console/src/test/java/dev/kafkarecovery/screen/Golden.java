@@ -18,7 +18,7 @@ public final class Golden {
     check("console/src/test/resources/golden/%s.txt", name, text);
   }
 
-  static void check(String place, String name, String text) throws IOException {
+  public static void check(String place, String name, String text) throws IOException {
     Path file = HOME.resolve(place.formatted(name.toLowerCase(Locale.ROOT).replace('_', '-')));
     if (Boolean.getBoolean("golden.update")) {
       Files.createDirectories(file.getParent());

@@ -1,0 +1,193 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.cluster.BatchCheck;
+import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.MissingTopic;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.OpenTransaction;
+import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
+import dev.kafkarecovery.cluster.ProducerEpochs;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.DiskFolder;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.FakeRepairs;
+import dev.kafkarecovery.fake.Partitions;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** Sets up a fake cluster from the state lines of a scenario. */
+final class ScenarioState {
+  private final WorkflowRig rig;
+  private final FakeCluster cluster;
+  private final FakeRepairs kafka;
+  private final Path folder;
+  private final Map<TopicPartition, Map<String, Long>> commitsBeforeElection = new HashMap<>();
+
+  ScenarioState(WorkflowRig rig, Path folder) {
+    this.rig = rig;
+    this.folder = folder;
+    cluster = rig.cluster;
+    kafka = cluster.repairs();
+  }
+
+  /** Applies one line. The README beside the scenarios lists the verbs. */
+  void apply(String line) throws IOException {
+    List<String> words = List.of(line.split(" +", -1));
+    Map<String, String> options = new HashMap<>();
+    for (String word : words) {
+      String[] parts = word.split("=", 2);
+      options.put(parts[0], parts.length > 1 ? parts[1] : "");
+    }
+    String name = words.size() > 1 ? words.get(1) : "";
+    switch (words.get(0)) {
+      case "partition" -> partition(id(name), words.subList(2, words.size()));
+      case "commit" -> commit(name, id(words.get(2)), Long.parseLong(words.get(3)), options);
+      case "transaction" -> transaction(name, id(words.get(2)), words.get(3), options);
+      case "producer" -> producer(name, words.get(2), options);
+      case "grow" -> kafka.grow(id(name), Long.parseLong(words.get(2)));
+      case "lead" -> cluster.lead(id(name), OptionalInt.of(Integer.parseInt(words.get(2))));
+      case "wait" -> rig.now = rig.now.plusSeconds(Long.parseLong(name));
+      case "min-isr" -> kafka.defaultMinIsr = OptionalInt.of(Integer.parseInt(name));
+      case "min-isr-unreadable" -> kafka.defaultMinIsr = OptionalInt.empty();
+      case "before-3.7" -> kafka.capped = false;
+      case "followers-catch-up" -> kafka.copies = true;
+      case "active" -> kafka.active.add(name);
+      case "stopped" -> kafka.active.remove(name);
+      case "share" -> kafka.shares.add(name);
+      case "unreadable-group" -> kafka.unchecked.put(name, "share");
+      case "high-watermark-stuck" -> kafka.stalled.add(id(name));
+      case "coordinator-unavailable" -> kafka.standing.add(id(name));
+      case "leader-error" -> kafka.errors.put(id(name), words.get(2));
+      case "cannot-create" -> kafka.missing.add(new MissingTopic(name, "factor", 3, 1));
+      case "no-controller" -> kafka.gaps.add(new Gap(Gap.Kind.CONTROLLER, "", "timed out"));
+      case "corrupt" -> corrupt(id(name), options);
+      case "disk" -> disk(id(name), options);
+      case "file" -> append(name, String.join(" ", words.subList(2, words.size())));
+      case "kill-after-reassignment" -> kafka.step = this::killAfterReassignment;
+      default -> throw new IllegalArgumentException("unknown line: " + line);
+    }
+  }
+
+  private static TopicPartition id(String text) {
+    return TopicPartition.parse(text).orElseThrow();
+  }
+
+  private static int number(Map<String, String> options, String name, int otherwise) {
+    return options.containsKey(name) ? Integer.parseInt(options.get(name)) : otherwise;
+  }
+
+  private static List<Integer> brokers(String list) {
+    return Stream.of(list.split(",", -1)).map(Integer::valueOf).toList();
+  }
+
+  private void partition(TopicPartition id, List<String> settings) {
+    Partitions partition = Partitions.partition(id.topic(), id.partition());
+    List<Integer> adding = List.of();
+    List<Integer> removing = List.of();
+    for (String setting : settings) {
+      String[] parts = setting.split("=", 2);
+      switch (parts[0]) {
+        case "leader" -> partition.leader(Integer.parseInt(parts[1]));
+        case "isr" -> partition.isr(brokers(parts[1]).toArray(Integer[]::new));
+        case "adding" -> adding = brokers(parts[1]);
+        case "removing" -> removing = brokers(parts[1]);
+        default -> replica(partition, Integer.parseInt(parts[0]), parts[1].replace(',', ' '));
+      }
+    }
+    cluster.put(partition.reassigning(adding, removing));
+    cluster.topicClient().create(id, partition.build().topicId(), 100);
+  }
+
+  private static void replica(Partitions partition, int broker, String log) {
+    String[] parts = log.split("/", 2);
+    if (log.equals("dead")) {
+      partition.dead(broker);
+    } else if (parts.length == 1) {
+      partition.alive(broker, log);
+    } else if (parts[0].equals("disk")) {
+      partition.onDisk(broker, parts[1]);
+    } else {
+      partition.alive(broker, Long.parseLong(parts[0]), parts[1]);
+    }
+  }
+
+  private void commit(String group, TopicPartition id, long offset, Map<String, String> options) {
+    int epoch = number(options, "epoch", -1);
+    kafka.committed(group, id, offset, epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch));
+    if (options.containsKey("seen-before-election")) {
+      commitsBeforeElection.computeIfAbsent(id, any -> new HashMap<>()).put(group, offset);
+      cluster.commit(new Dependents(commitsBeforeElection, Map.of(), /* complete= */ true));
+    }
+  }
+
+  private void transaction(
+      String name, TopicPartition id, String state, Map<String, String> options) {
+    long now = rig.now.toEpochMilli();
+    Coordinated coordinated =
+        new Coordinated(
+            name,
+            state,
+            3,
+            now - 1_000L * number(options, "age", 0),
+            3_600_000,
+            state.startsWith("Complete") ? Set.of() : Set.of(id),
+            options.containsKey("stuck"));
+    long lastWrite = now - 1_000L * number(options, "idle", 0);
+    kafka.open.add(
+        new OpenTransaction(
+            id, name.hashCode(), 3, 0, 17, lastWrite, Observed.known(Optional.of(coordinated))));
+    kafka.lastWriteMs.put(id, now);
+  }
+
+  private void producer(String name, String state, Map<String, String> options) {
+    Coordinated coordinated =
+        new Coordinated(
+            name, state, number(options, "epoch", 3), 1, 1, Set.of(), options.containsKey("stuck"));
+    kafka.epochs.add(
+        new ProducerEpochs(name.hashCode(), coordinated, number(options, "partition-epoch", 3)));
+  }
+
+  private void corrupt(TopicPartition id, Map<String, String> options) {
+    kafka.corrupt.put(
+        number(options, "broker", 1),
+        new BatchCheck(
+            id,
+            number(options, "offset", 0),
+            /* corrupt= */ true,
+            OptionalLong.of(number(options, "next", 0))));
+  }
+
+  private void disk(TopicPartition id, Map<String, String> options) throws IOException {
+    new DiskFolder(folder.resolve("disk"), number(options, "broker", 3), FakeCluster.ID)
+        .log(cluster.state(id))
+        .fill(0, number(options, "end", 0));
+    rig.tools.clusters =
+        (properties, addOns, disks, clock) -> {
+          disks.check(FakeCluster.ID);
+          return cluster;
+        };
+  }
+
+  private void append(String file, String line) throws IOException {
+    Files.writeString(
+        folder.resolve(file), line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
+  }
+
+  private void killAfterReassignment() {
+    if (!cluster.orders().isEmpty()) {
+      kafka.step = () -> {};
+      throw new FakeRepairs.Killed();
+    }
+  }
+}
