@@ -61,6 +61,7 @@ recovery_prepare() {
   local home=$1 main=$2 collector=${3:-Serial} word login=()
   recovery_locate "$home"
   recovery_find_archive "$home"
+  recovery_find_commands "$home"
 
   set -f
   for word in ${KAFKA_OPTS:-}; do
@@ -75,9 +76,26 @@ recovery_prepare() {
   recovery_command=("${recovery_java[@]}" ${KAFKA_RECOVERY_HEAP_OPTS:--Xmx512m}
     -XX:TieredStopAtLevel=1 "-XX:+Use${collector}GC" -XX:MetaspaceSize=96m -XX:-UsePerfData -Xlog:disable
     -Xshare:auto ${recovery_archive:+"-XX:SharedArchiveFile=$recovery_archive" -XX:+VerifySharedSpaces}
-    -Djdk.console=java.base -Drecovery.home="$home" -Drecovery.host="${HOSTNAME:-}" ${login[@]+"${login[@]}"}
+    -Djdk.console=java.base -Drecovery.home="$home" -Drecovery.bin="$recovery_bin" -Drecovery.host="${HOSTNAME:-}" ${login[@]+"${login[@]}"}
     ${KAFKA_RECOVERY_OPTS:-} -cp "$recovery_jars${KAFKA_RECOVERY_CLASSPATH:+:$KAFKA_RECOVERY_CLASSPATH}" "$main")
   set +f
+}
+
+# Sets recovery_bin, the folder with which printed commands begin: bin in the installation's own folder, nothing if the PATH
+# leads to this installation's commands, or else the full path. Argument: the installation's folder.
+recovery_find_commands() {
+  local name folder folders
+  recovery_bin=bin
+  [[ ! . -ef $1 ]] || return 0
+  recovery_bin=$1/bin
+  IFS=: read -r -a folders <<<"${PATH:-/}"
+  for name in kafka-recovery-console kafka-unclean-recovery.sh kafka-elect-leaders.sh kafka-salvage kafka-repair; do
+    for folder in "${folders[@]}"; do
+      [[ ! -x ${folder:-.}/$name ]] || break
+    done
+    [[ ${folder:-.}/$name -ef $1/bin/$name ]] || return 0
+  done
+  recovery_bin=
 }
 
 # Sets recovery_lib (the folder of the jars), recovery_jars (their class path) and recovery_java (Java with the flags that its

@@ -14,6 +14,7 @@ import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.progress.InvalidOptionException;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.workflow.NotStartedException;
@@ -159,6 +160,8 @@ public final class Commands {
 
   /** Builds only the subcommand that the arguments name, or else all: each one slows the start. */
   public static CommandLine commandLine(Object command, String... arguments) {
+    // Picocli puts it in place of ${bin} in the help texts, which are format strings.
+    System.setProperty("bin", Program.prefix().replace("%", "%%"));
     CommandLine line = new CommandLine(command);
     if (!line.getCommandSpec().isAddMethodSubcommands()) {
       List<Method> all = CommandLine.getCommandMethods(command.getClass(), null);

@@ -36,13 +36,13 @@ import picocli.CommandLine.Spec;
     name = "kafka-recovery-console",
     mixinStandardHelpOptions = true,
     versionProvider = Commands.Version.class,
-    customSynopsis = "bin/kafka-recovery-console --bootstrap-server <host:port,...> [options]",
+    customSynopsis = "${bin}kafka-recovery-console --bootstrap-server <host:port,...> [options]",
     sortOptions = false,
     modelTransformer = ProgressOptions.Listed.class,
     footer = {
       "",
       "Example:",
-      "  bin/kafka-recovery-console --bootstrap-server b1:9092,b2:9092",
+      "  ${bin}kafka-recovery-console --bootstrap-server b1:9092,b2:9092",
       "",
       Commands.EXIT_STATUS,
       ""

@@ -38,14 +38,14 @@ import picocli.CommandLine.Option;
     footer = {
       "",
       "Example:",
-      "  bin/kafka-elect-leaders.sh --bootstrap-server b1:9092 --path-to-json-file plan.json",
+      "  ${bin}kafka-elect-leaders.sh --bootstrap-server b1:9092 --path-to-json-file plan.json",
       "",
       Commands.EXIT_STATUS,
       ""
     },
     versionProvider = Commands.Version.class,
     customSynopsis =
-        "bin/kafka-elect-leaders.sh --bootstrap-server <host:port,...> --path-to-json-file"
+        "${bin}kafka-elect-leaders.sh --bootstrap-server <host:port,...> --path-to-json-file"
             + " <file> [options]",
     sortOptions = false)
 public final class ElectLeadersCommand implements Callable<Integer> {

@@ -8,6 +8,7 @@ import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
@@ -238,8 +239,10 @@ final class ElectionOutput {
     } catch (ClusterException e) {
       warn(
           List.of(
-              "Applications were not checked (%s). Next: bin/kafka-repair check %s"
-                  .formatted(e.getMessage(), connection.asTyped(options.journal()))));
+              "Applications were not checked (%s). Next: %s"
+                  .formatted(
+                      e.getMessage(),
+                      Program.REPAIR.command("check " + connection.asTyped(options.journal())))));
     }
     context
         .report()

@@ -7,6 +7,7 @@ import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.restore.Obstacle;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
+import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.SalvageText;
@@ -261,7 +262,7 @@ final class ProduceRun {
         report(proposal, outcome, outcome.complete(), output);
       }
       if (outcome.complete() && topic == null && !legacy.plain) {
-        output.error("Next: bin/kafka-repair check " + connection.asTyped(journal));
+        output.error("Next: " + Program.REPAIR.command("check " + connection.asTyped(journal)));
       }
     }
   }

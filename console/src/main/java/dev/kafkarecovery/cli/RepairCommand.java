@@ -33,15 +33,15 @@ import picocli.CommandLine.ScopeType;
     footer = {
       "",
       "Start with check. Every command ends with the next step, in a safe order:",
-      "  bin/kafka-repair check --bootstrap-server b1:9092",
-      "  bin/kafka-repair replicas --lost-brokers 3,4 --throttle 50MiB --bootstrap-server b1:9092",
+      "  ${bin}kafka-repair check --bootstrap-server b1:9092",
+      "  ${bin}kafka-repair replicas --lost-brokers 3,4 --throttle 50MiB --bootstrap-server b1:9092",
       "",
       Commands.EXIT_STATUS,
       ""
     },
     versionProvider = Commands.Version.class,
     customSynopsis =
-        "bin/kafka-repair (check | replicas | min-isr | offsets | transactions | dismiss | report)"
+        "${bin}kafka-repair (check | replicas | min-isr | offsets | transactions | dismiss | report)"
             + RepairCommand.OPTIONS,
     scope = ScopeType.INHERIT,
     addMethodSubcommands = false,
@@ -95,7 +95,7 @@ public final class RepairCommand implements Callable<Integer> {
         "Shows what blocks applications. Never changes the cluster.",
         "Exits with 0 only if nothing blocks them and nothing is unknown."
       },
-      customSynopsis = "bin/kafka-repair check" + OPTIONS)
+      customSynopsis = "${bin}kafka-repair check" + OPTIONS)
   int check(@Mixin RepairTool run) throws InterruptedException {
     return run.check(environment);
   }
@@ -106,7 +106,7 @@ public final class RepairCommand implements Callable<Integer> {
         "Moves replicas from lost brokers to live ones.",
         "Without --lost-brokers it follows earlier moves and removes their throttle."
       },
-      customSynopsis = "bin/kafka-repair replicas --lost-brokers <id,...>" + OPTIONS)
+      customSynopsis = "${bin}kafka-repair replicas --lost-brokers <id,...>" + OPTIONS)
   int replicas(
       @Mixin LostBrokers lost,
       @Option(
@@ -185,7 +185,7 @@ public final class RepairCommand implements Callable<Integer> {
   @Command(
       name = "min-isr",
       description = "Lowers min.insync.replicas of blocked topics while replicas are copied.",
-      customSynopsis = "bin/kafka-repair min-isr [--restore | --advance-only]" + OPTIONS)
+      customSynopsis = "${bin}kafka-repair min-isr [--restore | --advance-only]" + OPTIONS)
   int minIsr(
       @Option(
               names = "--topic",
@@ -232,7 +232,7 @@ public final class RepairCommand implements Callable<Integer> {
   @Command(
       name = "offsets",
       description = "Rewinds consumer groups to the offset where the histories diverge.",
-      customSynopsis = "bin/kafka-repair offsets" + OPTIONS)
+      customSynopsis = "${bin}kafka-repair offsets" + OPTIONS)
   int offsets(
       @Option(
               names = "--group",
@@ -308,7 +308,7 @@ public final class RepairCommand implements Callable<Integer> {
   @Command(
       name = "transactions",
       description = "Aborts hanging transactions.",
-      customSynopsis = "bin/kafka-repair transactions" + OPTIONS)
+      customSynopsis = "${bin}kafka-repair transactions" + OPTIONS)
   int transactions(
       @Option(
               names = "--fence",
@@ -363,7 +363,7 @@ public final class RepairCommand implements Callable<Integer> {
   @Command(
       name = "report",
       description = "Prints the incident report, with the repairs and a new check.",
-      customSynopsis = "bin/kafka-repair report" + OPTIONS)
+      customSynopsis = "${bin}kafka-repair report" + OPTIONS)
   int report(
       @Option(
               names = "--topic",
@@ -379,7 +379,7 @@ public final class RepairCommand implements Callable<Integer> {
       name = "dismiss",
       description = "Leaves unfinished work as it is, so that check stops listing it.",
       customSynopsis =
-          "bin/kafka-repair dismiss (records | unsaved | settings | journals)" + OPTIONS)
+          "${bin}kafka-repair dismiss (records | unsaved | settings | journals)" + OPTIONS)
   int dismiss(
       @Parameters(
               paramLabel = "records|unsaved|settings|journals",

@@ -8,6 +8,7 @@ import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecords;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.TruncatedRange;
+import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.SalvageText;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
@@ -33,17 +34,17 @@ import picocli.CommandLine.ScopeType;
     footer = {
       "",
       "Examples:",
-      "  bin/kafka-salvage list incident-42 --verify",
-      "  bin/kafka-salvage collect incident-42 --log-dirs /mnt/broker-3/kafka-logs \\",
+      "  ${bin}kafka-salvage list incident-42 --verify",
+      "  ${bin}kafka-salvage collect incident-42 --log-dirs /mnt/broker-3/kafka-logs \\",
       "      --bootstrap-server b1:9092",
-      "  bin/kafka-salvage produce incident-42 --into-source-topic --bootstrap-server b1:9092 \\",
+      "  ${bin}kafka-salvage produce incident-42 --into-source-topic --bootstrap-server b1:9092 \\",
       "      --skip-abandoned --skip-possibly-resent --skip-open-transactions",
       "",
       Commands.EXIT_STATUS,
       ""
     },
     versionProvider = Commands.Version.class,
-    customSynopsis = "bin/kafka-salvage (collect | list | print | produce) <dir> [options]",
+    customSynopsis = "${bin}kafka-salvage (collect | list | print | produce) <dir> [options]",
     scope = ScopeType.INHERIT,
     sortOptions = false)
 public final class SalvageCommand implements Callable<Integer> {
@@ -93,9 +94,10 @@ public final class SalvageCommand implements Callable<Integer> {
               .toList();
       if (chosen.isEmpty() && !all.ranges().isEmpty()) {
         throw new UsageException(
-            ("%1$s has no records for this --topic, --partition and --broker; to list"
-                    + " its contents: bin/kafka-salvage list %1$s")
-                .formatted(Words.path(directory)));
+            "%s has no records for this --topic, --partition and --broker; to list its contents: %s"
+                .formatted(
+                    Words.path(directory),
+                    Program.SALVAGE.command("list " + Words.path(directory))));
       }
       return all.with(chosen);
     }
@@ -128,7 +130,7 @@ public final class SalvageCommand implements Callable<Integer> {
 
   @Command(
       description = "Shows each saved range: the records an election truncated from one replica.",
-      customSynopsis = "bin/kafka-salvage list <dir> [options]")
+      customSynopsis = "${bin}kafka-salvage list <dir> [options]")
   int list(
       @Option(names = "--verify", description = "Read all files; report missing and damaged ones.")
           boolean verify,
@@ -173,7 +175,7 @@ public final class SalvageCommand implements Callable<Integer> {
 
   @Command(
       description = "Prints the salvaged records as JSON, one per line.",
-      customSynopsis = "bin/kafka-salvage print <dir> [options]")
+      customSynopsis = "${bin}kafka-salvage print <dir> [options]")
   int print(
       @Option(
               names = "--limit",
@@ -220,7 +222,7 @@ public final class SalvageCommand implements Callable<Integer> {
         "Run it before such a broker starts: it truncates these records on startup."
       },
       customSynopsis =
-          "bin/kafka-salvage collect <dir> --log-dirs <dir,...>%n"
+          "${bin}kafka-salvage collect <dir> --log-dirs <dir,...>%n"
               + "         --bootstrap-server <host:port,...> [options]")
   int collect(
       @Parameters(paramLabel = "<dir>", description = "A new or existing salvage directory.")
@@ -233,7 +235,7 @@ public final class SalvageCommand implements Callable<Integer> {
   @Command(
       description = "Restores each record once, to its source partition or to another topic.",
       customSynopsis =
-          "bin/kafka-salvage produce <dir> (--into-source-topic | --to-topic <topic>)%n"
+          "${bin}kafka-salvage produce <dir> (--into-source-topic | --to-topic <topic>)%n"
               + "         --bootstrap-server <host:port,...> [options]")
   int produce(@Mixin ProduceRun run, @Mixin Choice choice) throws InterruptedException {
     return run.call(

@@ -64,13 +64,13 @@ import picocli.CommandLine.Spec;
     mixinStandardHelpOptions = true,
     footer = {
       "Example:",
-      "  bin/kafka-unclean-recovery.sh --bootstrap-server b1:9092 --show-replica-info",
+      "  ${bin}kafka-unclean-recovery.sh --bootstrap-server b1:9092 --show-replica-info",
       "",
       Commands.EXIT_STATUS
     },
     versionProvider = Commands.Version.class,
     customSynopsis =
-        "bin/kafka-unclean-recovery.sh --bootstrap-server <host:port,...>%n"
+        "${bin}kafka-unclean-recovery.sh --bootstrap-server <host:port,...>%n"
             + "         (--all-offline-partitions | --path-to-json-file <file>)%n"
             + "         (--show-replica-info | --manual-recovery-output-file <file> |"
             + " --automated-recovery)",

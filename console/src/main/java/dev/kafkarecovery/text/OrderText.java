@@ -11,13 +11,12 @@ public final class OrderText {
 
   public static String leftChanged(
       boolean mayBeRunning, int partitions, String connectionOptions, Path journal) {
-    return ("%s left %s with a changed replica order. To restore it:"
-            + " bin/kafka-unclean-recovery.sh %s --restore-order %s")
+    return "%s left %s with a changed replica order. To restore it: %s"
         .formatted(
             mayBeRunning ? "An earlier run, or one still in progress," : "An earlier run",
             Words.count(partitions, "partition"),
-            connectionOptions,
-            Words.path(journal));
+            Program.UNCLEAN_RECOVERY.command(
+                connectionOptions + " --restore-order " + Words.path(journal)));
   }
 
   public static String action(long count) {

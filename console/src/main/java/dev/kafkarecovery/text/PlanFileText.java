@@ -23,8 +23,9 @@ public final class PlanFileText {
   }
 
   public static String nextStep(String connectionOptions, Path planFile) {
-    return "Review it, then: bin/kafka-elect-leaders.sh %s --path-to-json-file %s"
-        .formatted(connectionOptions, Words.path(planFile));
+    return "Review it, then: "
+        + Program.ELECT_LEADERS.command(
+            connectionOptions + " --path-to-json-file " + Words.path(planFile));
   }
 
   /** What the console is about to write. */

@@ -156,7 +156,11 @@ public final class RepairText {
                                 : ""));
               }
             },
-            () -> facts.add("Not checked yet: bin/kafka-repair check tells whether they work."));
+            () ->
+                facts.add(
+                    "Not checked yet: "
+                        + Program.REPAIR.command("check")
+                        + " tells whether they work."));
     long lowered =
         report.repairs().stream()
             .map(RepairHistory.Entry::result)

@@ -197,8 +197,8 @@ public record ReportText(IncidentReport report, String cluster) {
         .forEach(
             directory ->
                 notes.add(
-                    "To see the saved records: bin/kafka-salvage list "
-                        + Words.path(Path.of(directory))));
+                    "To see the saved records: "
+                        + Program.SALVAGE.command("list " + Words.path(Path.of(directory)))));
     report.unread().forEach(what -> notes.add(notCovered(what)));
     report.journals().forEach(journal -> notes.add("Journal: " + Words.place(Path.of(journal))));
     return notes;

@@ -206,11 +206,12 @@ public final class RestoreText {
       case NO_PARTITION ->
           "Add the partitions to the topic, or produce these records to another topic with --to-topic.";
       case RECREATED -> "Review the restore again.";
-      case NO_LEADER -> "Elect a leader first: bin/kafka-recovery-console " + connection;
-      case BELOW_MIN_ISR -> "acks=all writes fail. Next: bin/kafka-repair check " + connection;
+      case NO_LEADER -> "Elect a leader first: " + Program.CONSOLE.command(connection);
+      case BELOW_MIN_ISR ->
+          "acks=all writes fail. Next: " + Program.REPAIR.command("check " + connection);
       case HANGING_TRANSACTION ->
-          "Abort it first; its committed records are then restored too. Next: bin/kafka-repair check "
-              + connection;
+          "Abort it first; its committed records are then restored too. Next: "
+              + Program.REPAIR.command("check " + connection);
       case PERMISSION -> "A restore needs READ, WRITE and DESCRIBE_CONFIGS on the topic.";
       case TOO_LARGE -> "Raise that limit on the topic with kafka-configs.sh.";
       case NO_KEY -> "Produce these records to a topic that is not compacted, with --to-topic.";

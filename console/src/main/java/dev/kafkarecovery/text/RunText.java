@@ -71,12 +71,14 @@ public final class RunText {
   }
 
   public static String salvaged(Path directory) {
-    return "salvaged records: bin/kafka-salvage list " + Words.path(directory);
+    return "salvaged records: " + Program.SALVAGE.command("list " + Words.path(directory));
   }
 
   /** What follows a look at the replicas. */
   public static String electNext(Set<Integer> lost, String connection) {
-    return "Next, unless you wait for the brokers named above: bin/kafka-unclean-recovery.sh --all-offline-partitions --automated-recovery --salvage-dir salvage "
+    return "Next, unless you wait for the brokers named above: "
+        + Program.UNCLEAN_RECOVERY.command(
+            "--all-offline-partitions --automated-recovery --salvage-dir salvage ")
         + (lost.isEmpty() ? "" : MemoryText.lostOption(lost) + " ")
         + connection;
   }

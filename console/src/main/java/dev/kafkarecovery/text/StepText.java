@@ -176,7 +176,7 @@ public record StepText(NextStep step, Findings all) {
 
   private Optional<String> command(Optional<RepairRequest> repair, String connection) {
     return repair
-        .map(request -> "bin/kafka-repair " + arguments(request))
+        .map(request -> Program.REPAIR.command(arguments(request)))
         .or(this::otherCommand)
         .map(command -> command + " " + connection);
   }
@@ -185,13 +185,15 @@ public record StepText(NextStep step, Findings all) {
     return switch (step.action()) {
       case RESTORE_CONTROLLER, TELL_OWNERS -> Optional.empty();
       case ELECT ->
-          Optional.of("bin/kafka-unclean-recovery.sh --all-offline-partitions --show-replica-info");
+          Optional.of(
+              Program.UNCLEAN_RECOVERY.command("--all-offline-partitions --show-replica-info"));
       case COLLECT -> all.symptoms().unsaved().directory().map(VerdictText::collect);
       case RESTORE_RECORDS ->
           Optional.of(
-              "bin/kafka-salvage produce %s --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions"
-                  .formatted(Words.path(all.notRestored().get(0).directory())));
-      default -> Optional.of("bin/kafka-repair check");
+              Program.SALVAGE.command(
+                  "produce %s --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions"
+                      .formatted(Words.path(all.notRestored().get(0).directory()))));
+      default -> Optional.of(Program.REPAIR.command("check"));
     };
   }
 

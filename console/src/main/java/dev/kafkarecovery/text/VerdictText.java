@@ -120,17 +120,17 @@ public final class VerdictText {
   }
 
   static String collect(Path directory) {
-    return "bin/kafka-salvage collect " + Words.path(directory);
+    return Program.SALVAGE.command("collect " + Words.path(directory));
   }
 
   private static List<String> elections(List<TopicPartition> partitions, String connection) {
-    String tool = "bin/kafka-unclean-recovery.sh %s --automated-recovery ";
+
     List<String> commands = new ArrayList<>();
     for (TopicPartition id : partitions) {
       commands.add(
-          tool.formatted(
-                  "--topic=%s --partition %d".formatted(Words.shell(id.topic()), id.partition()))
-              + connection);
+          Program.UNCLEAN_RECOVERY.command(
+              "--topic=%s --partition %d --automated-recovery %s"
+                  .formatted(Words.shell(id.topic()), id.partition(), connection)));
     }
     return commands;
   }

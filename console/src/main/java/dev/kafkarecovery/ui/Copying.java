@@ -3,6 +3,7 @@ package dev.kafkarecovery.ui;
 import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.StartText;
@@ -71,7 +72,7 @@ public final class Copying {
       return Text.wrap(line.substring(2), width - 2).stream().map("# "::concat).toList();
     }
     return line.startsWith(StartText.COMMAND)
-            || line.startsWith("bin/")
+            || line.startsWith(Program.prefix() + "kafka-")
             || line.stripLeading().startsWith("Next")
         ? ShellWord.fold(line, width)
         : Text.wrap(line, width);

@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.text.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -150,5 +151,27 @@ final class LauncherTest {
                 .output()
                 .contains("--enable-native-access=ALL-UNNAMED"))
         .isEqualTo(allowed);
+  }
+
+  @Test
+  void printed_commands_begin_with_what_finds_this_installation() throws Exception {
+    Path repair = bin.resolve("kafka-repair");
+    String fullPath = "<-Drecovery.bin=%s>".formatted(bin.toRealPath());
+    assertThat(run(repair).output()).contains(fullPath);
+
+    for (Program program : Program.values()) {
+      Files.setPosixFilePermissions(
+          bin.resolve(program.fileName()), PosixFilePermissions.fromString("rwxr-xr-x"));
+    }
+    Path other = Files.createDirectory(folder.resolve("other"));
+    variables.put("PATH", other + ":" + bin + ":" + System.getenv("PATH"));
+    assertThat(run(repair).output()).contains("<-Drecovery.bin=>");
+
+    Files.copy(bin.resolve("kafka-salvage"), other.resolve("kafka-salvage"));
+    assertThat(run(repair).output()).as("another installation comes first").contains(fullPath);
+
+    Path fromRoot =
+        Files.writeString(folder.resolve("from-root"), "cd 'check out' && bin/kafka-repair");
+    assertThat(run(fromRoot).output()).contains("<-Drecovery.bin=bin>");
   }
 }

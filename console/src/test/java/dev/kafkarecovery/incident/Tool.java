@@ -72,6 +72,10 @@ final class Tool {
             .redirectError(err.toFile());
     builder.environment().put("XDG_STATE_HOME", folder.toString());
     builder.environment().put("XDG_CONFIG_HOME", folder.toString());
+    // Tests read printed commands as they appear in the root of a checkout.
+    builder
+        .environment()
+        .merge("KAFKA_RECOVERY_OPTS", "-Drecovery.bin=bin", (given, added) -> given + " " + added);
     return new Running(builder.start(), out, err);
   }
 

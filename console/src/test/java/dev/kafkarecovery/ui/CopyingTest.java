@@ -16,7 +16,7 @@ final class CopyingTest {
   void a_wrapped_command_has_the_same_words_for_a_shell(int width)
       throws IOException, InterruptedException {
     String command =
-        "bin/x --group "
+        "bin/kafka-repair --group "
             + Words.shell("it's a rather long name, $(with) \\\\ signs")
             + " --bootstrap-server b1.example.com:9092,b2.example.com:9092";
     List<String> lines = Copying.wrap(command, width);

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cli.ElectLeadersCommand;
 import dev.kafkarecovery.cli.RepairCommand;
 import dev.kafkarecovery.cli.SalvageCommand;
 import dev.kafkarecovery.cli.UncleanRecoveryCommand;
+import dev.kafkarecovery.text.Program;
 import java.io.IOException;
 import java.lang.reflect.Constructor;
 import java.nio.file.Files;
@@ -33,6 +34,8 @@ public final class Manual {
   private Manual() {}
 
   public static void main(String[] arguments) throws IOException, ReflectiveOperationException {
+    // Whoever has the man pages has the commands on the PATH.
+    System.setProperty(Program.DIRECTORY_PROPERTY, "");
     Path folder = Path.of(arguments[0]);
     Path pages = Files.createDirectories(folder.resolve("man/man1"));
     StringBuilder completion = new StringBuilder();
@@ -44,7 +47,13 @@ public final class Manual {
           Commands.commandLine(
               constructor.newInstance(new Object[constructor.getParameterCount()]));
       String name = command.getCommandName();
-      Files.writeString(pages.resolve(name + ".1"), page(command, arguments[1]));
+      String page = page(command, arguments[1]);
+      Files.writeString(pages.resolve(name + ".1"), page);
+      for (Program program : Program.values()) {
+        if (program.fileName().equals(name + ".sh")) {
+          Files.writeString(pages.resolve(program.fileName() + ".1"), page);
+        }
+      }
       completion.append(AutoComplete.bash(name, command));
     }
     Files.writeString(folder.resolve("completion.bash"), completion);

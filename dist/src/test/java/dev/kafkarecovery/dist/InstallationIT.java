@@ -120,8 +120,12 @@ final class InstallationIT {
                 .formatted(Pattern.quote(System.getProperty("java.version"))));
     Run help = tool(tool, "--help");
     assertThat(help.err()).isEmpty();
-    String name = tool.replace(".sh", "");
-    String page = Files.readString(home.resolve("man/man1").resolve(name + ".1"));
+    assertThat(help.out()).contains("Usage: " + home.toRealPath() + "/bin/" + tool);
+    assertThat(
+            tool(List.of("PATH=" + home + "/bin:" + System.getenv("PATH")), tool, "--help").out())
+        .contains("Usage: " + tool);
+    String page = Files.readString(home.resolve("man/man1").resolve(tool + ".1"));
+    assertThat(page).doesNotContain("bin/kafka");
     String completion = Files.readString(home.resolve("completion.bash"));
     var options = Pattern.compile("(?m)^ {2,6}(?:-., )?(--[a-z.-]+)").matcher(help.out()).results();
     assertThat(options.map(option -> option.group(1)))
