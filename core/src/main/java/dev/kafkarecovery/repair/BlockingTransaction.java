@@ -149,10 +149,26 @@ public record BlockingTransaction(
   }
 
   public RepairResult planned() {
-    return RepairResult.planned(
-        needsFencing() ? RepairResult.Action.FENCE : RepairResult.Action.ABORT,
-        "%s on %s".formatted(name(), open.id()),
-        "from offset %d; %s".formatted(open.startOffset(), outcome()));
+    return RepairResult.planned(new End(this));
+  }
+
+  /** The transaction is aborted. */
+  private record End(BlockingTransaction transaction) implements RepairChange {
+    @Override
+    public RepairResult.Action action() {
+      return transaction.needsFencing() ? RepairResult.Action.FENCE : RepairResult.Action.ABORT;
+    }
+
+    @Override
+    public String subject() {
+      return "%s on %s".formatted(transaction.name(), transaction.open().id());
+    }
+
+    @Override
+    public String change() {
+      return "from offset %d; %s"
+          .formatted(transaction.open().startOffset(), transaction.outcome());
+    }
   }
 
   /** A partition that cannot take the markers now. A coordinator skips those without a leader. */

@@ -3,10 +3,30 @@ package dev.kafkarecovery.repair;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.RepairResult.Action;
 import java.util.List;
+import java.util.StringJoiner;
 
-/** One change of a repair. {@link RepairCodec} has its stored and printed form. */
-public sealed interface RepairChange {
+/**
+ * One change of a repair. The changes declared here are read back from journals by {@link
+ * RepairCodec}; any other is declared beside its repair.
+ *
+ * <p>Released journals and JSON hold the subject and change strings, so they must not change.
+ */
+public interface RepairChange {
   Action action();
+
+  /** Such as a partition, a setting or a group. */
+  String subject();
+
+  /** Such as {@code 3,4,1 -> 1,2}. */
+  String change();
+
+  /** Identifies the change, also across processes. */
+  default Journalled journalled() {
+    return new Journalled(action(), subject(), change());
+  }
+
+  /** A change as a journal has it. */
+  record Journalled(Action action, String subject, String change) implements RepairChange {}
 
   /** New replicas for a partition. Both lists are empty if none could be planned. */
   record Move(TopicPartition id, List<Integer> from, List<Integer> to) implements RepairChange {
@@ -15,26 +35,56 @@ public sealed interface RepairChange {
       return Action.MOVE;
     }
 
-    /** Written out because changes are map keys, and the generated methods are slow with C1. */
     @Override
-    public boolean equals(Object other) {
-      return other instanceof Move that
-          && id.equals(that.id)
-          && from.equals(that.from)
-          && to.equals(that.to);
+    public String subject() {
+      return id.toString();
     }
 
     @Override
-    public int hashCode() {
-      return id.hashCode();
+    public String change() {
+      return to.isEmpty() ? "" : list(from) + " -> " + list(to);
+    }
+
+    private static String list(List<Integer> brokers) {
+      StringJoiner list = new StringJoiner(",");
+      brokers.forEach(broker -> list.add(broker.toString()));
+      return list.toString();
     }
   }
 
-  /** A group's committed offset goes back. */
+  /** A follower is removed from its partition and added again. */
+  record Recreate(TopicPartition id, int broker) implements RepairChange {
+    @Override
+    public Action action() {
+      return Action.MOVE;
+    }
+
+    @Override
+    public String subject() {
+      return id + " on broker " + broker;
+    }
+
+    @Override
+    public String change() {
+      return "delete and copy again";
+    }
+  }
+
+  /** A group gets another committed offset. */
   record Reset(String group, TopicPartition id, long from, long to) implements RepairChange {
     @Override
     public Action action() {
       return Action.REWIND;
+    }
+
+    @Override
+    public String subject() {
+      return "group " + group + " on " + id;
+    }
+
+    @Override
+    public String change() {
+      return from + " -> " + to;
     }
   }
 
@@ -44,6 +94,16 @@ public sealed interface RepairChange {
     public Action action() {
       return Action.ADVANCE;
     }
+
+    @Override
+    public String subject() {
+      return id.toString();
+    }
+
+    @Override
+    public String change() {
+      return "advance the high watermark";
+    }
   }
 
   /** A stuck transactional ID is no longer used. */
@@ -52,8 +112,15 @@ public sealed interface RepairChange {
     public Action action() {
       return Action.ABANDON;
     }
-  }
 
-  /** A change that is only shown and counted afterwards. */
-  record Described(Action action, String subject, String change) implements RepairChange {}
+    @Override
+    public String subject() {
+      return transactionalId;
+    }
+
+    @Override
+    public String change() {
+      return "no longer used";
+    }
+  }
 }

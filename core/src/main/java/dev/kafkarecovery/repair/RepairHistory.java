@@ -57,7 +57,7 @@ public final class RepairHistory {
   private final Set<String> accepted = new HashSet<>();
   private final Map<SettingKey, Setting> settings = new LinkedHashMap<>();
   private final Map<TopicPartition, Moving> moves = new HashMap<>();
-  private final Map<RepairChange, Entry> results = new LinkedHashMap<>();
+  private final Map<RepairChange.Journalled, Entry> results = new LinkedHashMap<>();
   private final Map<TopicPartition, RepairEvent.Swapping> swaps = new HashMap<>();
   private final Map<TopicPartition, Set<String>> storedGroups = new HashMap<>();
   private final Map<TopicPartition, RepairEvent.Recreating> recreations = new HashMap<>();
@@ -135,7 +135,7 @@ public final class RepairHistory {
   private void report(RepairResult result, Instant at, String by) {
     // A change that was sent and is now found in place was done by the run that sent it.
     results.merge(
-        result.what(),
+        result.what().journalled(),
         new Entry(at, by, result),
         (old, next) ->
             result.status() == RepairResult.Status.NOT_NEEDED && old.result().sent()
@@ -333,13 +333,13 @@ public final class RepairHistory {
 
   /** Whether the last attempt at this change failed. */
   public boolean failed(RepairChange change) {
-    Entry last = results.get(change);
+    Entry last = results.get(change.journalled());
     return last != null && last.result().status() == RepairResult.Status.FAILED;
   }
 
   /** Whether this change was sent and not seen since. */
   public boolean unverified(RepairChange change) {
-    Entry last = results.get(change);
+    Entry last = results.get(change.journalled());
     return last != null && last.result().status() == RepairResult.Status.UNVERIFIED;
   }
 

@@ -42,10 +42,6 @@ public record RepairResult(RepairChange what, Status status, String detail, bool
     return new RepairResult(what, Status.PLANNED, "", /* movedOn= */ false);
   }
 
-  public static RepairResult planned(Action action, String subject, String change) {
-    return planned(new RepairChange.Described(action, subject, change));
-  }
-
   @JsonCreator(mode = JsonCreator.Mode.DELEGATING)
   static RepairResult decode(RepairCodec.Stored stored) {
     return RepairCodec.decode(stored);
@@ -62,12 +58,12 @@ public record RepairResult(RepairChange what, Status status, String detail, bool
 
   /** For people: such as a partition, a setting or a group. */
   public String subject() {
-    return RepairCodec.subject(what);
+    return what.subject();
   }
 
   /** For people: such as {@code 3,4,1 -> 1,2}. */
   public String change() {
-    return RepairCodec.change(what);
+    return what.change();
   }
 
   public RepairResult as(Status outcome, String why) {

@@ -3,6 +3,7 @@ package dev.kafkarecovery.workflow.repair;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairRequest;
 import dev.kafkarecovery.repair.RepairResult;
@@ -79,7 +80,7 @@ public final class DismissWorkflow implements Repair {
   }
 
   private void add(String subject, String change) {
-    changes.add(RepairResult.planned(RepairResult.Action.DISMISS, subject, change));
+    changes.add(RepairResult.planned(new Dismissal(subject, change)));
     events.add(new IncidentEvent.Dismissed(work, subject));
   }
 
@@ -107,5 +108,13 @@ public final class DismissWorkflow implements Repair {
           run.record(events);
           changes.forEach(change -> run.remember(change.done()));
         });
+  }
+
+  /** Unfinished work is left as it is. */
+  private record Dismissal(String subject, String change) implements RepairChange {
+    @Override
+    public RepairResult.Action action() {
+      return RepairResult.Action.DISMISS;
+    }
   }
 }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.workflow.repair;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.workflow.Consent;
 import dev.kafkarecovery.workflow.RecoveryContext;
@@ -35,8 +36,7 @@ public final class EpochWorkflow implements Repair {
   }
 
   private static RepairResult planned(ProducerEpochs one) {
-    return RepairResult.planned(
-        RepairResult.Action.FENCE, one.name(), "raise the producer epoch to " + one.newest());
+    return RepairResult.planned(new Raise(one.name(), one.newest()));
   }
 
   @Override
@@ -93,5 +93,23 @@ public final class EpochWorkflow implements Repair {
         .filter(
             one -> one.name().equals(reviewed.name()) && one.producerId() == reviewed.producerId())
         .findFirst();
+  }
+
+  /** A transactional ID is fenced until its coordinator has this producer epoch. */
+  private record Raise(String transactionalId, int epoch) implements RepairChange {
+    @Override
+    public RepairResult.Action action() {
+      return RepairResult.Action.FENCE;
+    }
+
+    @Override
+    public String subject() {
+      return transactionalId;
+    }
+
+    @Override
+    public String change() {
+      return "raise the producer epoch to " + epoch;
+    }
   }
 }

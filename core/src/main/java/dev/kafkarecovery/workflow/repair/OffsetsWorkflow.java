@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairRequest.Uncertain;
 import dev.kafkarecovery.repair.RepairResult;
@@ -50,12 +51,7 @@ public final class OffsetsWorkflow implements Repair {
           rewinds.add(rewind);
         }
       } else if (uncertain == Uncertain.KEEP) {
-        changes.add(
-            RepairResult.planned(
-                Action.KEEP,
-                rewind.planned().subject(),
-                "stays at %d; may skip offsets from %d"
-                    .formatted(rewind.commit().offset(), rewind.to())));
+        changes.add(RepairResult.planned(new KeepCommit(rewind)));
         kept.add(
             new RepairEvent.CommitClosed(
                 rewind.group(),
@@ -73,9 +69,7 @@ public final class OffsetsWorkflow implements Repair {
     for (String group : unchecked) {
       RepairResult change =
           RepairResult.planned(
-              Action.KEEP,
-              "%s group %s".formatted(findings.unchecked().get(group), group),
-              "not checked");
+              new AcceptGroup(findings.unchecked().getOrDefault(group, ""), group));
       changes.add(
           uncertain == Uncertain.KEEP
               ? change
@@ -238,5 +232,42 @@ public final class OffsetsWorkflow implements Repair {
                 RepairResult.Status.FAILED,
                 "the group is active: stop all its consumers, then run it again")
         : RepairRun.notInPlace(one.planned(), answer);
+  }
+
+  /** An uncertain commit stays. */
+  private record KeepCommit(Rewind rewind) implements RepairChange {
+    @Override
+    public Action action() {
+      return Action.KEEP;
+    }
+
+    @Override
+    public String subject() {
+      return rewind.planned().subject();
+    }
+
+    @Override
+    public String change() {
+      return "stays at %d; may skip offsets from %d"
+          .formatted(rewind.commit().offset(), rewind.to());
+    }
+  }
+
+  /** A group whose positions cannot be read is no longer listed. */
+  private record AcceptGroup(String type, String group) implements RepairChange {
+    @Override
+    public Action action() {
+      return Action.KEEP;
+    }
+
+    @Override
+    public String subject() {
+      return "%s group %s".formatted(type, group);
+    }
+
+    @Override
+    public String change() {
+      return "not checked";
+    }
   }
 }

@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.DiskRoom;
 import dev.kafkarecovery.repair.Findings;
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.StillReplica;
@@ -89,10 +90,7 @@ public final class RecreateWorkflow implements Repair {
   }
 
   private static RepairResult planned(RepairEvent.Recreating event) {
-    return RepairResult.planned(
-        RepairResult.Action.MOVE,
-        "%s on broker %d".formatted(event.id(), event.broker()),
-        "delete and copy again");
+    return RepairResult.planned(new RepairChange.Recreate(event.id(), event.broker()));
   }
 
   @Override

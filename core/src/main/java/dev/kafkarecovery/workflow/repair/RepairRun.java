@@ -41,7 +41,7 @@ final class RepairRun {
 
   private final RecoveryContext context;
   private final Change change;
-  private final Map<RepairChange, RepairResult> results = new LinkedHashMap<>();
+  private final Map<RepairChange.Journalled, RepairResult> results = new LinkedHashMap<>();
 
   private RepairRun(RecoveryContext context, Change change) {
     this.context = context;
@@ -101,7 +101,7 @@ final class RepairRun {
 
   /** Takes a result without journalling it. */
   void remember(RepairResult result) {
-    results.put(result.what(), result);
+    results.put(result.what().journalled(), result);
   }
 
   /** Journals changes that are about to be sent, with what is needed to undo them. */

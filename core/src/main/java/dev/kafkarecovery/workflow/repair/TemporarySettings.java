@@ -6,11 +6,11 @@ import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairEvent.Setting;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
-import dev.kafkarecovery.repair.RepairResult.Action;
 import dev.kafkarecovery.repair.RepairResult.Status;
 import dev.kafkarecovery.repair.Throttle;
 import dev.kafkarecovery.workflow.RecoveryContext;
@@ -147,21 +147,11 @@ final class TemporarySettings {
   }
 
   static RepairResult setting(SettingKey key, String value) {
-    return RepairResult.planned(
-        Action.SET,
-        key.toString(),
-        Throttle.isList(key) ? "add the moving replicas" : "set to " + value);
+    return RepairResult.planned(new SetValue(key, value));
   }
 
   static RepairResult restoring(Setting setting) {
-    return RepairResult.planned(
-        Action.RESTORE_SETTING,
-        setting.key().toString(),
-        Throttle.isList(setting.key())
-            ? "remove the moved replicas"
-            : setting.value()
-                + " -> "
-                + setting.previous().orElse(setting.key().isMinIsr() ? "inherited" : "not set"));
+    return RepairResult.planned(new RestoreValue(setting));
   }
 
   /**
@@ -310,5 +300,45 @@ final class TemporarySettings {
                     ? RepairRun.notInPlace(change, answer.apply(key))
                     : change.done()));
     return results;
+  }
+
+  /** A setting gets a temporary value. */
+  private record SetValue(SettingKey key, String value) implements RepairChange {
+    @Override
+    public RepairResult.Action action() {
+      return RepairResult.Action.SET;
+    }
+
+    @Override
+    public String subject() {
+      return key.toString();
+    }
+
+    @Override
+    public String change() {
+      return Throttle.isList(key) ? "add the moving replicas" : "set to " + value;
+    }
+  }
+
+  /** A setting gets its previous value back. */
+  private record RestoreValue(Setting setting) implements RepairChange {
+    @Override
+    public RepairResult.Action action() {
+      return RepairResult.Action.RESTORE_SETTING;
+    }
+
+    @Override
+    public String subject() {
+      return setting.key().toString();
+    }
+
+    @Override
+    public String change() {
+      if (Throttle.isList(setting.key())) {
+        return "remove the moved replicas";
+      }
+      String absent = setting.key().isMinIsr() ? "inherited" : "not set";
+      return setting.value() + " -> " + setting.previous().orElse(absent);
+    }
   }
 }

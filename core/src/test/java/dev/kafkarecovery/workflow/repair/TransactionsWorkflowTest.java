@@ -84,7 +84,7 @@ final class TransactionsWorkflowTest {
   void a_producer_that_resumes_after_the_review_is_spared() throws InterruptedException {
     rig.kafka.transaction("t", ORDERS, "CompleteCommit");
     TransactionsWorkflow reviewed = rig.transactions();
-    assertThat(reviewed.changes().toString()).contains("COMMITTED");
+    assertThat(RepairRig.lines(reviewed.changes()).toString()).contains("COMMITTED");
     rig.kafka.open.clear();
     rig.kafka.transaction("t", ORDERS, "Ongoing");
     assertThat(apply(reviewed)).singleElement().asString().contains("may be live");
