@@ -13,15 +13,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.repair.BlockingTransaction;
-import dev.kafkarecovery.repair.Findings;
-import dev.kafkarecovery.repair.NextStep;
 import dev.kafkarecovery.repair.RepairHistory;
-import dev.kafkarecovery.repair.RepairRequest;
 import dev.kafkarecovery.repair.Rewind;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.workflow.Consent;
@@ -47,7 +47,7 @@ final class ConsoleArchitectureTest {
   @CsvSource({
     "text, terminal ui review presenter screen jsonv1 cli",
     "terminal, ui review presenter screen jsonv1 cli",
-    "ui, review presenter screen jsonv1 cli cluster plan repair workflow",
+    "ui, review presenter screen jsonv1 cli cluster plan repair workflow finding check",
     "review, presenter screen jsonv1 cli",
     "presenter, screen jsonv1 cli",
     "screen, jsonv1 cli",

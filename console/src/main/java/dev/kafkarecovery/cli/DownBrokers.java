@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.check.Symptoms;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
@@ -10,7 +11,6 @@ import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.progress.RecoveryWatch;
-import dev.kafkarecovery.repair.Symptoms;
 import dev.kafkarecovery.startup.StoppedCluster;
 import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.StartText;

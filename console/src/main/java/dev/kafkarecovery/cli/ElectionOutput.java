@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.check.RepairCheck;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
@@ -19,7 +20,6 @@ import dev.kafkarecovery.workflow.election.BrokerWait;
 import dev.kafkarecovery.workflow.election.ElectionProgress;
 import dev.kafkarecovery.workflow.election.LeaderWorkflow;
 import dev.kafkarecovery.workflow.election.Proposal;
-import dev.kafkarecovery.workflow.repair.RepairCheck;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

@@ -1,10 +1,10 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.repair.Finding;
-import dev.kafkarecovery.repair.Findings;
-import dev.kafkarecovery.repair.NextStep;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.StepText;

@@ -1,15 +1,24 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.check.groups.Uncertain;
+import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
+import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.check.replicas.RecreateWorkflow;
+import dev.kafkarecovery.check.replicas.SettingsWorkflow;
+import dev.kafkarecovery.check.transactions.AbandonWorkflow;
+import dev.kafkarecovery.check.transactions.EpochWorkflow;
+import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
+import dev.kafkarecovery.check.unfinished.DismissWorkflow;
 import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.repair.RepairEvent;
-import dev.kafkarecovery.repair.RepairRequest;
 import dev.kafkarecovery.repair.Rewind;
 import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.text.RateText;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.workflow.repair.MoveWorkflow;
 import java.nio.file.Path;
 import java.util.Locale;
 import java.util.Optional;
@@ -150,7 +159,7 @@ public final class RepairCommand implements Callable<Integer> {
           environment,
           Optional.of("recreating followers"),
           Optional.empty(),
-          new RepairRequest.Recreate(recreate),
+          new RecreateWorkflow.Request(recreate),
           (repair, found, output) -> {});
     }
     OptionalLong rate = throttle == null ? OptionalLong.empty() : RateText.parse(throttle);
@@ -167,7 +176,7 @@ public final class RepairCommand implements Callable<Integer> {
         environment,
         Optional.of("moving replicas").filter(any -> export == null),
         Optional.of(directory).filter(any -> !unsaved),
-        new RepairRequest.Move(lost.ids(), internalOnly, lower, rate),
+        new MoveRequest(lost.ids(), internalOnly, lower, rate),
         (repair, found, output) -> {
           MoveWorkflow move = (MoveWorkflow) repair;
           if (lost.ids().isEmpty() && move.changes().isEmpty() && !found.downBrokers().isEmpty()) {
@@ -214,10 +223,10 @@ public final class RepairCommand implements Callable<Integer> {
         Optional.of(advanceOnly ? "advancing high watermarks" : "changing min.insync.replicas"),
         Optional.empty(),
         restore
-            ? new RepairRequest.RestoreMinIsr(chosen)
+            ? new SettingsWorkflow.Request(chosen)
             : advanceOnly
-                ? new RepairRequest.Advance(chosen)
-                : new RepairRequest.LowerMinIsr(chosen),
+                ? new MinIsrWorkflow.AdvanceRequest(chosen)
+                : new MinIsrWorkflow.LowerRequest(chosen),
         (repair, found, output) -> {
           for (String topic : chosen) {
             if (topic.isEmpty() || found.health().topic(topic).isEmpty()) {
@@ -273,7 +282,7 @@ public final class RepairCommand implements Callable<Integer> {
           environment,
           Optional.of("changing offsets"),
           Optional.empty(),
-          new RepairRequest.Reset(cause, given(groups)),
+          new OffsetsWorkflow.ResetRequest(cause, given(groups)),
           (repair, found, output) ->
               warnUnmatched(
                   groups,
@@ -284,17 +293,15 @@ public final class RepairCommand implements Callable<Integer> {
                   output));
     }
 
-    RepairRequest.Uncertain choice =
+    Uncertain choice =
         uncertain == null
-            ? RepairRequest.Uncertain.SKIP
-            : uncertain == Choice.keep
-                ? RepairRequest.Uncertain.KEEP
-                : RepairRequest.Uncertain.REWIND;
+            ? Uncertain.SKIP
+            : uncertain == Choice.keep ? Uncertain.KEEP : Uncertain.REWIND;
     return run.repair(
         environment,
         Optional.of("rewinding groups"),
         Optional.empty(),
-        new RepairRequest.Offsets(given(groups), choice),
+        new OffsetsWorkflow.RewindRequest(given(groups), choice),
         (repair, found, output) ->
             warnUnmatched(
                 groups,
@@ -334,7 +341,7 @@ public final class RepairCommand implements Callable<Integer> {
           environment,
           Optional.of("fencing producers"),
           Optional.empty(),
-          new RepairRequest.RaiseEpochs(),
+          new EpochWorkflow.Request(),
           (repair, found, output) -> {});
     }
     if (fence != null && abandon != null) {
@@ -346,8 +353,8 @@ public final class RepairCommand implements Callable<Integer> {
         Optional.of("aborting transactions"),
         Optional.empty(),
         abandon == null
-            ? new RepairRequest.Transactions(given(fence))
-            : new RepairRequest.Abandon(abandon),
+            ? new TransactionsWorkflow.Request(given(fence))
+            : new AbandonWorkflow.Request(abandon),
         (repair, found, output) -> {
           warnUnmatched(abandon, found.stuck()::contains, "'%s' is not listed as stuck.", output);
           warnUnmatched(
@@ -397,7 +404,7 @@ public final class RepairCommand implements Callable<Integer> {
         environment,
         Optional.of("dismissing findings"),
         Optional.empty(),
-        new RepairRequest.Dismiss(
+        new DismissWorkflow.Request(
             Unfinished.valueOf(work.name().toUpperCase(Locale.ROOT)), given(only)),
         (repair, found, output) ->
             warnUnmatched(only, any -> repair.planned() > 0, "No finding is about '%s'.", output));

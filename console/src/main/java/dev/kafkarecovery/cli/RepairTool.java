@@ -1,15 +1,20 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.RepairCheck;
+import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.check.replicas.MoveWorkflow;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.finding.Repaired;
 import dev.kafkarecovery.history.IncidentReport;
-import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.RepairHistory;
-import dev.kafkarecovery.repair.RepairRequest;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.MemoryText;
@@ -21,10 +26,6 @@ import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.SalvageTarget;
 import dev.kafkarecovery.workflow.repair.MoveProgress;
-import dev.kafkarecovery.workflow.repair.MoveWorkflow;
-import dev.kafkarecovery.workflow.repair.Repair;
-import dev.kafkarecovery.workflow.repair.RepairCheck;
-import dev.kafkarecovery.workflow.repair.Repaired;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -238,17 +239,17 @@ final class RepairTool {
       recall(
           context,
           found,
-          request instanceof RepairRequest.Move move ? move.lost() : found.downBrokers(),
+          request instanceof MoveRequest move ? move.lost() : found.downBrokers(),
           output);
       Repair repair =
-          Repair.propose(
+          RepairCheck.propose(
               context, found, request, salvage.isPresent() ? disks.partitions() : Set.of());
       inspection.of(repair, found, output);
       changes = repair.changes();
       RepairReview review = RepairReview.of(repair);
       print(review, output);
       if (repair.planned() == 0) {
-        boolean done = repair.dryRun().complete() && !found.hideWorkOf(request);
+        boolean done = repair.dryRun().complete() && !request.mayMissWork(found);
         output.line(done ? "Nothing to change." : "Nothing can be changed now.");
         if (!done) {
           runner.failed();
@@ -260,7 +261,7 @@ final class RepairTool {
             .report()
             .ifPresent(report -> Journals.writeReport(context.log(), report, connection, output));
       }
-      if (found.hideWorkOf(request)) {
+      if (request.mayMissWork(found)) {
         runner.failed();
       }
       show(found, output, /* details= */ false);

@@ -1,9 +1,10 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.RepairCheck;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Finding.Kind;
-import dev.kafkarecovery.repair.Findings;
-import dev.kafkarecovery.repair.NextStep;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.terminal.Role;
@@ -15,7 +16,6 @@ import dev.kafkarecovery.time.Deadline;
 import dev.kafkarecovery.time.Ticker;
 import dev.kafkarecovery.ui.Jobs;
 import dev.kafkarecovery.ui.TextScreen;
-import dev.kafkarecovery.workflow.repair.RepairCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

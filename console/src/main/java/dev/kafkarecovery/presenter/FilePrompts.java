@@ -1,5 +1,6 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.check.replicas.MoveWorkflow;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
@@ -20,7 +21,6 @@ import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.PromptScreen;
-import dev.kafkarecovery.workflow.repair.MoveWorkflow;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;

@@ -1,11 +1,18 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.RepairCheck;
+import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.check.groups.Uncertain;
+import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
+import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.repair.Finding.Kind;
-import dev.kafkarecovery.repair.Findings;
-import dev.kafkarecovery.repair.NextStep;
-import dev.kafkarecovery.repair.RepairRequest;
-import dev.kafkarecovery.repair.RepairRequest.Uncertain;
 import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.RepairPage;
 import dev.kafkarecovery.terminal.Key;
@@ -19,9 +26,6 @@ import dev.kafkarecovery.ui.PromptScreen;
 import dev.kafkarecovery.ui.QuestionScreen;
 import dev.kafkarecovery.ui.Screen;
 import dev.kafkarecovery.workflow.RecoveryContext;
-import dev.kafkarecovery.workflow.repair.MoveWorkflow;
-import dev.kafkarecovery.workflow.repair.Repair;
-import dev.kafkarecovery.workflow.repair.RepairCheck;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -48,7 +52,7 @@ record RepairReviews(
   /** What {@code c} does on a step. The brokers that a command would name are declared first. */
   void begin(NextStep step, RepairRequest request) {
     Kind kind = step.finding().kind();
-    if (!(request instanceof RepairRequest.Move move)
+    if (!(request instanceof MoveRequest move)
         || step.action() == NextStep.Action.RESTORE_SETTINGS) {
       open(kind, request, "");
       return;
@@ -104,7 +108,7 @@ record RepairReviews(
                   new RepairCheck(context)
                       .before(request)
                       .only(kind, name -> only.isEmpty() || only.equals(name));
-              Repair repair = Repair.propose(context, found, request, disks.partitions());
+              Repair repair = RepairCheck.propose(context, found, request, disks.partitions());
               RepairReview review = RepairReview.of(repair);
               Optional<String> nothing =
                   Optional.of("Nothing can be changed now.").filter(any -> repair.planned() == 0);
@@ -128,7 +132,7 @@ record RepairReviews(
     if (repair instanceof MoveWorkflow move) {
       return options(kind, move);
     }
-    if (request instanceof RepairRequest.LowerMinIsr) {
+    if (request instanceof MinIsrWorkflow.LowerRequest) {
       return List.of(
           only(
               "topic",
@@ -137,10 +141,10 @@ record RepairReviews(
                       kind,
                       name.isEmpty()
                           ? checks.findings().orElseThrow().lowerMinIsr(kind)
-                          : new RepairRequest.LowerMinIsr(Set.of(name)),
+                          : new MinIsrWorkflow.LowerRequest(Set.of(name)),
                       "")));
     }
-    if (kind == Kind.GROUPS_UNCERTAIN && request instanceof RepairRequest.Offsets offsets) {
+    if (kind == Kind.GROUPS_UNCERTAIN && request instanceof OffsetsWorkflow.RewindRequest offsets) {
       boolean keep = offsets.uncertain() == Uncertain.KEEP;
       return List.of(
           instead(
@@ -150,19 +154,19 @@ record RepairReviews(
               () ->
                   open(
                       kind,
-                      new RepairRequest.Offsets(
+                      new OffsetsWorkflow.RewindRequest(
                           offsets.groups(), keep ? Uncertain.REWIND : Uncertain.KEEP),
                       only)),
           only("group", name -> open(kind, request, name)));
     }
-    if (request instanceof RepairRequest.Reset reset) {
+    if (request instanceof OffsetsWorkflow.ResetRequest reset) {
       return List.of(
           only(
               "group",
               name ->
                   open(
                       kind,
-                      new RepairRequest.Reset(
+                      new OffsetsWorkflow.ResetRequest(
                           reset.cause(), name.isEmpty() ? Set.of() : Set.of(name)),
                       "")));
     }
@@ -173,7 +177,7 @@ record RepairReviews(
               name ->
                   open(
                       kind,
-                      name.isEmpty() ? request : new RepairRequest.Transactions(Set.of(name)),
+                      name.isEmpty() ? request : new TransactionsWorkflow.Request(Set.of(name)),
                       "")));
     }
     return kind == Kind.OPEN_TRANSACTIONS
@@ -182,7 +186,7 @@ record RepairReviews(
   }
 
   private List<Binding> options(Kind kind, MoveWorkflow move) {
-    RepairRequest.Move request = move.request();
+    MoveRequest request = move.request();
     List<Binding> options = new ArrayList<>();
     boolean lower = request.lowerReplicationFactor();
     if (lower ? move.lowered() > 0 : move.plan().tooFewBrokers()) {

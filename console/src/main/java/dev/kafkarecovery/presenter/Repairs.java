@@ -1,10 +1,10 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.unfinished.DismissWorkflow;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Finding.Kind;
-import dev.kafkarecovery.repair.NextStep;
-import dev.kafkarecovery.repair.RepairRequest;
 import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.RepairReview;
@@ -160,7 +160,7 @@ public final class Repairs {
             () ->
                 reviews.open(
                     kind.orElseThrow(),
-                    new RepairRequest.Dismiss(
+                    new DismissWorkflow.Request(
                         kind.flatMap(this::dismissible).orElseThrow(), Set.of()),
                     ""))
         .unless(

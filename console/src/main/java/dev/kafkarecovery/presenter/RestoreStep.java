@@ -1,9 +1,9 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.Finding;
-import dev.kafkarecovery.repair.Findings;
-import dev.kafkarecovery.repair.NextStep;
 import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.TablePage;
 import dev.kafkarecovery.salvage.Fate;

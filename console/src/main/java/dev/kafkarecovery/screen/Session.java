@@ -2,6 +2,7 @@ package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.execute.ElectionResult;
+import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.presenter.Checks;
 import dev.kafkarecovery.presenter.CollectStep;
 import dev.kafkarecovery.presenter.Connection;
@@ -28,7 +29,6 @@ import dev.kafkarecovery.ui.QuestionScreen;
 import dev.kafkarecovery.ui.Screen;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
-import dev.kafkarecovery.workflow.repair.Repair;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -7,8 +9,6 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.Finding.Kind;
-import dev.kafkarecovery.repair.Findings;
-import dev.kafkarecovery.repair.NextStep;
 import dev.kafkarecovery.repair.Rewind;
 import dev.kafkarecovery.repair.Unfinished;
 import java.time.Instant;

@@ -1,16 +1,12 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.repair.Finding;
-import dev.kafkarecovery.repair.Findings;
-import dev.kafkarecovery.repair.NextStep;
-import dev.kafkarecovery.repair.RepairRequest;
-import dev.kafkarecovery.repair.RepairRequest.Uncertain;
 import dev.kafkarecovery.repair.Rewind;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /** A next step as a label and as a command. */
 public record StepText(NextStep step, Findings all) {
@@ -198,64 +194,11 @@ public record StepText(NextStep step, Findings all) {
   }
 
   private static String arguments(RepairRequest request) {
-    if (request instanceof RepairRequest.Move move) {
-      return "replicas"
-          + (move.lost().isEmpty()
-              ? ""
-              : move.lost().stream()
-                  .map(String::valueOf)
-                  .collect(Collectors.joining(",", " --lost-brokers ", "")))
-          + (move.internalOnly() ? " --internal-only" : "")
-          + (move.lowerReplicationFactor() ? " --lower-replication-factor" : "")
-          + (move.throttle().isPresent() ? " --throttle " + move.throttle().getAsLong() : "");
+    RepairRequest.Arguments arguments = request.arguments();
+    StringBuilder words = new StringBuilder(arguments.fixed());
+    for (String name : arguments.names()) {
+      words.append(' ').append(arguments.option()).append('=').append(Words.shell(name));
     }
-    if (request instanceof RepairRequest.LowerMinIsr lower) {
-      return "min-isr" + each("--topic", lower.topics());
-    }
-    if (request instanceof RepairRequest.Advance advance) {
-      return "min-isr --advance-only" + each("--topic", advance.topics());
-    }
-    if (request instanceof RepairRequest.RestoreMinIsr restore) {
-      return "min-isr --restore" + each("--topic", restore.topics());
-    }
-    if (request instanceof RepairRequest.Offsets offsets) {
-      return "offsets"
-          + (offsets.uncertain() == Uncertain.SKIP
-              ? ""
-              : " --uncertain " + offsets.uncertain().name().toLowerCase(Locale.ROOT))
-          + each("--group", offsets.groups());
-    }
-    if (request instanceof RepairRequest.Reset reset) {
-      return "offsets "
-          + switch (reset.cause()) {
-            case CORRUPT -> "--skip-corrupt";
-            case BEFORE_LOG_START -> "--to-log-start";
-            case OLD_EPOCH, DIVERGED -> "--to-epoch-end";
-          }
-          + each("--group", reset.groups());
-    }
-    if (request instanceof RepairRequest.RaiseEpochs) {
-      return "transactions --raise-epochs";
-    }
-    if (request instanceof RepairRequest.Recreate recreate) {
-      return recreate.brokers().stream()
-          .map(String::valueOf)
-          .collect(Collectors.joining(",", "replicas --recreate ", ""));
-    }
-    if (request instanceof RepairRequest.Dismiss dismiss) {
-      return "dismiss "
-          + dismiss.work().name().toLowerCase(Locale.ROOT)
-          + each("--only", dismiss.only());
-    }
-    return "transactions"
-        + (request instanceof RepairRequest.Transactions transactions
-            ? each("--fence", transactions.fence())
-            : each("--abandon", ((RepairRequest.Abandon) request).ids()));
-  }
-
-  private static String each(String option, Set<String> values) {
-    return values.stream()
-        .map(value -> " " + option + "=" + Words.shell(value))
-        .collect(Collectors.joining());
+    return words.toString();
   }
 }

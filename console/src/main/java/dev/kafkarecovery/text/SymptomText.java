@@ -1,12 +1,12 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.Symptoms;
+import dev.kafkarecovery.check.replicas.StalledFollower;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.repair.Finding;
-import dev.kafkarecovery.repair.Findings;
 import dev.kafkarecovery.repair.Rewind;
-import dev.kafkarecovery.repair.StillReplica;
-import dev.kafkarecovery.repair.Symptoms;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -140,7 +140,7 @@ record SymptomText(Findings all) {
   }
 
   /** A sentence for each probable cause, with its partitions. */
-  static List<String> still(List<StillReplica> replicas) {
+  static List<String> still(List<StalledFollower> replicas) {
     Map<String, List<String>> causes = new LinkedHashMap<>();
     replicas.forEach(
         one ->
@@ -150,7 +150,7 @@ record SymptomText(Findings all) {
         .toList();
   }
 
-  private static String cause(StillReplica one) {
+  private static String cause(StalledFollower one) {
     String link =
         "an expired certificate, wrong credentials or the network of the inter-broker listener";
     return switch (one.cause()) {

@@ -19,4 +19,9 @@ public record ExecutionSettings(
   public ExecutionSettings withRetries(int number) {
     return new ExecutionSettings(number, readTimeout, verifyTimeout, chunk);
   }
+
+  /** For one question about all partitions or groups. */
+  public Duration checkTimeout() {
+    return readTimeout.multipliedBy(2);
+  }
 }

@@ -9,8 +9,10 @@ import dev.kafkarecovery.plan.Divergence;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /** What the journal keeps for the repairs: evidence, what is left to undo, and results. */
@@ -33,6 +35,26 @@ import java.util.Set;
   @JsonSubTypes.Type(name = "checked", value = RepairEvent.Checked.class)
 })
 public sealed interface RepairEvent {
+  /** What to journal before an election: the divergence, and the commits that are known. */
+  static List<RepairEvent> beforeElection(Divergence divergence, Map<String, Long> committed) {
+    List<RepairEvent> events = new ArrayList<>(List.of(new Diverged(divergence)));
+    for (Map.Entry<String, Long> commit : committed.entrySet()) {
+      OptionalLong rewindTo = divergence.rewindTo(commit.getValue());
+      if (rewindTo.isPresent()) {
+        events.add(
+            new CommitSeen(
+                commit.getKey(),
+                divergence.id(),
+                commit.getValue(),
+                rewindTo.getAsLong(),
+                divergence.epoch(),
+                /* predates= */ true,
+                /* epochless= */ false));
+      }
+    }
+    return events;
+  }
+
   /** Written before an election, and again if another replica became the leader. */
   record Diverged(Divergence divergence) implements RepairEvent {}
 

@@ -71,7 +71,7 @@ public record RepairResult(RepairChange what, Status status, String detail, bool
   }
 
   /** A rewind that is too late; {@code how} continues the clause that says so. */
-  RepairResult overtaken(String how) {
+  public RepairResult overtaken(String how) {
     return new RepairResult(
         what, Status.SKIPPED, RepairCodec.MOVED_ON + " " + how, /* movedOn= */ true);
   }

@@ -62,7 +62,7 @@ public record ReplicaMove(
     return !resumed && cancelsFirst(partition, to);
   }
 
-  static boolean cancelsFirst(PartitionHealth partition, List<Integer> to) {
+  public static boolean cancelsFirst(PartitionHealth partition, List<Integer> to) {
     return !partition
             .reassignment()
             .completion()
@@ -107,7 +107,7 @@ public record ReplicaMove(
     return now.topicId().equals(partition.topicId()) && partlySent(now, from, to);
   }
 
-  static boolean partlySent(PartitionHealth now, List<Integer> from, List<Integer> to) {
+  public static boolean partlySent(PartitionHealth now, List<Integer> from, List<Integer> to) {
     List<Integer> target = now.target();
     return !now.replicas().containsAll(to)
         && !from.containsAll(target)
@@ -143,7 +143,7 @@ public record ReplicaMove(
     return planned(id(), from, to);
   }
 
-  static RepairResult planned(TopicPartition id, List<Integer> from, List<Integer> to) {
+  public static RepairResult planned(TopicPartition id, List<Integer> from, List<Integer> to) {
     return RepairResult.planned(new RepairChange.Move(id, from, to));
   }
 

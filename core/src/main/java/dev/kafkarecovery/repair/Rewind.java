@@ -94,7 +94,7 @@ public record Rewind(
     return planned(group, id, commit.offset(), to);
   }
 
-  static RepairResult planned(String group, TopicPartition id, long from, long to) {
+  public static RepairResult planned(String group, TopicPartition id, long from, long to) {
     return RepairResult.planned(new RepairChange.Reset(group, id, from, to));
   }
 

@@ -1,2 +1,2 @@
-/** What blocks applications after the elections, and how to repair it. Sends nothing. */
+/** What the journals keep of checks and repairs. Sends nothing. */
 package dev.kafkarecovery.repair;

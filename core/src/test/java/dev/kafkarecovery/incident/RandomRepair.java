@@ -2,6 +2,16 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.RepairCheck;
+import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.check.groups.Uncertain;
+import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
+import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.check.transactions.AbandonWorkflow;
+import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -9,16 +19,15 @@ import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.Finding;
-import dev.kafkarecovery.repair.Findings;
-import dev.kafkarecovery.repair.NextStep;
 import dev.kafkarecovery.repair.RepairChange;
-import dev.kafkarecovery.repair.RepairRequest;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.ReplicaMove;
 import dev.kafkarecovery.repair.Rewind;
@@ -28,12 +37,6 @@ import dev.kafkarecovery.workflow.election.BrokerWait;
 import dev.kafkarecovery.workflow.election.ElectionWorkflow;
 import dev.kafkarecovery.workflow.election.EmptyReplicasWorkflow;
 import dev.kafkarecovery.workflow.election.LeaderWorkflow;
-import dev.kafkarecovery.workflow.repair.AbandonWorkflow;
-import dev.kafkarecovery.workflow.repair.MinIsrWorkflow;
-import dev.kafkarecovery.workflow.repair.MoveWorkflow;
-import dev.kafkarecovery.workflow.repair.OffsetsWorkflow;
-import dev.kafkarecovery.workflow.repair.Repair;
-import dev.kafkarecovery.workflow.repair.RepairCheck;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
@@ -120,7 +123,7 @@ final class RandomRepair {
     }
     OptionalLong throttle = random.nextBoolean() ? OptionalLong.of(10 << 20) : OptionalLong.empty();
     var request =
-        new RepairRequest.Move(
+        new MoveRequest(
             lost, /* internalOnly= */ false, /* lowerReplicationFactor= */ true, throttle);
     List<ReplicaMove> reviewed =
         MoveWorkflow.propose(context(cluster), found, request, Set.of()).plan().moves();
@@ -134,14 +137,17 @@ final class RandomRepair {
       found =
           apply(
               (context, now) ->
-                  new OffsetsWorkflow(
-                      context, now, now.rewinds(), Set.of(), RepairRequest.Uncertain.REWIND),
+                  RepairCheck.propose(
+                      context,
+                      now,
+                      new OffsetsWorkflow.RewindRequest(Set.of(), Uncertain.REWIND),
+                      Set.of()),
               found);
       found =
           apply(
               (context, now) ->
-                  Repair.propose(
-                      context, now, new RepairRequest.Transactions(goneProducers(now)), Set.of()),
+                  RepairCheck.propose(
+                      context, now, new TransactionsWorkflow.Request(goneProducers(now)), Set.of()),
               found);
       found = follow(Finding.Kind.PRODUCER_EPOCHS_SET_BACK, found);
     }
@@ -190,7 +196,8 @@ final class RandomRepair {
             .findFirst();
     return request.isEmpty()
         ? found
-        : apply((context, now) -> Repair.propose(context, now, request.get(), Set.of()), found);
+        : apply(
+            (context, now) -> RepairCheck.propose(context, now, request.get(), Set.of()), found);
   }
 
   /** Only the followers that Kafka was seen to give up on may stay behind. */

@@ -20,7 +20,6 @@ import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.plan.ReplicaRanking;
 import dev.kafkarecovery.plan.Truncation;
-import dev.kafkarecovery.repair.CommitAudit;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.workflow.Consent;
 import java.nio.file.Path;
@@ -155,7 +154,7 @@ public record Proposal(
     return plan.elections().parallelStream()
         .flatMap(
             one ->
-                CommitAudit.before(
+                RepairEvent.beforeElection(
                     Divergence.of(state(one), one.leader(), one.loss()),
                     committed.getOrDefault(one.id(), Map.of()))
                     .stream())

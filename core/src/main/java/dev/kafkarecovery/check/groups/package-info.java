@@ -1,0 +1,2 @@
+/** Committed offsets that a group should not continue from, and their repairs. */
+package dev.kafkarecovery.check.groups;

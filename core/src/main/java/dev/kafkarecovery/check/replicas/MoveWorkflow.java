@@ -1,0 +1,242 @@
+package dev.kafkarecovery.check.replicas;
+
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.RepairCheck;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.files.Json;
+import dev.kafkarecovery.files.TextFile;
+import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.finding.RepairRun;
+import dev.kafkarecovery.finding.Repaired;
+import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.repair.RepairResult.Status;
+import dev.kafkarecovery.repair.ReplicaMove;
+import dev.kafkarecovery.repair.ReplicaMove.Urgency;
+import dev.kafkarecovery.workflow.Consent;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.repair.MoveProgress;
+import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Moves replicas from lost brokers to live ones, and restores temporary settings afterwards. */
+public final class MoveWorkflow implements Repair {
+  private final RecoveryContext context;
+  private final Findings findings;
+  private final MoveRequest request;
+  private final Set<TopicPartition> onDisks;
+  private final MovePlanner.Plan plan;
+  private final List<RepairResult> changes = new ArrayList<>();
+
+  private MoveWorkflow(
+      RecoveryContext context,
+      Findings findings,
+      MoveRequest request,
+      Set<TopicPartition> onDisks,
+      MovePlanner.Plan plan) {
+    this.context = context;
+    this.findings = findings;
+    this.request = request;
+    this.onDisks = onDisks;
+    this.plan = plan;
+    plan.moves().forEach(move -> changes.add(move.planned()));
+    changes.addAll(plan.skipped());
+    if (plan.moves().isEmpty()) {
+      new SettingsWorkflow(context, findings, key -> true)
+          .changes().stream().filter(one -> one.status() == Status.PLANNED).forEach(changes::add);
+    }
+  }
+
+  /**
+   * Reads sizes and free space, and plans.
+   *
+   * @param onDisks the partitions on supplied disks, whose records are salvaged first
+   */
+  public static MoveWorkflow propose(
+      RecoveryContext context, Findings findings, MoveRequest request, Set<TopicPartition> onDisks)
+      throws InterruptedException {
+    ClusterHealth health = findings.health();
+
+    MovePlanner.Plan plan =
+        MovePlanner.plan(
+            health,
+            context.cluster().repairs().disks(health, context.settings().checkTimeout()),
+            findings.history(),
+            request);
+    if (plan.moves().stream().anyMatch(move -> !move.resumed())
+        && context.cluster().deniesChanges(context.settings().checkTimeout())) {
+      plan =
+          new MovePlanner.Plan(
+              List.of(),
+              Stream.concat(
+                      plan.moves().stream()
+                          .map(
+                              move ->
+                                  move.planned()
+                                      .skipped("missing ALTER permission on the cluster")),
+                      plan.skipped().stream())
+                  .toList(),
+              Set.of(),
+              0,
+              /* tooFewBrokers= */ false);
+    }
+    return new MoveWorkflow(context, findings, request, onDisks, plan);
+  }
+
+  public MovePlanner.Plan plan() {
+    return plan;
+  }
+
+  public MoveRequest request() {
+    return request;
+  }
+
+  /** Those of the request, without the live ones of which only a log directory is lost. */
+  public Set<Integer> lostBrokers() {
+    return request.lost().stream()
+        .filter(id -> !findings.symptoms().failedDirs().containsKey(id))
+        .collect(Collectors.toSet());
+  }
+
+  public Findings findings() {
+    return findings;
+  }
+
+  public boolean salvagesFirst() {
+    return plan.moves().stream().anyMatch(move -> onDisks.contains(move.id()));
+  }
+
+  /** How many partitions would get a lower replication factor. */
+  public long lowered() {
+    return plan.moves().stream()
+        .filter(move -> move.lowersReplicationFactor() && !move.resumed())
+        .count();
+  }
+
+  /**
+   * Writes the plan for {@code kafka-reassign-partitions.sh}.
+   *
+   * @throws FileException if the file exists or cannot be written
+   */
+  public void export(Path file) {
+    record Assignment(String topic, int partition, List<Integer> replicas) {}
+    record Document(int version, List<Assignment> partitions) {}
+    TextFile.write(
+        file,
+        Json.text(
+            new Document(
+                1,
+                plan.moves().stream()
+                    .map(
+                        move -> new Assignment(move.id().topic(), move.id().partition(), move.to()))
+                    .toList())),
+        /* overwrite= */ false);
+  }
+
+  @Override
+  public List<RepairResult> changes() {
+    return changes;
+  }
+
+  @Override
+  public Consent consent() {
+    long deleting = plan.moves().stream().filter(ReplicaMove::deletesInSyncReplica).count();
+    String words =
+        ((lowered() > 0 ? "lower " + lowered() : "") + (deleting > 0 ? " cancel " + deleting : ""))
+            .strip();
+    return words.isEmpty() ? Consent.YES : Consent.typed(words);
+  }
+
+  @Override
+  public Repaired apply(Consumer<MoveProgress> progress, BooleanSupplier stop)
+      throws InterruptedException {
+    return RepairRun.of(
+        context,
+        this,
+        run -> {
+          run.record(IncidentEvent.Declared.lost(lostBrokers()));
+          if (request.throttle().isEmpty()
+              || TemporarySettings.set(
+                  run, Throttle.settings(plan.moves(), request.throttle().getAsLong()), Map.of())) {
+            move(run, progress, stop);
+          } else {
+            plan.moves()
+                .forEach(
+                    move -> run.remember(move.planned().skipped("the throttle could not be set")));
+          }
+          // A minimum ISR that is still needed is no failure of the move; the check shows it.
+          TemporarySettings.restore(run, key -> !key.isMinIsr() || !stop.getAsBoolean())
+              .forEach(
+                  (setting, why) -> {
+                    if (!setting.key().isMinIsr()) {
+                      run.remember(TemporarySettings.restoring(setting).skipped(why));
+                    }
+                  });
+        });
+  }
+
+  private void move(RepairRun run, Consumer<MoveProgress> progress, BooleanSupplier stop)
+      throws InterruptedException {
+    MoveSender sender = new MoveSender(run);
+    MoveTracker moves = new MoveTracker(run, plan.moves(), sender::unanswered, progress, stop);
+    Optional<Path> folder = context.collectFolder();
+
+    for (Urgency urgency : Urgency.values()) {
+      if (urgency == Urgency.OTHER) {
+        synchronized (context.assignmentLock()) {
+          moves.lastStepSent(
+              sender.complete(moves::follows, () -> stop.getAsBoolean() || moves.ranShort()));
+        }
+      }
+
+      List<ReplicaMove> wave =
+          plan.moves().stream()
+              .filter(move -> ReplicaMove.urgency(move.partition()) == urgency)
+              .toList();
+      if (moves.ranShort()) {
+        wave.stream()
+            .filter(move -> !move.resumed())
+            .forEach(
+                move ->
+                    run.remember(
+                        move.planned()
+                            .skipped("a volume ran short of space: run it again for a new plan")));
+        continue;
+      }
+      if (wave.isEmpty() || stop.getAsBoolean()) {
+        continue;
+      }
+      Set<TopicPartition> toSave =
+          wave.stream()
+              .filter(move -> !move.resumed())
+              .map(ReplicaMove::id)
+              .filter(onDisks::contains)
+              .collect(Collectors.toSet());
+      Map<TopicPartition, String> unsaved =
+          toSave.isEmpty() ? Map.of() : CollectWorkflow.saveMissing(context, toSave, folder, stop);
+      if (!stop.getAsBoolean()) {
+        synchronized (context.assignmentLock()) {
+          moves.follow(wave, sender.begin(wave, unsaved));
+        }
+      }
+      moves.awaitWritable();
+      if (urgency == Urgency.INTERNAL
+          && wave.size() < plan.moves().size()
+          && wave.stream().anyMatch(move -> move.partition().belowMinIsr())) {
+        // All commits can be read now, and the blocked logs have not grown past them yet.
+        new RepairCheck(context).confirmed();
+      }
+    }
+    moves.awaitAll();
+  }
+}

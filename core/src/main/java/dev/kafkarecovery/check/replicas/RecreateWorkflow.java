@@ -1,0 +1,247 @@
+package dev.kafkarecovery.check.replicas;
+
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.DiskUsage;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.finding.RepairInput;
+import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.finding.RepairRun;
+import dev.kafkarecovery.finding.Repaired;
+import dev.kafkarecovery.repair.RepairChange;
+import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.workflow.Consent;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.repair.MoveProgress;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/**
+ * Removes stalled followers from their partitions and adds them again, so that they get new logs.
+ */
+public final class RecreateWorkflow implements Repair {
+  /** Recreates the stalled followers on these brokers. */
+  public record Request(Set<Integer> brokers) implements RepairRequest {
+    @Override
+    public Repair propose(RepairInput input) throws InterruptedException {
+      return RecreateWorkflow.propose(input.context(), input.findings(), brokers);
+    }
+
+    @Override
+    public Arguments arguments() {
+      String ids = brokers.stream().map(String::valueOf).collect(Collectors.joining(","));
+      return new Arguments("replicas --recreate " + ids);
+    }
+
+    /** It deletes replicas, and only their brokers' logs prove that they have failed. */
+    @Override
+    public Optional<RepairRequest> unattended() {
+      return Optional.empty();
+    }
+
+    @Override
+    public boolean needsWatchedFollowers() {
+      return true;
+    }
+  }
+
+  private final RecoveryContext context;
+  private final Map<TopicPartition, RepairEvent.Recreating> planned = new TreeMap<>();
+  private final List<RepairResult> changes = new ArrayList<>();
+
+  private RecreateWorkflow(RecoveryContext context) {
+    this.context = context;
+  }
+
+  static RecreateWorkflow propose(RecoveryContext context, Findings found, Set<Integer> brokers)
+      throws InterruptedException {
+    RecreateWorkflow workflow = new RecreateWorkflow(context);
+    Map<Integer, DiskUsage> disks =
+        context.cluster().repairs().disks(found.health(), context.settings().checkTimeout());
+    Map<Integer, DiskRoom> rooms = new HashMap<>();
+    disks.forEach((broker, usage) -> rooms.put(broker, new DiskRoom(usage)));
+    for (StalledFollower one : found.symptoms().still(/* adding= */ false)) {
+      if (!brokers.contains(one.broker())) {
+        continue;
+      }
+      PartitionHealth partition = found.health().partition(one.id()).orElseThrow();
+      RepairEvent.Recreating event =
+          found
+              .history()
+              .recreating(partition)
+              .orElse(new RepairEvent.Recreating(one.id(), one.broker(), partition.target()));
+      long size =
+          Optional.ofNullable(disks.get(one.leader()))
+              .map(usage -> usage.sizes().get(one.id()))
+              .orElse(0L);
+      DiskRoom room = rooms.get(one.broker());
+      Optional<String> obstacle =
+          !one.recreatable()
+              ? Optional.of("a new copy would stand still too: the check names the probable cause")
+              : room != null && !room.fits(size)
+                  ? Optional.of("a new copy may not fit on its broker: free some space")
+                  : obstacle(event, partition);
+      workflow.changes.add(obstacle.map(planned(event)::skipped).orElse(planned(event)));
+      if (obstacle.isEmpty()) {
+        workflow.planned.put(one.id(), event);
+        Optional.ofNullable(room).ifPresent(known -> known.take(size));
+      }
+    }
+    return workflow;
+  }
+
+  private static Optional<String> obstacle(RepairEvent.Recreating event, PartitionHealth now) {
+    if (now.offline()
+        || (now.reassignment().inFlight() && !now.heldUpBy(event.broker()))
+        || now.isr().contains(event.broker())
+        || !List.of(event.before(), event.without()).contains(now.target())) {
+      return Optional.of("its leader or its replicas have changed, or are changing: check again");
+    }
+    // Some releases complete a reassignment only when all its targets are in sync.
+    return Optional.of(
+            "another of its replicas is outside the ISR: bring that broker back once check says that is safe, or move its replica, first")
+        .filter(any -> !now.isr().containsAll(event.without()));
+  }
+
+  private static RepairResult planned(RepairEvent.Recreating event) {
+    return RepairResult.planned(new RepairChange.Recreate(event.id(), event.broker()));
+  }
+
+  @Override
+  public List<RepairResult> changes() {
+    return changes;
+  }
+
+  @Override
+  public Consent consent() {
+    return Consent.typed("recreate " + planned.size());
+  }
+
+  @Override
+  public Repaired apply(Consumer<MoveProgress> progress, BooleanSupplier stop)
+      throws InterruptedException {
+    return RepairRun.of(
+        context,
+        this,
+        run -> {
+          Map<TopicPartition, RepairEvent.Recreating> open = new TreeMap<>();
+          synchronized (context.assignmentLock()) {
+            ClusterHealth now = run.assignments(planned.keySet());
+            planned.forEach(
+                (id, event) ->
+                    now.partition(id)
+                        .filter(any -> now.reassignmentsKnown() && !stop.getAsBoolean())
+                        .ifPresent(
+                            partition ->
+                                obstacle(event, partition)
+                                    .ifPresentOrElse(
+                                        why -> run.remember(planned(event).skipped(why)),
+                                        () -> open.put(id, event))));
+            run.sending(
+                open.values().stream().map(RecreateWorkflow::planned).toList(),
+                List.copyOf(open.values()));
+            assign(run, open, RepairEvent.Recreating::without, RepairEvent.Recreating::before);
+            awaitDeleted(run, open);
+            assign(run, open, RepairEvent.Recreating::before, RepairEvent.Recreating::without);
+          }
+          run.report(List.of(), open.keySet().stream().map(RepairEvent.Readded::new).toList());
+
+          run.await(
+              () -> {
+                ClusterHealth now = run.assignments(open.keySet());
+                end(
+                    run,
+                    open,
+                    event ->
+                        now.partition(event.id())
+                            .filter(one -> one.isr().contains(event.broker()))
+                            .map(any -> planned(event).done()));
+                return open.isEmpty() || stop.getAsBoolean();
+              });
+
+          end(
+              run,
+              open,
+              event ->
+                  Optional.of(
+                      planned(event)
+                          .as(
+                              RepairResult.Status.UNVERIFIED,
+                              "Kafka is copying it: check again later")));
+        });
+  }
+
+  /** Sends these assignments, and reads them back. */
+  private static void assign(
+      RepairRun run,
+      Map<TopicPartition, RepairEvent.Recreating> open,
+      Function<RepairEvent.Recreating, List<Integer>> to,
+      Function<RepairEvent.Recreating, List<Integer>> from)
+      throws InterruptedException {
+    Map<TopicPartition, Answer> answers =
+        run.reassignments()
+            .assign(
+                open.values().stream().collect(Collectors.toMap(RepairEvent.Recreating::id, to)),
+                open.values().stream().collect(Collectors.toMap(RepairEvent.Recreating::id, from)));
+    Map<TopicPartition, Answer> unseen = new HashMap<>(answers);
+    run.await(
+        () -> {
+          ClusterHealth now = run.assignments(open.keySet());
+          open.forEach(
+              (id, event) ->
+                  now.partition(id)
+                      .filter(one -> Set.copyOf(one.replicas()).equals(Set.copyOf(to.apply(event))))
+                      .ifPresent(any -> unseen.remove(id)));
+          return unseen.values().stream().noneMatch(Answer::taken);
+        });
+    end(
+        run,
+        open,
+        event ->
+            Optional.ofNullable(unseen.get(event.id()))
+                .map(answer -> RepairRun.notInPlace(planned(event), answer)));
+  }
+
+  /** A broker that learns of both changes at once keeps its log. */
+  private static void awaitDeleted(RepairRun run, Map<TopicPartition, RepairEvent.Recreating> open)
+      throws InterruptedException {
+    Map<Integer, List<TopicPartition>> replicas =
+        open.values().stream()
+            .collect(
+                Collectors.groupingBy(
+                    RepairEvent.Recreating::broker,
+                    Collectors.mapping(RepairEvent.Recreating::id, Collectors.toList())));
+    run.await(
+        () ->
+            run
+                .cluster()
+                .logEnds(run.assignments(open.keySet()), replicas, run.limit())
+                .values()
+                .stream()
+                .flatMap(ends -> ends.values().stream())
+                .noneMatch(Observed::isKnown));
+  }
+
+  private static void end(
+      RepairRun run,
+      Map<TopicPartition, RepairEvent.Recreating> open,
+      Function<RepairEvent.Recreating, Optional<RepairResult>> result) {
+    List<RepairResult> ended = new ArrayList<>();
+    open.values().removeIf(event -> result.apply(event).map(ended::add).isPresent());
+    run.report(ended, List.of());
+  }
+}

@@ -1,0 +1,105 @@
+package dev.kafkarecovery.check.replicas;
+
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.finding.RepairInput;
+import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.finding.RepairRun;
+import dev.kafkarecovery.finding.Repaired;
+import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.workflow.Consent;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.repair.MoveProgress;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+
+/** Restores temporary settings that are no longer needed. */
+public final class SettingsWorkflow implements Repair {
+  /** Restores a lowered minimum ISR. */
+  public record Request(Set<String> topics) implements RepairRequest {
+    @Override
+    public Repair propose(RepairInput input) {
+      Predicate<String> chosen = RepairRequest.among(topics);
+      return new SettingsWorkflow(
+          input.context(), input.findings(), key -> key.isMinIsr() && chosen.test(key.name()));
+    }
+
+    @Override
+    public Arguments arguments() {
+      return new Arguments("min-isr --restore", "--topic", topics);
+    }
+
+    @Override
+    public Optional<RepairRequest> unattended() {
+      return Optional.of(this);
+    }
+  }
+
+  private final RecoveryContext context;
+  private final Set<SettingKey> restorable = new HashSet<>();
+  private final List<RepairResult> changes = new ArrayList<>();
+  private boolean blocksAgain;
+
+  public SettingsWorkflow(
+      RecoveryContext context, Findings findings, Predicate<SettingKey> chosen) {
+    this.context = context;
+    // Also those that a killed run has restored, so that the journal closes them.
+    List<RepairEvent.Setting> settings =
+        findings.history().settings().values().stream()
+            .filter(one -> chosen.test(one.key()))
+            .toList();
+    Map<SettingKey, String> obstacles =
+        TemporarySettings.obstacles(settings, findings.health(), findings.history());
+    for (RepairEvent.Setting setting : settings) {
+      String obstacle = obstacles.get(setting.key());
+      RepairResult change = TemporarySettings.restoring(setting);
+      if (obstacle == null) {
+        restorable.add(setting.key());
+        blocksAgain |=
+            setting.key().isMinIsr()
+                && findings.health().topic(setting.key().name()).stream()
+                    .anyMatch(one -> one.neverSatisfies(setting.minIsr().orElse(1)));
+        changes.add(change);
+      } else if (findings.settings().contains(setting)) {
+        changes.add(change.skipped(obstacle));
+      }
+    }
+  }
+
+  /** Whether a minimum ISR returns that its topic can never meet. */
+  public boolean blocksAgain() {
+    return blocksAgain;
+  }
+
+  @Override
+  public List<RepairResult> changes() {
+    return changes;
+  }
+
+  @Override
+  public Consent consent() {
+    return Consent.YES;
+  }
+
+  @Override
+  public Repaired apply(Consumer<MoveProgress> progress, BooleanSupplier stop)
+      throws InterruptedException {
+    return RepairRun.of(
+        context,
+        this,
+        run ->
+            TemporarySettings.restore(run, key -> restorable.contains(key) && !stop.getAsBoolean())
+                .forEach(
+                    (setting, why) ->
+                        run.remember(TemporarySettings.restoring(setting).skipped(why))));
+  }
+}

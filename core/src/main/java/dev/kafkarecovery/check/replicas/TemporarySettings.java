@@ -1,0 +1,345 @@
+package dev.kafkarecovery.check.replicas;
+
+import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.finding.RepairRun;
+import dev.kafkarecovery.repair.RepairChange;
+import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.RepairEvent.Setting;
+import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.repair.RepairResult.Status;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** Changes settings after journalling their previous values, and restores them. */
+public final class TemporarySettings {
+  private TemporarySettings() {}
+
+  /**
+   * Those that the cluster still has, or that cannot be read. A broker that is down throttles
+   * nothing.
+   */
+  public static List<Setting> inForce(
+      RecoveryContext context, ClusterHealth health, RepairHistory history)
+      throws InterruptedException {
+    var present =
+        context
+            .cluster()
+            .repairs()
+            .settings(
+                history.settings().keySet().stream()
+                    .filter(key -> reachable(key, health))
+                    .collect(Collectors.toSet()),
+                context.settings().checkTimeout());
+    return history.settings().values().stream()
+        .filter(one -> reachable(one.key(), health))
+        .filter(
+            one ->
+                value(present, one.key())
+                    .map(now -> !Throttle.undone(one, now).equals(now))
+                    .asOptional()
+                    .orElse(true))
+        .toList();
+  }
+
+  /** Closes the settings whose restoration a run did not live to see. */
+  public static List<RepairEvent> restoredUnseen(
+      ClusterHealth health, RepairHistory history, List<Setting> inForce) {
+    return history.settings().values().stream()
+        .filter(
+            one ->
+                reachable(one.key(), health)
+                    && !inForce.contains(one)
+                    && history.unverified(restoring(one).what()))
+        .<RepairEvent>flatMap(
+            one ->
+                Stream.of(
+                    new RepairEvent.Reported(restoring(one).as(Status.NOT_NEEDED, "")),
+                    new RepairEvent.SettingClosed(one.key())))
+        .toList();
+  }
+
+  private static Observed<Optional<String>> value(
+      Map<SettingKey, Observed<Optional<String>>> read, SettingKey key) {
+    return read.getOrDefault(key, Observed.unknown(Observed.Reason.NOT_REQUESTED, ""));
+  }
+
+  private static boolean reachable(SettingKey key, ClusterHealth health) {
+    return key.scope() == SettingKey.Scope.TOPIC
+        || health.cluster().brokers().stream()
+            .anyMatch(one -> one.live() && key.name().equals("" + one.id()));
+  }
+
+  /** Why a topic's minimum ISR must not be changed now, in either direction. */
+  static Optional<String> erasesElr(String topic, ClusterHealth health) {
+    if (health.cluster().has(Gap.Kind.CONTROLLER)) {
+      return Optional.of("no controller responds, so the topic may have offline partitions");
+    }
+    return health.topic(topic).stream()
+        .filter(one -> !one.served())
+        .findFirst()
+        .map(
+            one ->
+                "%s %s, and the change would erase its ELR: bring it online first"
+                    .formatted(
+                        one.id(),
+                        one.offline() ? "is offline" : "has a leader that does not answer"));
+  }
+
+  /** KRaft lists only the replicas of a move's last step as being added, so the journal decides. */
+  private static boolean copying(PartitionHealth partition, RepairHistory history) {
+    return history.partlySent(partition).isPresent()
+        || history.move(partition.id()).stream()
+            .flatMap(move -> move.to().stream().filter(id -> !move.from().contains(id)))
+            .anyMatch(id -> partition.replicas().contains(id) && !partition.isr().contains(id));
+  }
+
+  /** Why each of these settings has to stay for now. */
+  static Map<SettingKey, String> obstacles(
+      Collection<Setting> settings, ClusterHealth health, RepairHistory history) {
+    boolean copying =
+        !health.reassignmentsKnown()
+            || !health.where(one -> !one.offline() && copying(one, history)).isEmpty();
+    Map<SettingKey, String> obstacles = new HashMap<>();
+    for (Setting setting : settings) {
+      SettingKey key = setting.key();
+      if (key.isMinIsr()) {
+        erasesElr(key.name(), health)
+            .or(
+                () ->
+                    health.topic(key.name()).stream()
+                        .filter(
+                            one ->
+                                !one.satisfies(setting.minIsr().orElse(1))
+                                    && (one.underReplicated()
+                                        || !one.neverSatisfies(setting.minIsr().orElse(1))))
+                        .findFirst()
+                        .map(
+                            one ->
+                                "%s has too few in-sync replicas yet: move replicas, or wait for them"
+                                    .formatted(one.id())))
+            .ifPresent(why -> obstacles.put(key, why));
+      } else if (!reachable(key, health)) {
+        obstacles.put(key, "the broker is down: run this again when it is back");
+      } else if (copying) {
+        obstacles.put(key, "replicas are still being copied: run the move again to follow it");
+      }
+    }
+    return obstacles;
+  }
+
+  static RepairResult setting(SettingKey key, String value) {
+    return RepairResult.planned(new SetValue(key, value));
+  }
+
+  static RepairResult restoring(Setting setting) {
+    return RepairResult.planned(new RestoreValue(setting));
+  }
+
+  /**
+   * Gives whether all of them were read back.
+   *
+   * @param minIsr the minimum ISR in force for each key that lowers one
+   */
+  static boolean set(RepairRun run, Map<SettingKey, String> wanted, Map<SettingKey, Integer> minIsr)
+      throws InterruptedException {
+    Map<SettingKey, Setting> earlier = run.context().log().history().repairs().settings();
+    var present = run.cluster().settings(wanted.keySet(), run.limit());
+    List<Setting> events = new ArrayList<>();
+    Map<SettingKey, Optional<String>> values = new HashMap<>();
+    Map<SettingKey, RepairResult> changes = new LinkedHashMap<>();
+    wanted.forEach(
+        (key, value) -> {
+          value(present, key)
+              .why()
+              .ifPresent(
+                  why ->
+                      run.remember(
+                          setting(key, value)
+                              .skipped("its present value is unknown: " + why.detail())));
+          value(present, key)
+              .asOptional()
+              .ifPresent(
+                  now -> {
+                    // What a killed run has set is not the value to return to.
+                    Optional<Setting> own =
+                        Optional.ofNullable(earlier.get(key))
+                            .filter(old -> !Throttle.undone(old, now).equals(now));
+                    String next = Throttle.merged(key, now, value);
+                    List<String> sent = new ArrayList<>(own.map(Setting::values).orElse(List.of()));
+                    sent.remove(next);
+                    sent.add(next);
+                    Integer minimum = minIsr.get(key);
+                    events.add(
+                        new Setting(
+                            key,
+                            own.map(old -> Throttle.undone(old, now)).orElse(now),
+                            sent,
+                            own.map(Setting::minIsr)
+                                .orElse(
+                                    minimum == null
+                                        ? OptionalInt.empty()
+                                        : OptionalInt.of(minimum))));
+                    values.put(key, Optional.of(next));
+                    changes.put(key, setting(key, value));
+                  });
+        });
+    run.sending(List.copyOf(changes.values()), events);
+    Map<SettingKey, RepairResult> results = send(run, values, changes);
+    run.report(List.copyOf(results.values()), List.of());
+    return results.values().stream().filter(RepairResult::success).count() == wanted.size();
+  }
+
+  /** Restores those of the journalled settings that can be; gives why the others stay. */
+  static Map<Setting, String> restore(RepairRun run, Predicate<SettingKey> chosen)
+      throws InterruptedException {
+    RepairHistory history = run.context().log().history().repairs();
+    List<Setting> settings =
+        history.settings().values().stream().filter(one -> chosen.test(one.key())).toList();
+    Map<Setting, String> staying = new LinkedHashMap<>();
+    if (settings.isEmpty()) {
+      return staying;
+    }
+    ClusterHealth health = run.cluster().health(run.limit());
+    settings = settings.stream().filter(one -> reachable(one.key(), health)).toList();
+    Map<SettingKey, String> obstacles = obstacles(settings, health, history);
+    var present =
+        run.cluster()
+            .settings(
+                settings.stream()
+                    .map(Setting::key)
+                    .filter(key -> !obstacles.containsKey(key))
+                    .collect(Collectors.toSet()),
+                run.limit());
+    Map<SettingKey, Optional<String>> values = new HashMap<>();
+    Map<SettingKey, RepairResult> changes = new LinkedHashMap<>();
+    Map<SettingKey, RepairResult> results = new LinkedHashMap<>();
+    for (Setting setting : settings) {
+      SettingKey key = setting.key();
+      Observed<Optional<String>> read = value(present, key);
+      read.why()
+          .ifPresent(
+              why ->
+                  staying.put(
+                      setting,
+                      obstacles.getOrDefault(
+                          key, "its present value is unknown: " + why.detail())));
+      read.asOptional()
+          .ifPresent(
+              now -> {
+                Optional<String> undone = Throttle.undone(setting, now);
+                if (undone.equals(now)) {
+                  results.put(
+                      key,
+                      restoring(setting)
+                          .as(
+                              Status.NOT_NEEDED,
+                              now.equals(setting.previous())
+                                  ? ""
+                                  : "somebody else has changed it since"));
+                } else {
+                  values.put(key, undone);
+                  changes.put(key, restoring(setting));
+                }
+              });
+    }
+    run.sending(List.copyOf(changes.values()), List.of());
+    results.putAll(send(run, values, changes));
+    run.report(
+        List.copyOf(results.values()),
+        results.entrySet().stream()
+            .filter(one -> one.getValue().success())
+            .map(one -> new RepairEvent.SettingClosed(one.getKey()))
+            .toList());
+    return staying;
+  }
+
+  private static Map<SettingKey, RepairResult> send(
+      RepairRun run,
+      Map<SettingKey, Optional<String>> values,
+      Map<SettingKey, RepairResult> changes)
+      throws InterruptedException {
+    Map<SettingKey, Answer> answers = run.cluster().configure(values, run.limit());
+    Function<SettingKey, Answer> answer = key -> Objects.requireNonNull(answers.get(key));
+    Set<SettingKey> open = new HashSet<>(values.keySet());
+    run.await(
+        () -> {
+          var read = run.cluster().settings(open, run.limit());
+          open.removeIf(
+              key ->
+                  value(read, key)
+                      .asOptional()
+                      .filter(now -> now.equals(values.get(key)))
+                      .isPresent());
+          return open.stream().map(answer).noneMatch(Answer::taken);
+        });
+    Map<SettingKey, RepairResult> results = new LinkedHashMap<>();
+    changes.forEach(
+        (key, change) ->
+            results.put(
+                key,
+                open.contains(key)
+                    ? RepairRun.notInPlace(change, answer.apply(key))
+                    : change.done()));
+    return results;
+  }
+
+  /** A setting gets a temporary value. */
+  private record SetValue(SettingKey key, String value) implements RepairChange {
+    @Override
+    public RepairResult.Action action() {
+      return RepairResult.Action.SET;
+    }
+
+    @Override
+    public String subject() {
+      return key.toString();
+    }
+
+    @Override
+    public String change() {
+      return Throttle.isList(key) ? "add the moving replicas" : "set to " + value;
+    }
+  }
+
+  /** A setting gets its previous value back. */
+  private record RestoreValue(Setting setting) implements RepairChange {
+    @Override
+    public RepairResult.Action action() {
+      return RepairResult.Action.RESTORE_SETTING;
+    }
+
+    @Override
+    public String subject() {
+      return setting.key().toString();
+    }
+
+    @Override
+    public String change() {
+      if (Throttle.isList(setting.key())) {
+        return "remove the moved replicas";
+      }
+      String absent = setting.key().isMinIsr() ? "inherited" : "not set";
+      return setting.value() + " -> " + setting.previous().orElse(absent);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package dev.kafkarecovery.check.transactions;
+
+import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.finding.RepairInput;
+import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.finding.RepairRun;
+import dev.kafkarecovery.finding.Repaired;
+import dev.kafkarecovery.repair.RepairChange;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.workflow.Consent;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.repair.MoveProgress;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/** Journals that applications no longer use transactional IDs that are stuck. Sends nothing. */
+public record AbandonWorkflow(RecoveryContext context, List<String> transactionalIds)
+    implements Repair {
+  /** Records that exactly these stuck transactional IDs are no longer used. */
+  public record Request(Set<String> ids) implements RepairRequest {
+    @Override
+    public Repair propose(RepairInput input) {
+      return new AbandonWorkflow(
+          input.context(), input.findings().stuck().stream().filter(ids::contains).toList());
+    }
+
+    @Override
+    public Arguments arguments() {
+      return new Arguments("transactions", "--abandon", ids);
+    }
+
+    /** The cluster does not show whether the applications have new IDs. */
+    @Override
+    public Optional<RepairRequest> unattended() {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public List<RepairResult> changes() {
+    return transactionalIds.stream()
+        .map(id -> RepairResult.planned(new RepairChange.Abandon(id)))
+        .toList();
+  }
+
+  @Override
+  public Consent consent() {
+    return Consent.typed("abandon " + transactionalIds.size());
+  }
+
+  @Override
+  public Repaired apply(Consumer<MoveProgress> progress, BooleanSupplier stop)
+      throws InterruptedException {
+    return RepairRun.of(
+        context,
+        this,
+        run -> run.report(changes().stream().map(RepairResult::done).toList(), List.of()));
+  }
+}

@@ -1,0 +1,155 @@
+package dev.kafkarecovery.check.unfinished;
+
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.finding.RepairInput;
+import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.finding.RepairRun;
+import dev.kafkarecovery.finding.Repaired;
+import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.repair.RepairChange;
+import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.repair.Unfinished;
+import dev.kafkarecovery.workflow.Consent;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.repair.MoveProgress;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+
+/**
+ * Journals that unfinished work is to be left as it is, so that checks stop listing it. Sends
+ * nothing.
+ */
+public final class DismissWorkflow implements Repair {
+  /**
+   * Records that unfinished work is to be left as it is.
+   *
+   * @param only salvage directories, topics or broker IDs of settings, or journals; empty for all
+   */
+  public record Request(Unfinished work, Set<String> only) implements RepairRequest {
+    @Override
+    public Repair propose(RepairInput input) {
+      return new DismissWorkflow(input.context(), input.findings(), this);
+    }
+
+    @Override
+    public Arguments arguments() {
+      return new Arguments("dismiss " + work.name().toLowerCase(Locale.ROOT), "--only", only);
+    }
+
+    /** It ends a finding without repairing it. */
+    @Override
+    public Optional<RepairRequest> unattended() {
+      return Optional.empty();
+    }
+
+    @Override
+    public boolean mayMissWork(Findings findings) {
+      return false;
+    }
+  }
+
+  private final RecoveryContext context;
+  private final Unfinished work;
+  private final List<RepairResult> changes = new ArrayList<>();
+  private final List<IncidentEvent> events = new ArrayList<>();
+
+  private DismissWorkflow(RecoveryContext context, Findings found, Request request) {
+    this.context = context;
+    work = request.work();
+    Set<String> only = request.only();
+    switch (work) {
+      case RECORDS ->
+          found.notRestored().stream()
+              .filter(
+                  one ->
+                      only.isEmpty()
+                          || only.stream()
+                              .anyMatch(name -> absolute(name).equals(one.directory().normalize())))
+              .forEach(
+                  one ->
+                      add(
+                          one.directory().toString(),
+                          "leave %d records unrestored".formatted(one.records())));
+      case UNSAVED -> {
+        for (LogTail tail : found.symptoms().unsaved().open()) {
+          if (only.isEmpty()
+              || only.contains(String.valueOf(tail.broker()))
+              || only.contains(tail.id().topic())) {
+            add(tail.subject(), "leave them unsaved");
+          }
+        }
+      }
+      case SETTINGS ->
+          found.settings().stream()
+              .filter(one -> only.isEmpty() || only.contains(one.key().name()))
+              .forEach(
+                  one -> {
+                    add(one.key().toString(), "keep " + one.value());
+                    events.add(new IncidentEvent.Repairs(new RepairEvent.SettingClosed(one.key())));
+                  });
+      case JOURNALS ->
+          found.unreadJournals().stream()
+              .filter(
+                  what ->
+                      only.isEmpty()
+                          || only.stream()
+                              .anyMatch(
+                                  name ->
+                                      what.contains(name)
+                                          || what.contains(absolute(name).toString())))
+              .forEach(what -> add(what, "go on without it"));
+    }
+  }
+
+  private static Path absolute(String name) {
+    return Path.of(name).toAbsolutePath().normalize();
+  }
+
+  private void add(String subject, String change) {
+    changes.add(RepairResult.planned(new Dismissal(subject, change)));
+    events.add(new IncidentEvent.Dismissed(work, subject));
+  }
+
+  public Unfinished work() {
+    return work;
+  }
+
+  @Override
+  public List<RepairResult> changes() {
+    return changes;
+  }
+
+  @Override
+  public Consent consent() {
+    return Consent.typed("dismiss " + changes.size());
+  }
+
+  @Override
+  public Repaired apply(Consumer<MoveProgress> progress, BooleanSupplier stop)
+      throws InterruptedException {
+    return RepairRun.of(
+        context,
+        this,
+        run -> {
+          run.record(events);
+          changes.forEach(change -> run.remember(change.done()));
+        });
+  }
+
+  /** Unfinished work is left as it is. */
+  private record Dismissal(String subject, String change) implements RepairChange {
+    @Override
+    public RepairResult.Action action() {
+      return RepairResult.Action.DISMISS;
+    }
+  }
+}

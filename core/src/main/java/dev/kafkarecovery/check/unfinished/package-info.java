@@ -1,0 +1,2 @@
+/** What a recovery has left undone or unread, and its dismissal. */
+package dev.kafkarecovery.check.unfinished;

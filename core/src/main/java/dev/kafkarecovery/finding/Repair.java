@@ -1,0 +1,22 @@
+package dev.kafkarecovery.finding;
+
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.workflow.Operation;
+import dev.kafkarecovery.workflow.repair.MoveProgress;
+import java.util.List;
+
+/** A proposed repair. Only a move tells its progress. */
+public interface Repair extends Operation<MoveProgress, Repaired> {
+
+  /** What would be sent, and what is skipped. */
+  List<RepairResult> changes();
+
+  @Override
+  default Repaired dryRun() {
+    return new Repaired(changes());
+  }
+
+  default long planned() {
+    return changes().stream().filter(one -> one.status() == RepairResult.Status.PLANNED).count();
+  }
+}

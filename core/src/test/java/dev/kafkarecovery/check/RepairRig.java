@@ -1,0 +1,148 @@
+package dev.kafkarecovery.check;
+
+import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.check.groups.Uncertain;
+import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
+import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.check.replicas.SettingsWorkflow;
+import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.execute.ExecutionSettings;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.FakeRepairs;
+import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.workflow.IncidentLog;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.election.BrokerWait;
+import dev.kafkarecovery.workflow.election.ElectionWorkflow;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.time.ZoneOffset;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** A cluster with a minimum ISR of 2, and new processes that share its journal. */
+public final class RepairRig {
+  public static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+
+  public Instant now = Instant.parse("2026-11-30T04:00:00Z");
+  private final Clock clock = ((InstantSource) () -> now).withZone(ZoneOffset.UTC);
+  public final FakeCluster cluster = new FakeCluster(clock);
+  public final FakeRepairs kafka = cluster.repairs();
+  public Duration patience = Duration.ofMillis(80);
+  private final Path folder;
+
+  public RepairRig(Path folder) {
+    this.folder = folder;
+    kafka.defaultMinIsr = OptionalInt.of(2);
+  }
+
+  public RecoveryContext context() {
+    return new RecoveryContext(
+        cluster,
+        new IncidentLog(
+            new JournalStore(Optional.of(folder.resolve("journal.jsonl")), folder, folder, clock),
+            FakeCluster.ID),
+        Optional.empty(),
+        Optional.empty(),
+        new ExecutionSettings(0, Duration.ofSeconds(1), patience, 100));
+  }
+
+  public Findings check() throws InterruptedException {
+    return new RepairCheck(context()).run();
+  }
+
+  public Findings watched() throws InterruptedException {
+    return new RepairCheck(context()).watched();
+  }
+
+  /** The repair that the next step of this finding names. */
+  public Repair step(Finding.Kind kind) throws InterruptedException {
+    Findings found = watched();
+    return RepairCheck.propose(
+        context(), found, step(found, kind).repair().orElseThrow(), Set.of());
+  }
+
+  public static NextStep step(Findings found, Finding.Kind kind) {
+    return NextStep.of(found).stream()
+        .filter(one -> one.finding().kind() == kind)
+        .findFirst()
+        .orElseThrow();
+  }
+
+  public List<Finding.Kind> kinds() throws InterruptedException {
+    return check().rows().stream().map(Finding::kind).toList();
+  }
+
+  public void elect() throws InterruptedException {
+    ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO);
+    List<Decision> decisions =
+        snapshot.partitions().stream()
+            .map(new RecoveryPlanner(Set.of(3, 4), Map.of())::decide)
+            .toList();
+    ElectionWorkflow.propose(
+            context(),
+            ElectionWorkflow.plan(snapshot, decisions, Set.of(3, 4), Map.of(), Map.of()),
+            snapshot,
+            decisions,
+            OptionalLong.empty(),
+            BrokerWait.NONE)
+        .apply(any -> {}, () -> false);
+  }
+
+  public MoveWorkflow move(boolean lower, OptionalLong throttle) throws InterruptedException {
+    return MoveWorkflow.propose(
+        context(),
+        check(),
+        new MoveRequest(Set.of(3, 4), /* internalOnly= */ false, lower, throttle),
+        Set.of());
+  }
+
+  public OffsetsWorkflow offsets(Uncertain uncertain) throws InterruptedException {
+    return (OffsetsWorkflow)
+        RepairCheck.propose(
+            context(), check(), new OffsetsWorkflow.RewindRequest(Set.of(), uncertain), Set.of());
+  }
+
+  public TransactionsWorkflow transactions(String... fence) throws InterruptedException {
+    Findings found = check();
+    return new TransactionsWorkflow(context(), found, found.transactions(), Set.of(fence));
+  }
+
+  public MinIsrWorkflow minIsr() throws InterruptedException {
+    return new MinIsrWorkflow(context(), check(), topic -> true);
+  }
+
+  public SettingsWorkflow restore() throws InterruptedException {
+    return new SettingsWorkflow(context(), check(), key -> true);
+  }
+
+  /** Gives each result as {@code STATUS subject change detail}. */
+  public static List<String> apply(Repair repair) throws InterruptedException {
+    return lines(repair.apply(any -> {}, () -> false).results());
+  }
+
+  public static List<String> lines(List<RepairResult> results) {
+    return results.stream()
+        .map(
+            one ->
+                String.join(" ", one.status().name(), one.subject(), one.change(), one.detail())
+                    .strip())
+        .toList();
+  }
+}
