@@ -171,7 +171,7 @@ public final class RepairCheck implements RepairInput.Recheck {
     ConsumerGroups groups = cluster.groups(health, limit);
     Map<TopicPartition, LeaderLog> logs =
         cluster.logs(health, CommitAudit.lookups(health, groups, past), limit);
-    CommitAudit commits = new CommitAudit(health, groups, logs, past);
+    CommitAudit commits = CommitAudit.of(health, groups, logs, past);
     unknown.addAll(groups.unknown());
     unknown(unknown, "Committed offsets could not be compared with the logs of", commits.unread());
 

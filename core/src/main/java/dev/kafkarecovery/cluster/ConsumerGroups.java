@@ -2,6 +2,7 @@ package dev.kafkarecovery.cluster;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
 /**
@@ -37,6 +38,11 @@ public record ConsumerGroups(
     public Group(
         String name, boolean active, boolean share, Map<TopicPartition, GroupCommit> commits) {
       this(name, active, share, commits, Set.of());
+    }
+
+    /** Its commit in one of the partitions of {@link #commits}. */
+    public GroupCommit commit(TopicPartition id) {
+      return Objects.requireNonNull(commits.get(id));
     }
   }
 

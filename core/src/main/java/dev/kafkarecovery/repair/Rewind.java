@@ -9,7 +9,6 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -55,7 +54,7 @@ public record Rewind(
         group.active(),
         group.share(),
         id,
-        Objects.requireNonNull(group.commits().get(id)),
+        group.commit(id),
         to,
         log.endOffset(),
         cause,
