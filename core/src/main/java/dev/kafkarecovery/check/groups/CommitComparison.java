@@ -204,7 +204,8 @@ final class CommitComparison {
       // clears.
       return rewind(commit.offset(), Certainty.UNCERTAIN, Basis.ELECTION, staleEpoch);
     }
-    boolean wasBeyondEnd = seen.isPresent() && divergences.isEmpty();
+    // No election truncated at this commit, so only the log end can have made it suspect.
+    boolean wasBeyondEnd = seen.isPresent() && (divergences.isEmpty() || !seen.get().predates());
     if (beyondEnd || wasBeyondEnd) {
       return estimate(OptionalLong.empty(), /* lacksEpoch= */ false, staleEpoch);
     }
@@ -271,7 +272,8 @@ final class CommitComparison {
   }
 
   private Optional<CommitSeen> toJournal(Rewind rewind) {
-    boolean older = rewind.certain() || (predates && !divergences.isEmpty());
+    // A later estimate is certain if this says older, so an uncertain estimate must not say it.
+    boolean older = rewind.certain() || (predates && !divergences.isEmpty() && !rewind.estimated());
     boolean epochless = commit.epoch().isEmpty() || rewind.staleEpoch();
     boolean known =
         seen.isPresent()
@@ -296,6 +298,14 @@ final class CommitComparison {
     if (!divergences.isEmpty()) {
       return divergences.get(0).epoch();
     }
-    return seen.isPresent() ? seen.get().epoch() : partition.leaderEpoch() - 1;
+    if (seen.isPresent()) {
+      return seen.get().epoch();
+    }
+    // None of the journalled elections concerns it, and a later check must not think so either.
+    int epoch = partition.leaderEpoch() - 1;
+    for (Election election : history.elections(partition)) {
+      epoch = Math.max(epoch, election.divergence().epoch() + 1);
+    }
+    return epoch;
   }
 }
