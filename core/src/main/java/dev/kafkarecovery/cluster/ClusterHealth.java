@@ -7,7 +7,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * All partitions of a cluster, or of some topics.
@@ -37,6 +39,20 @@ public record ClusterHealth(
 
   public List<PartitionHealth> where(Predicate<PartitionHealth> wanted) {
     return partitions.values().stream().filter(wanted).toList();
+  }
+
+  /** The brokers that have offline replicas of partitions with a leader. */
+  public Set<Integer> downBrokers() {
+    Set<Integer> down = new TreeSet<>();
+    where(one -> !one.offline()).forEach(one -> down.addAll(one.down()));
+    return down;
+  }
+
+  public Set<Integer> liveBrokers() {
+    return cluster.brokers().stream()
+        .filter(Broker::live)
+        .map(Broker::id)
+        .collect(Collectors.toSet());
   }
 
   public List<PartitionHealth> topic(String name) {

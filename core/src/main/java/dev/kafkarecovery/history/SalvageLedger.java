@@ -268,4 +268,10 @@ public final class SalvageLedger {
     Path parent = directory.getParent();
     return parent != null && Salvage.isRunFolder(directory) ? parent : directory;
   }
+
+  /** How many salvaged records are restored only if the operator chooses them. */
+  public long optionalRecords() {
+    Map<Fate, Long> totals = totals();
+    return Fate.OPTIONAL.stream().mapToLong(fate -> totals.getOrDefault(fate, 0L)).sum();
+  }
 }

@@ -1,0 +1,29 @@
+package dev.kafkarecovery.finding;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.OpenTransactions;
+import dev.kafkarecovery.history.IncidentHistory;
+import dev.kafkarecovery.repair.BlockingTransaction;
+import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.salvage.SalvagedEvidence;
+import java.util.List;
+
+/**
+ * What is read once for all families of findings. A check reads by itself what only it needs.
+ *
+ * @param producers what partitions and coordinators say about transactions
+ * @param transactions all that are open, whether or not they block
+ */
+public record Evidence(
+    ClusterHealth health,
+    IncidentHistory incident,
+    SalvagedEvidence salvaged,
+    ConsumerGroups groups,
+    OpenTransactions producers,
+    List<BlockingTransaction> transactions,
+    OfflineBrokers offline) {
+  public RepairHistory history() {
+    return incident.repairs();
+  }
+}

@@ -1,0 +1,37 @@
+package dev.kafkarecovery.finding;
+
+import dev.kafkarecovery.repair.FindingSummary;
+import java.util.List;
+
+/**
+ * One row of a check: what is wrong, the evidence for it, and what to do next.
+ *
+ * @param evidence never empty
+ */
+public record Finding<E>(Kind<E> kind, List<E> evidence, NextStep step) {
+  public Severity severity() {
+    return kind.severity();
+  }
+
+  /** Whether the recovery is finished without its step. */
+  public boolean optional() {
+    return severity() == Severity.NOTICE;
+  }
+
+  public boolean is(Kind<?> other) {
+    return kind.equals(other);
+  }
+
+  public List<String> subjects() {
+    return evidence.stream().map(kind::subjectOf).distinct().toList();
+  }
+
+  public FindingSummary summary() {
+    List<String> subjects = subjects();
+    long count =
+        kind.amount().isPresent()
+            ? evidence.stream().mapToLong(kind.amount().get()).sum()
+            : subjects.size();
+    return new FindingSummary(kind.code(), count, subjects);
+  }
+}

@@ -1,0 +1,106 @@
+package dev.kafkarecovery.finding;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.repair.BlockingTransaction;
+import dev.kafkarecovery.repair.FindingSummary;
+import dev.kafkarecovery.repair.RepairHistory;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The result of a check: what keeps applications from working, and what is left to do.
+ *
+ * @param all in the order in which the repairs are safe
+ * @param openTransactions also those that are no finding
+ * @param optionalRecords salvaged records that are restored only if the operator chooses them
+ * @param limits what this user cannot check, or what was too much to check
+ */
+public record Findings(
+    ClusterHealth health,
+    RepairHistory history,
+    List<Finding<?>> all,
+    OfflineBrokers offline,
+    List<BlockingTransaction> openTransactions,
+    long optionalRecords,
+    List<String> limits) {
+  public <E> Optional<Finding<E>> get(Kind<E> kind) {
+    return kind.in(all);
+  }
+
+  public boolean has(Kind<?> kind) {
+    return get(kind).isPresent();
+  }
+
+  /** None if there is no such finding. */
+  public <E> List<E> evidence(Kind<E> kind) {
+    return get(kind).map(Finding::evidence).orElse(List.of());
+  }
+
+  /** None if there is no such finding. */
+  public List<String> subjects(Kind<?> kind) {
+    return get(kind).map(Finding::subjects).orElse(List.of());
+  }
+
+  public List<FindingSummary> summaries() {
+    return all.stream().map(Finding::summary).toList();
+  }
+
+  /**
+   * The same with only one of these kinds, and of it only one subject.
+   *
+   * @param subject empty for all
+   */
+  public <E> Findings only(Kind<E> kind, String subject, List<? extends Kind<?>> among) {
+    List<Finding<?>> left = new ArrayList<>(all);
+    left.removeIf(finding -> among.contains(finding.kind()));
+    List<E> wanted = new ArrayList<>(evidence(kind));
+    wanted.removeIf(one -> !subject.isEmpty() && !subject.equals(kind.subjectOf(one)));
+    if (!wanted.isEmpty()) {
+      left.add(new Finding<>(kind, wanted, get(kind).orElseThrow().step()));
+    }
+    return new Findings(health, history, left, offline, openTransactions, optionalRecords, limits);
+  }
+
+  /** The finding whose step is taken now, after those that must not hide it. */
+  public List<Finding<?>> next() {
+    List<Finding<?>> open = new ArrayList<>(all);
+    open.removeIf(Finding::optional);
+    open.sort(Comparator.comparing(finding -> finding.step().waits()));
+    List<Finding<?>> next = new ArrayList<>();
+    for (Finding<?> finding : open) {
+      next.add(finding);
+      if (finding.step().action().mode() != NextStep.Mode.IF_POSSIBLE) {
+        break;
+      }
+    }
+    return next;
+  }
+
+  /** What could not be read from this source. */
+  public List<String> unread(Unread.Source source) {
+    return evidence(Unread.UNKNOWN).stream()
+        .filter(one -> one.source() == source)
+        .map(Unread::what)
+        .toList();
+  }
+
+  public boolean anyUnread() {
+    return !health.cluster().gaps().isEmpty() || has(Unread.UNKNOWN);
+  }
+
+  /** Whether nothing blocks applications and nothing is unknown. */
+  public boolean applicationsWork() {
+    return none(Severity.BLOCKING) && none(Severity.UNKNOWN);
+  }
+
+  /** Whether nothing is left to do either. */
+  public boolean finished() {
+    return applicationsWork() && none(Severity.PENDING);
+  }
+
+  private boolean none(Severity severity) {
+    return all.stream().noneMatch(finding -> finding.severity() == severity);
+  }
+}

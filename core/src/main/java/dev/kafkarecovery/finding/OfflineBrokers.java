@@ -1,0 +1,18 @@
+package dev.kafkarecovery.finding;
+
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.UnsavedRecords;
+import java.util.List;
+import java.util.Map;
+
+/**
+ * What is known about the brokers that have offline replicas.
+ *
+ * @param failedDirs the offline log directories of live brokers
+ * @param unsaved what stopped brokers would remove from their logs
+ * @param starts the advice on starting each stopped broker
+ */
+public record OfflineBrokers(
+    Map<Integer, List<String>> failedDirs,
+    UnsavedRecords unsaved,
+    Map<Integer, StartAdvice> starts) {}
