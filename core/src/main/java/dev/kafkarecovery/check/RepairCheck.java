@@ -1,7 +1,6 @@
 package dev.kafkarecovery.check;
 
 import dev.kafkarecovery.check.groups.CommitAudit;
-import dev.kafkarecovery.check.groups.CommitPositions;
 import dev.kafkarecovery.check.replicas.FollowerWatch;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.cluster.Broker;

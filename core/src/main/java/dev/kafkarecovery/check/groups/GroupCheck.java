@@ -1,0 +1,204 @@
+package dev.kafkarecovery.check.groups;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.ConsumerGroups.Group;
+import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Check;
+import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.finding.FindingList;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Kind;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.finding.NextStep.Mode;
+import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.finding.Severity;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Finds the groups that would skip records, cannot read on, or have lost commits. */
+public final class GroupCheck implements Check {
+  public static final Kind<Rewind> WILL_SKIP =
+      new Kind<>("GROUPS_WILL_SKIP", Severity.BLOCKING, Stage.REWINDS, Rewind::group);
+  public static final Kind<Rewind> UNCERTAIN =
+      new Kind<>("GROUPS_UNCERTAIN", Severity.UNKNOWN, Stage.REWINDS, Rewind::group);
+  public static final Kind<UncheckedGroup> UNCHECKED =
+      new Kind<>("GROUPS_UNCHECKED", Severity.UNKNOWN, Stage.REWINDS, UncheckedGroup::name);
+  public static final Kind<CorruptCommit> AT_CORRUPT_BATCH =
+      new Kind<>(
+          "GROUPS_AT_CORRUPT_BATCH", Severity.BLOCKING, Stage.READS, one -> one.skip().group());
+  public static final Kind<LostCommits> ROLLED_BACK =
+      new Kind<>("GROUPS_SET_BACK", Severity.NOTICE, Stage.NOTICES, LostCommits::group);
+  public static final Kind<RepairResult> MOVED_ON =
+      new Kind<>("GROUPS_MOVED_ON", Severity.NOTICE, Stage.NOTICES, RepairResult::subject);
+  public static final Kind<Rewind> BEFORE_LOG_START =
+      new Kind<>("GROUPS_BEFORE_LOG_START", Severity.NOTICE, Stage.NOTICES, Rewind::group);
+  public static final Kind<Rewind> OLD_EPOCH =
+      new Kind<>("GROUPS_OLD_EPOCH", Severity.NOTICE, Stage.NOTICES, Rewind::group);
+
+  /** The next steps of this family. */
+  public enum Step implements NextStep.Action {
+    REWIND(Mode.IN_ORDER),
+    STOP_AND_REWIND(Mode.IN_ORDER),
+    REWIND_OR_KEEP(Mode.IN_ORDER),
+    /** Once the operator has checked the groups by hand. */
+    ACCEPT(Mode.IN_ORDER),
+    SKIP_CORRUPT_BATCH(Mode.IF_POSSIBLE),
+    RESET_TO_LOG_START(Mode.IF_POSSIBLE),
+    RESET_TO_EPOCH_END(Mode.IF_POSSIBLE),
+    TELL_OWNERS(Mode.IN_ORDER);
+
+    private final Mode mode;
+
+    Step(Mode mode) {
+      this.mode = mode;
+    }
+
+    @Override
+    public Mode mode() {
+      return mode;
+    }
+  }
+
+  /** A group whose positions cannot be compared with the logs. */
+  public record UncheckedGroup(String name, String type) {}
+
+  /**
+   * A commit at a batch that fails its checksum on the leader.
+   *
+   * @param intactCopies the in-sync brokers on which that batch is intact
+   */
+  public record CorruptCommit(Rewind skip, List<Integer> intactCopies) {}
+
+  private final RecoveryContext context;
+  private final CommitPositions positions;
+
+  public GroupCheck(RecoveryContext context) {
+    this.context = context;
+    positions = new CommitPositions(context);
+  }
+
+  /** The certain and the uncertain rewinds. */
+  public static List<Rewind> rewinds(Findings findings) {
+    List<Rewind> rewinds = new ArrayList<>(findings.evidence(WILL_SKIP));
+    rewinds.addAll(findings.evidence(UNCERTAIN));
+    return rewinds;
+  }
+
+  /** The changes that this cause calls for. */
+  public static List<Rewind> changes(Findings findings, Rewind.Cause cause) {
+    return switch (cause) {
+      case DIVERGED -> rewinds(findings);
+      case OLD_EPOCH -> findings.evidence(OLD_EPOCH);
+      case BEFORE_LOG_START -> findings.evidence(BEFORE_LOG_START);
+      case CORRUPT -> skips(findings.evidence(AT_CORRUPT_BATCH));
+    };
+  }
+
+  private static List<Rewind> skips(List<CorruptCommit> commits) {
+    return commits.stream().map(CorruptCommit::skip).toList();
+  }
+
+  @Override
+  public void run(Evidence evidence, FindingList found) throws InterruptedException {
+    ClusterHealth health = evidence.health();
+    ConsumerGroups groups = evidence.groups();
+    Map<TopicPartition, LeaderLog> logs =
+        context
+            .cluster()
+            .repairs()
+            .logs(
+                health,
+                CommitAudit.lookups(health, groups, evidence.history()),
+                context.settings().checkTimeout());
+    CommitAudit audit = CommitAudit.of(health, groups, logs, evidence.history());
+    LostCommitSearch search = new LostCommitSearch(evidence);
+    groups.unknown().forEach(found::unknown);
+    found.unknown("Committed offsets could not be compared with the logs of", audit.unread());
+    found.journal(audit.evidence());
+    found.journal(search.storedGroups());
+
+    List<Rewind> certain = audit.rewinds().stream().filter(Rewind::certain).toList();
+    List<Rewind> uncertain = audit.rewinds().stream().filter(one -> !one.certain()).toList();
+    Step certainStep =
+        certain.stream().anyMatch(Rewind::active) ? Step.STOP_AND_REWIND : Step.REWIND;
+    found.add(WILL_SKIP, certain, all -> rewind(certainStep, Uncertain.SKIP, all, health));
+    found.add(
+        UNCERTAIN, uncertain, all -> rewind(Step.REWIND_OR_KEEP, Uncertain.REWIND, all, health));
+    addUnchecked(evidence, search, found);
+
+    CommitPositions.Unreadable unreadable = positions.check(health, groups, logs);
+    unreadable.limit().ifPresent(found::limit);
+    found.add(
+        AT_CORRUPT_BATCH, unreadable.corrupt(), all -> reset(Step.SKIP_CORRUPT_BATCH, skips(all)));
+    found.add(ROLLED_BACK, search.lostCommits(), Step.TELL_OWNERS);
+    found.add(MOVED_ON, movedOn(evidence, audit), Step.TELL_OWNERS);
+    found.add(
+        BEFORE_LOG_START, unreadable.beforeLogStart(), all -> reset(Step.RESET_TO_LOG_START, all));
+    found.add(OLD_EPOCH, audit.oldEpochs(), all -> reset(Step.RESET_TO_EPOCH_END, all));
+  }
+
+  private static NextStep rewind(
+      Step step, Uncertain choice, List<Rewind> rewinds, ClusterHealth health) {
+    boolean commitsRefused = rewinds.stream().allMatch(one -> one.unwritable(health).isPresent());
+    return NextStep.repair(step, new OffsetsWorkflow.RewindRequest(Set.of(), choice))
+        .after(Stage.INTERNAL_TOPICS, commitsRefused);
+  }
+
+  private static NextStep reset(Step step, List<Rewind> resets) {
+    Set<String> groups = new TreeSet<>();
+    resets.forEach(one -> groups.add(one.group()));
+    return NextStep.repair(step, new OffsetsWorkflow.ResetRequest(resets.get(0).cause(), groups));
+  }
+
+  /** They are a finding only after an election. */
+  private static void addUnchecked(Evidence evidence, LostCommitSearch search, FindingList found) {
+    Map<String, String> types = new TreeMap<>(evidence.groups().unchecked());
+    for (Group group : evidence.groups().groups()) {
+      // A share group whose state an election has removed cannot fetch there.
+      if (search.mayHaveLostShareState(group, group.unset())) {
+        types.put(group.name(), ConsumerGroups.SHARE);
+      }
+    }
+    types.keySet().removeIf(evidence.history()::accepted);
+    if (evidence.history().anyElection()) {
+      List<UncheckedGroup> groups = new ArrayList<>();
+      types.forEach((name, type) -> groups.add(new UncheckedGroup(name, type)));
+      RepairRequest accept = new OffsetsWorkflow.RewindRequest(types.keySet(), Uncertain.KEEP);
+      found.add(UNCHECKED, groups, all -> NextStep.repair(Step.ACCEPT, accept));
+    } else if (!types.isEmpty()) {
+      found.limit(
+          "Not checked: the positions of %d groups whose type or offsets cannot be read."
+              .formatted(types.size()));
+    }
+  }
+
+  /** The rewinds that came too late, in this check or lately. */
+  private static List<RepairResult> movedOn(Evidence evidence, CommitAudit audit) {
+    Instant since = evidence.health().cluster().takenAt().minus(RepairHistory.EVIDENCE);
+    List<RepairResult> results = new ArrayList<>();
+    for (RepairHistory.Entry entry : evidence.history().results()) {
+      if (entry.at().isAfter(since)) {
+        results.add(entry.result());
+      }
+    }
+    for (RepairEvent event : audit.evidence()) {
+      if (event instanceof RepairEvent.Reported reported) {
+        results.add(reported.result());
+      }
+    }
+    return results.stream().filter(RepairResult::movedOn).toList();
+  }
+}
