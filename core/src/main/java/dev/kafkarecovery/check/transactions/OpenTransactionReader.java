@@ -1,0 +1,94 @@
+package dev.kafkarecovery.check.transactions;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.OpenTransaction;
+import dev.kafkarecovery.cluster.OpenTransactions;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.repair.BlockingTransaction;
+import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.salvage.SalvagedEvidence;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** Reads the open transactions, and works out when each began. */
+public record OpenTransactionReader(
+    RecoveryContext context, ClusterHealth health, RepairHistory past, SalvagedEvidence salvaged) {
+  /**
+   * Reads every partition: one that retention has emptied looks stable although a transaction hangs
+   * in it, and an idle one can have a newer producer epoch than the coordinator.
+   */
+  public OpenTransactions read() throws InterruptedException {
+    boolean used = !health.topic(ClusterHealth.TRANSACTIONS).isEmpty();
+    Set<TopicPartition> ids = new HashSet<>();
+    for (PartitionHealth one : health.partitions().values()) {
+      boolean mayHaveProducers =
+          used && one.served() && !one.id().topic().equals(ClusterHealth.TRANSACTIONS);
+      if (mayHaveProducers || unstable(one)) {
+        ids.add(one.id());
+      }
+    }
+    return context.cluster().repairs().transactions(health, ids, context.settings().checkTimeout());
+  }
+
+  /** Whether a transaction may be open in it. */
+  static boolean unstable(PartitionHealth partition) {
+    return partition.service() == PartitionHealth.Service.UNSTABLE
+        || partition.service() == PartitionHealth.Service.STALLED;
+  }
+
+  public List<BlockingTransaction> judge(OpenTransactions open) throws InterruptedException {
+    Map<TopicPartition, Set<Integer>> epochs = new HashMap<>();
+    Map<Long, Long> lastWrites = new HashMap<>();
+    for (OpenTransaction one : open.open()) {
+      epochs.put(
+          one.id(),
+          Set.of(Math.max(0, health.partition(one.id()).orElseThrow().leaderEpoch() - 1)));
+      lastWrites.merge(one.producerId(), one.lastWriteMs(), Math::max);
+    }
+    Map<TopicPartition, LeaderLog> logs =
+        context.cluster().repairs().logs(health, epochs, context.settings().checkTimeout());
+    Optional<Instant> elected = past.lastElection();
+    long longAgo = health.cluster().takenAt().minus(BlockingTransaction.LONG).toEpochMilli();
+    List<BlockingTransaction> judged = new ArrayList<>();
+    for (OpenTransaction one : open.open()) {
+      PartitionHealth partition = health.partition(one.id()).orElseThrow();
+      List<RepairHistory.Election> elections = past.elections(partition);
+      long begun =
+          one.coordinated()
+              .map(OpenTransaction.Coordinated::startedMs)
+              .filter(ms -> ms > 0)
+              .orElse(one.lastWriteMs());
+      BlockingTransaction.Age age;
+      if (elections.stream()
+          .anyMatch(election -> one.startOffset() < election.divergence().leaderEnd())) {
+        age = BlockingTransaction.Age.BEFORE_ELECTION;
+      } else if (elected.filter(at -> begun < at.toEpochMilli()).isPresent()) {
+        age = BlockingTransaction.Age.EARLIER;
+      } else if (begun > longAgo || lastWrites.getOrDefault(one.producerId(), 0L) > longAgo) {
+        age = begun > longAgo ? BlockingTransaction.Age.NEW : BlockingTransaction.Age.OLD;
+      } else if (open.lastWriteMs().getOrDefault(one.id(), 0L) > one.lastWriteMs()) {
+        age = BlockingTransaction.Age.IDLE;
+      } else {
+        LeaderLog log = logs.get(one.id());
+        age =
+            log == null
+                    || log.endOf(partition.leaderEpoch() - 1)
+                        .filter(end -> one.startOffset() < end.endOffset())
+                        .isPresent()
+                ? BlockingTransaction.Age.EARLIER_LEADER
+                : BlockingTransaction.Age.OLD;
+      }
+      judged.add(BlockingTransaction.of(one, age, salvaged.marker(one, partition.topicId())));
+    }
+    return judged;
+  }
+}

@@ -1,0 +1,185 @@
+package dev.kafkarecovery.check.transactions;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.ProducerEpochs;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Check;
+import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.finding.FindingList;
+import dev.kafkarecovery.finding.Kind;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.finding.NextStep.Mode;
+import dev.kafkarecovery.finding.Severity;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.repair.BlockingTransaction;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Finds the transactions that block consumers, and the transactional IDs that block producers. */
+public final class TransactionCheck implements Check {
+  public static final Kind<BlockingTransaction> HANGING =
+      new Kind<>(
+          "HANGING_TRANSACTIONS", Severity.BLOCKING, Stage.TRANSACTIONS, BlockingTransaction::name);
+  public static final Kind<BlockingTransaction> OPEN =
+      new Kind<>(
+          "OPEN_TRANSACTIONS", Severity.BLOCKING, Stage.TRANSACTIONS, BlockingTransaction::name);
+  public static final Kind<RolledBackId> EPOCHS_ROLLED_BACK =
+      new Kind<>(
+          "PRODUCER_EPOCHS_SET_BACK",
+          Severity.BLOCKING,
+          Stage.TRANSACTIONS,
+          one -> one.epochs().name());
+  public static final Kind<StuckId> STUCK_IDS =
+      new Kind<>("STUCK_TRANSACTIONAL_IDS", Severity.BLOCKING, Stage.TRANSACTIONS, StuckId::name);
+  public static final Kind<BlockingTransaction> LONG_RUNNING =
+      new Kind<>("LONG_TRANSACTIONS", Severity.NOTICE, Stage.NOTICES, BlockingTransaction::name);
+
+  /** The next steps of this family. */
+  public enum Step implements NextStep.Action {
+    ABORT(Mode.IN_ORDER),
+    /** If the producers are gone. */
+    FENCE(Mode.IF_POSSIBLE),
+    AWAIT_TRANSACTIONS(Mode.WAIT),
+    RAISE_EPOCHS(Mode.IN_ORDER),
+    /** By a change of leadership, after which they send their markers again. */
+    RELOAD_COORDINATORS(Mode.IF_POSSIBLE),
+    /** Once the applications have new IDs. */
+    ABANDON(Mode.IF_POSSIBLE);
+
+    private final Mode mode;
+
+    Step(Mode mode) {
+      this.mode = mode;
+    }
+
+    @Override
+    public Mode mode() {
+      return mode;
+    }
+  }
+
+  /**
+   * A transactional ID whose coordinator is behind its partitions.
+   *
+   * @param obstacle why fencing has to wait: it would fail, or leave the ID stuck
+   */
+  public record RolledBackId(ProducerEpochs epochs, Optional<String> obstacle) {}
+
+  /**
+   * A transactional ID whose coordinator cannot end its transaction.
+   *
+   * @param freedByRetry whether the partitions accept its markers once they are sent again
+   */
+  public record StuckId(String name, boolean freedByRetry) {}
+
+  @Override
+  public void run(Evidence evidence, FindingList found) {
+    ClusterHealth health = evidence.health();
+    addUnread(evidence, found);
+    List<BlockingTransaction> hanging = new ArrayList<>();
+    List<BlockingTransaction> open = new ArrayList<>();
+    List<BlockingTransaction> longRunning = new ArrayList<>();
+    for (BlockingTransaction one : evidence.transactions()) {
+      if (one.blocks()) {
+        (one.hanging() ? hanging : open).add(one);
+      } else if (one.age() != BlockingTransaction.Age.NEW) {
+        longRunning.add(one);
+      }
+    }
+    found.add(HANGING, hanging, all -> end(Step.ABORT, all, health));
+    boolean canFence = open.stream().anyMatch(BlockingTransaction::mayBeLive);
+    found.add(OPEN, open, all -> end(canFence ? Step.FENCE : Step.AWAIT_TRANSACTIONS, all, health));
+
+    List<RolledBackId> rolledBack = new ArrayList<>();
+    Set<String> freedByRetry = new HashSet<>();
+    for (ProducerEpochs one : evidence.producers().epochs()) {
+      if (!one.setBack()) {
+        freedByRetry.add(one.name());
+      } else if (!one.coordinator().stuck() && !evidence.history().abandoned(one.name())) {
+        rolledBack.add(new RolledBackId(one, obstacle(one, hanging, health)));
+      }
+    }
+    found.add(EPOCHS_ROLLED_BACK, rolledBack, all -> raiseEpochs(all, hanging));
+    List<StuckId> stuck = new ArrayList<>();
+    for (String name : evidence.producers().stuck()) {
+      if (!evidence.history().abandoned(name)) {
+        stuck.add(new StuckId(name, freedByRetry.contains(name)));
+      }
+    }
+    found.add(STUCK_IDS, stuck, TransactionCheck::free);
+    found.add(
+        LONG_RUNNING,
+        longRunning,
+        all -> NextStep.repair(Step.FENCE, new TransactionsWorkflow.Request(names(all))));
+  }
+
+  /** An unread partition is unknown only if it may have an open transaction. */
+  private static void addUnread(Evidence evidence, FindingList found) {
+    Map<TopicPartition, String> causes = evidence.producers().unread();
+    List<TopicPartition> suspect = new ArrayList<>();
+    List<TopicPartition> stable = new ArrayList<>();
+    for (TopicPartition id : causes.keySet()) {
+      PartitionHealth partition = evidence.health().partition(id).orElseThrow();
+      (OpenTransactionReader.unstable(partition) ? suspect : stable).add(id);
+    }
+    if (!suspect.isEmpty()) {
+      found.unknown(
+          "Transactions could not be read (%s) in".formatted(causes.get(suspect.get(0))), suspect);
+    }
+    if (!stable.isEmpty()) {
+      found.limit(
+          "Not checked (%s): the producers of".formatted(causes.get(stable.get(0))), stable);
+    }
+  }
+
+  private static Set<String> names(List<BlockingTransaction> transactions) {
+    Set<String> names = new TreeSet<>();
+    transactions.forEach(one -> names.add(one.name()));
+    return names;
+  }
+
+  private static NextStep end(Step step, List<BlockingTransaction> open, ClusterHealth health) {
+    Set<String> fence = names(open.stream().filter(BlockingTransaction::mayBeLive).toList());
+    boolean markersRefused = open.stream().allMatch(one -> one.unwritable(health).isPresent());
+    return NextStep.repair(step, new TransactionsWorkflow.Request(fence))
+        .after(Stage.WRITES, markersRefused);
+  }
+
+  private static NextStep raiseEpochs(List<RolledBackId> ids, List<BlockingTransaction> hanging) {
+    boolean blocked = ids.stream().allMatch(one -> one.obstacle().isPresent());
+    return NextStep.repair(Step.RAISE_EPOCHS, new EpochWorkflow.Request())
+        .after(hanging.isEmpty() ? Stage.WRITES : Stage.TRANSACTIONS, blocked);
+  }
+
+  private static Optional<String> obstacle(
+      ProducerEpochs producer, List<BlockingTransaction> hanging, ClusterHealth health) {
+    boolean hangs =
+        hanging.stream().anyMatch(one -> one.open().producerId() == producer.producerId());
+    if (hangs && producer.coordinator().ongoing()) {
+      return Optional.of("abort its hanging transaction first");
+    }
+    List<PartitionHealth> written = new ArrayList<>();
+    health.coordinator(ClusterHealth.TRANSACTIONS, producer.name()).ifPresent(written::add);
+    producer.coordinator().partitions().forEach(id -> health.partition(id).ifPresent(written::add));
+    for (PartitionHealth partition : written) {
+      if (!partition.served() || partition.belowMinIsr()) {
+        return Optional.of(partition.id() + " takes no writes: repair that first");
+      }
+    }
+    return Optional.empty();
+  }
+
+  private static NextStep free(List<StuckId> stuck) {
+    Set<String> lost = new TreeSet<>();
+    stuck.stream().filter(one -> !one.freedByRetry()).forEach(one -> lost.add(one.name()));
+    return lost.isEmpty()
+        ? NextStep.manual(Step.RELOAD_COORDINATORS)
+        : NextStep.repair(Step.ABANDON, new AbandonWorkflow.Request(lost));
+  }
+}
