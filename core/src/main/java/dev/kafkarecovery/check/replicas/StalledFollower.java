@@ -27,6 +27,11 @@ public record StalledFollower(
     REMOVED
   }
 
+  /** Whether only that helps. */
+  boolean needsRecreating() {
+    return recreatable() && (cause == Cause.FAILED || cause == Cause.REMOVED);
+  }
+
   /** Whether deleting it and copying it again can help. */
   public boolean recreatable() {
     return !adding && cause != Cause.THROTTLED && cause != Cause.NO_CONNECTION;

@@ -1,0 +1,175 @@
+package dev.kafkarecovery.check.replicas;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Check;
+import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.finding.FindingList;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Kind;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.finding.NextStep.Mode;
+import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.finding.Severity;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+
+/** Finds the partitions that lack a leader, in-sync replicas or a current high watermark. */
+public final class ReplicaCheck implements Check {
+  public static final Kind<Affected> OFFLINE =
+      new Kind<>("OFFLINE", Severity.BLOCKING, Stage.ELECTIONS, Affected::id);
+  public static final Kind<Affected> INTERNAL_BELOW_MIN_ISR =
+      new Kind<>("INTERNAL_BELOW_MIN_ISR", Severity.BLOCKING, Stage.INTERNAL_TOPICS, Affected::id);
+  public static final Kind<Affected> BELOW_MIN_ISR =
+      new Kind<>("BELOW_MIN_ISR", Severity.BLOCKING, Stage.WRITES, Affected::id);
+  public static final Kind<Affected> HIGH_WATERMARK_BEHIND =
+      new Kind<>("HIGH_WATERMARK_BEHIND", Severity.BLOCKING, Stage.WRITES, Affected::id);
+  public static final Kind<Affected> REPLICAS_SWAPPED =
+      new Kind<>("REPLICAS_SWAPPED", Severity.PENDING, Stage.ASSIGNMENTS, Affected::id);
+  public static final Kind<Affected> REPLICAS_OFFLINE =
+      new Kind<>("REPLICAS_OFFLINE", Severity.PENDING, Stage.OFFLINE_REPLICAS, Affected::id);
+  public static final Kind<Affected> REPLICAS_OUT_OF_SYNC =
+      new Kind<>("REPLICAS_OUT_OF_SYNC", Severity.PENDING, Stage.FOLLOWERS, Affected::id);
+  public static final Kind<StalledFollower> REASSIGNMENTS_STALLED =
+      new Kind<>("REASSIGNMENTS_STALLED", Severity.NOTICE, Stage.NOTICES, StalledFollower::id);
+
+  /** The next steps of this family. */
+  public enum Step implements NextStep.Action {
+    ELECT(Mode.IF_POSSIBLE),
+    /** If the brokers that are down will not come back. */
+    MOVE(Mode.IN_ORDER),
+    CONTINUE_MOVE(Mode.IN_ORDER),
+    LOWER_MIN_ISR(Mode.IN_ORDER),
+    ADVANCE(Mode.IN_ORDER),
+    SWAP_BACK(Mode.IN_ORDER),
+    RECREATE(Mode.IN_ORDER),
+    /** What keeps followers from copying has to be removed by hand. */
+    FIX_FOLLOWERS(Mode.IF_POSSIBLE),
+    AWAIT_FOLLOWERS(Mode.WAIT),
+    AWAIT_REASSIGNMENT(Mode.WAIT),
+    AWAIT_WRITE(Mode.WAIT),
+    /** Their leaders have to answer first. */
+    AWAIT_LEADERS(Mode.WAIT);
+
+    private final Mode mode;
+
+    Step(Mode mode) {
+      this.mode = mode;
+    }
+
+    @Override
+    public Mode mode() {
+      return mode;
+    }
+  }
+
+  /** A partition of a finding, with those of its replicas that copy nothing. */
+  public record Affected(PartitionHealth partition, List<StalledFollower> stalled) {
+    public TopicPartition id() {
+      return partition.id();
+    }
+  }
+
+  private final FollowerWatch followers;
+
+  public ReplicaCheck(RecoveryContext context) {
+    followers = new FollowerWatch(context);
+  }
+
+  /** How long it takes until another run can tell which followers are stalled. */
+  public Duration timeToWatch() {
+    return followers.undecided();
+  }
+
+  /** The stalled followers, without the replicas that reassignments add. */
+  public static Set<StalledFollower> stalledFollowers(Findings findings) {
+    Set<StalledFollower> stalled = new LinkedHashSet<>();
+    for (Kind<Affected> kind :
+        List.of(INTERNAL_BELOW_MIN_ISR, BELOW_MIN_ISR, REPLICAS_OUT_OF_SYNC)) {
+      findings.evidence(kind).forEach(one -> stalled.addAll(one.stalled()));
+    }
+    stalled.removeIf(StalledFollower::adding);
+    return stalled;
+  }
+
+  /** Lowers the minimum ISR of the blocked internal topics. */
+  public static RepairRequest lowerInternalMinIsr(List<Affected> partitions) {
+    Set<String> topics = new TreeSet<>();
+    partitions.forEach(one -> topics.add(one.id().topic()));
+    return new MinIsrWorkflow.LowerRequest(topics);
+  }
+
+  @Override
+  public void run(Evidence evidence, FindingList found) throws InterruptedException {
+    ClusterHealth health = evidence.health();
+    RepairHistory history = evidence.history();
+    found.journal(history.endedMoves(health));
+    List<StalledFollower> stalled = followers.look(health, history);
+    Map<TopicPartition, List<StalledFollower>> byPartition =
+        stalled.stream().collect(Collectors.groupingBy(StalledFollower::id));
+    List<Affected> all = new ArrayList<>();
+    for (PartitionHealth one : health.partitions().values()) {
+      all.add(new Affected(one, byPartition.getOrDefault(one.id(), List.of())));
+    }
+    ReplicaSteps steps = new ReplicaSteps(health, history);
+
+    found.add(OFFLINE, where(all, PartitionHealth::offline), Step.ELECT);
+    found.add(
+        INTERNAL_BELOW_MIN_ISR,
+        where(all, one -> one.belowMinIsr() && one.id().internal()),
+        steps::internalBelowMinIsr);
+    found.add(
+        BELOW_MIN_ISR,
+        where(all, one -> one.belowMinIsr() && !one.id().internal()),
+        steps::belowMinIsr);
+    found.add(
+        HIGH_WATERMARK_BEHIND,
+        where(all, one -> one.service() == PartitionHealth.Service.STALLED && !one.belowMinIsr()),
+        steps::highWatermarks);
+    found.add(
+        REPLICAS_SWAPPED,
+        where(all, one -> isSwapped(one, history)),
+        any -> NextStep.repair(Step.SWAP_BACK, new MinIsrWorkflow.AdvanceRequest(Set.of())));
+    found.add(
+        REPLICAS_OFFLINE,
+        where(all, one -> !one.offline() && !one.down().isEmpty()),
+        steps::offlineReplicas);
+    found.add(
+        REPLICAS_OUT_OF_SYNC,
+        where(all, one -> isOutOfSync(one, health, history)),
+        steps::followers);
+    found.add(
+        REASSIGNMENTS_STALLED,
+        stalled.stream().filter(StalledFollower::adding).toList(),
+        Step.FIX_FOLLOWERS);
+  }
+
+  private static List<Affected> where(List<Affected> all, Predicate<PartitionHealth> wanted) {
+    return all.stream().filter(one -> wanted.test(one.partition())).toList();
+  }
+
+  private static boolean isSwapped(PartitionHealth partition, RepairHistory history) {
+    Optional<RepairEvent.Swapping> swap = history.swap(partition);
+    return swap.isPresent() && swap.get().swapped().equals(partition.replicas());
+  }
+
+  private static boolean isOutOfSync(
+      PartitionHealth partition, ClusterHealth health, RepairHistory history) {
+    boolean lagging =
+        health.reassignmentsKnown() && !partition.belowMinIsr() && !partition.outOfSync().isEmpty();
+    return lagging || history.recreating(partition).isPresent();
+  }
+}

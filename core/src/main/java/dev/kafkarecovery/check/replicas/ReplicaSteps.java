@@ -1,0 +1,146 @@
+package dev.kafkarecovery.check.replicas;
+
+import dev.kafkarecovery.check.replicas.ReplicaCheck.Affected;
+import dev.kafkarecovery.check.replicas.ReplicaCheck.Step;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.repair.RepairChange;
+import dev.kafkarecovery.repair.RepairHistory;
+import java.util.Collections;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** Chooses the next step for partitions that lack replicas. */
+final class ReplicaSteps {
+  private static final NextStep CONTINUE_MOVE =
+      NextStep.repair(Step.CONTINUE_MOVE, MoveRequest.CONTINUE);
+
+  private final ClusterHealth health;
+  private final RepairHistory history;
+  private final Set<Integer> live;
+
+  ReplicaSteps(ClusterHealth health, RepairHistory history) {
+    this.health = health;
+    this.history = history;
+    live = health.liveBrokers();
+  }
+
+  NextStep internalBelowMinIsr(List<Affected> affected) {
+    return belowMinIsr(
+        affected, ReplicaCheck.lowerInternalMinIsr(affected), /* internalOnly= */ true);
+  }
+
+  NextStep belowMinIsr(List<Affected> affected) {
+    return belowMinIsr(
+        affected, new MinIsrWorkflow.LowerRequest(Set.of()), /* internalOnly= */ false);
+  }
+
+  private NextStep belowMinIsr(List<Affected> affected, RepairRequest lower, boolean internalOnly) {
+    if (moving(affected)) {
+      return CONTINUE_MOVE;
+    }
+    if (all(affected, ReplicaSteps::hasEnoughLiveReplicas)) {
+      return followers(affected);
+    }
+    // With every replica live, the minimum is above the replica count.
+    return allLive(affected)
+        ? NextStep.repair(Step.LOWER_MIN_ISR, lower)
+        : move(affected, internalOnly);
+  }
+
+  private static boolean hasEnoughLiveReplicas(PartitionHealth one) {
+    int liveReplicas = one.replicas().size() - one.down().size();
+    return (one.capped() && one.down().isEmpty()) || liveReplicas >= one.minIsr().orElse(1);
+  }
+
+  NextStep offlineReplicas(List<Affected> affected) {
+    return moving(affected) ? CONTINUE_MOVE : move(affected, /* internalOnly= */ false);
+  }
+
+  NextStep followers(List<Affected> affected) {
+    Set<Integer> failed = new TreeSet<>();
+    boolean anyStalled = false;
+    boolean anyRecreatableNow = false;
+    for (Affected one : affected) {
+      for (StalledFollower follower : one.stalled()) {
+        anyStalled = true;
+        anyRecreatableNow |=
+            one.partition().down().isEmpty() || one.partition().heldUpBy(follower.broker());
+        if (follower.needsRecreating()) {
+          failed.add(follower.broker());
+        }
+      }
+    }
+    if (!failed.isEmpty()) {
+      return NextStep.repair(Step.RECREATE, new RecreateWorkflow.Request(failed))
+          .after(Stage.OFFLINE_REPLICAS, !anyRecreatableNow);
+    }
+    if (anyStalled) {
+      return NextStep.manual(Step.FIX_FOLLOWERS);
+    }
+    return NextStep.manual(
+        all(affected, one -> !one.served()) ? Step.AWAIT_LEADERS : Step.AWAIT_FOLLOWERS);
+  }
+
+  NextStep highWatermarks(List<Affected> affected) {
+    if (moving(affected)) {
+      return NextStep.manual(Step.AWAIT_WRITE);
+    }
+    for (Affected one : affected) {
+      if (one.partition().watermarkStuck() && !history.failed(new RepairChange.Advance(one.id()))) {
+        return NextStep.repair(Step.ADVANCE, new MinIsrWorkflow.AdvanceRequest(Set.of()));
+      }
+    }
+    return allLive(affected)
+        ? NextStep.manual(Step.AWAIT_WRITE)
+        : move(affected, /* internalOnly= */ false);
+  }
+
+  /** Whether this tool's reassignments cover all the partitions, and any of them can go on. */
+  private boolean moving(List<Affected> affected) {
+    return all(affected, this::inOwnMove)
+        && !affected.stream().allMatch(ReplicaSteps::moveIsStalled);
+  }
+
+  private boolean inOwnMove(PartitionHealth one) {
+    boolean sent = leavesDownBrokers(one) && history.move(one.id()).isPresent();
+    return sent || history.partlySent(one).filter(move -> live.containsAll(move.to())).isPresent();
+  }
+
+  private static boolean leavesDownBrokers(PartitionHealth one) {
+    return one.reassignment().inFlight() && Collections.disjoint(one.target(), one.down());
+  }
+
+  private static boolean moveIsStalled(Affected one) {
+    return one.stalled().stream()
+        .anyMatch(follower -> follower.adding() || one.partition().heldUpBy(follower.broker()));
+  }
+
+  private NextStep move(List<Affected> affected, boolean internalOnly) {
+    if (all(affected, ReplicaSteps::leavesDownBrokers)) {
+      return NextStep.manual(Step.AWAIT_REASSIGNMENT);
+    }
+    boolean tooFewBrokers = !all(affected, this::hasEnoughBrokers);
+    return NextStep.repair(
+        Step.MOVE,
+        new MoveRequest(health.downBrokers(), internalOnly, tooFewBrokers, OptionalLong.empty()));
+  }
+
+  private boolean hasEnoughBrokers(PartitionHealth one) {
+    return one.target().size() <= live.stream().filter(id -> !one.down().contains(id)).count();
+  }
+
+  private static boolean allLive(List<Affected> affected) {
+    return all(affected, one -> one.down().isEmpty());
+  }
+
+  private static boolean all(List<Affected> affected, Predicate<PartitionHealth> condition) {
+    return affected.stream().map(Affected::partition).allMatch(condition);
+  }
+}
