@@ -6,7 +6,10 @@ import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.finding.RepairRun;
+import dev.kafkarecovery.finding.Severity;
+import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairEvent.Setting;
@@ -32,6 +35,9 @@ import java.util.stream.Stream;
 
 /** Changes settings after journalling their previous values, and restores them. */
 public final class TemporarySettings {
+  public static final Kind<Setting> IN_FORCE =
+      new Kind<>("TEMPORARY_SETTINGS", Severity.PENDING, Stage.SETTINGS, Setting::key);
+
   private TemporarySettings() {}
 
   /**

@@ -1,0 +1,171 @@
+package dev.kafkarecovery.check.unfinished;
+
+import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.check.replicas.ReplicaCheck.Affected;
+import dev.kafkarecovery.check.replicas.SettingsWorkflow;
+import dev.kafkarecovery.check.replicas.TemporarySettings;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Check;
+import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.finding.FindingList;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Kind;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.finding.NextStep.Mode;
+import dev.kafkarecovery.finding.Severity;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.finding.Unread;
+import dev.kafkarecovery.repair.RepairEvent.Setting;
+import dev.kafkarecovery.repair.Unfinished;
+import dev.kafkarecovery.salvage.Unrestored;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Finds the records and settings that a recovery has left behind. It runs after the other checks.
+ */
+public record UnfinishedCheck(RecoveryContext context) implements Check {
+  public static final Kind<LogTail> UNSAVED_RECORDS =
+      new Kind<>("UNSAVED_RECORDS", Severity.PENDING, Stage.UNSAVED_RECORDS, LogTail::subject);
+  public static final Kind<Unrestored> NOT_RESTORED =
+      new Kind<>(
+          "NOT_RESTORED",
+          Severity.PENDING,
+          Stage.RESTORE,
+          Unrestored::directory,
+          Optional.of(Unrestored::records));
+
+  /** The next steps of this family. */
+  public enum Step implements NextStep.Action {
+    /** Saves what stopped brokers would truncate. */
+    COLLECT(Mode.IF_POSSIBLE),
+    /** Their brokers have started, and so have truncated them. */
+    ACCEPT_LOSS(Mode.IF_POSSIBLE),
+    RESTORE_RECORDS(Mode.IN_ORDER),
+    RESTORE_SETTINGS(Mode.IN_ORDER),
+    /** Where the lowered minimum ISR is the only one that can be met. */
+    KEEP_SETTINGS(Mode.IN_ORDER),
+    /** What could not be read has to become readable. */
+    AWAIT_ANSWERS(Mode.WAIT);
+
+    private final Mode mode;
+
+    Step(Mode mode) {
+      this.mode = mode;
+    }
+
+    @Override
+    public Mode mode() {
+      return mode;
+    }
+  }
+
+  /** What of a finding the operator can dismiss. */
+  public static Optional<Unfinished> dismissible(Kind<?> kind, Findings findings) {
+    if (kind.equals(NOT_RESTORED)) {
+      return Optional.of(Unfinished.RECORDS);
+    }
+    if (kind.equals(UNSAVED_RECORDS)) {
+      return Optional.of(Unfinished.UNSAVED);
+    }
+    if (kind.equals(TemporarySettings.IN_FORCE)) {
+      return Optional.of(Unfinished.SETTINGS);
+    }
+    boolean damagedJournal =
+        kind.equals(Unread.UNKNOWN) && !findings.unread(Unread.Source.JOURNAL).isEmpty();
+    return damagedJournal ? Optional.of(Unfinished.JOURNALS) : Optional.empty();
+  }
+
+  @Override
+  public void run(Evidence evidence, FindingList found) throws InterruptedException {
+    ClusterHealth health = evidence.health();
+    found.add(UNSAVED_RECORDS, evidence.offline().unsaved().open(), all -> save(all, health));
+
+    List<Unrestored> unrestored = new ArrayList<>(evidence.incident().unrestored());
+    unrestored.sort(Comparator.comparing(Unrestored::directory));
+    found.add(NOT_RESTORED, unrestored, all -> restoreRecords(all, evidence, found));
+
+    List<Setting> settings = TemporarySettings.inForce(context, health, evidence.history());
+    found.journal(TemporarySettings.restoredUnseen(health, evidence.history(), settings));
+    found.add(TemporarySettings.IN_FORCE, settings, all -> restoreSettings(all, health, found));
+  }
+
+  private static NextStep save(List<LogTail> tails, ClusterHealth health) {
+    boolean allStarted =
+        health.liveBrokers().containsAll(tails.stream().map(LogTail::broker).toList());
+    return allStarted
+        ? NextStep.repair(
+            Step.ACCEPT_LOSS, new DismissWorkflow.Request(Unfinished.UNSAVED, Set.of()))
+        : NextStep.manual(Step.COLLECT);
+  }
+
+  private static NextStep restoreRecords(
+      List<Unrestored> unrestored, Evidence evidence, FindingList found) {
+    Set<TopicPartition> ids = new HashSet<>();
+    unrestored.forEach(one -> ids.addAll(one.partitions()));
+    boolean groupsWouldSkip =
+        Stream.concat(
+                found.evidence(GroupCheck.WILL_SKIP).stream(),
+                found.evidence(GroupCheck.UNCERTAIN).stream())
+            .anyMatch(one -> ids.contains(one.id()));
+    boolean writesRefused =
+        found.evidence(ReplicaCheck.BELOW_MIN_ISR).stream().anyMatch(one -> ids.contains(one.id()));
+    boolean consumersBlocked =
+        evidence.transactions().stream()
+            .anyMatch(one -> one.blocks() && ids.contains(one.open().id()));
+    return NextStep.manual(Step.RESTORE_RECORDS)
+        .after(Stage.REWINDS, groupsWouldSkip)
+        .after(Stage.WRITES, writesRefused)
+        .after(Stage.TRANSACTIONS, consumersBlocked);
+  }
+
+  /** Only a move removes a throttle, and it restores the minimum ISR too. */
+  private static NextStep restoreSettings(
+      List<Setting> settings, ClusterHealth health, FindingList found) {
+    List<Setting> lowered = settings.stream().filter(one -> one.key().isMinIsr()).toList();
+    boolean throttled = lowered.size() < settings.size();
+    boolean replicasOffline = !found.evidence(ReplicaCheck.REPLICAS_OFFLINE).isEmpty();
+    if (lowered.isEmpty() || (throttled && !replicasOffline)) {
+      return NextStep.repair(Step.RESTORE_SETTINGS, MoveRequest.CONTINUE)
+          .after(Stage.OFFLINE_REPLICAS, replicasOffline);
+    }
+    NextStep restore =
+        NextStep.repair(Step.RESTORE_SETTINGS, new SettingsWorkflow.Request(Set.of()));
+    if (replicasOffline) {
+      return restore.after(Stage.OFFLINE_REPLICAS, replicasOffline);
+    }
+    if (lowered.stream().allMatch(one -> canNeverBeMet(one, health))) {
+      Set<String> topics = new TreeSet<>();
+      lowered.forEach(one -> topics.add(one.key().name()));
+      return NextStep.repair(
+          Step.KEEP_SETTINGS, new DismissWorkflow.Request(Unfinished.SETTINGS, topics));
+    }
+    List<Affected> lagging = found.evidence(ReplicaCheck.REPLICAS_OUT_OF_SYNC);
+    return restore.after(
+        Stage.FOLLOWERS, lowered.stream().allMatch(one -> isNotMetYet(one, lagging)));
+  }
+
+  private static boolean canNeverBeMet(Setting lowered, ClusterHealth health) {
+    int previous = lowered.minIsr().orElse(1);
+    return health.topic(lowered.key().name()).stream()
+        .anyMatch(one -> one.neverSatisfies(previous));
+  }
+
+  private static boolean isNotMetYet(Setting lowered, List<Affected> lagging) {
+    int previous = lowered.minIsr().orElse(1);
+    return lagging.stream()
+        .filter(one -> one.id().topic().equals(lowered.key().name()))
+        .anyMatch(one -> !one.partition().satisfies(previous));
+  }
+}
