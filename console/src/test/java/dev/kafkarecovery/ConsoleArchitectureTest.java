@@ -13,11 +13,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.NextStep;
 import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.repair.BlockingTransaction;
@@ -98,7 +98,7 @@ final class ConsoleArchitectureTest {
                 .and(
                     target(
                         nameMatching(
-                            "belowMinIsr|satisfies|watermarkStuck|unwritable|partlySent|move|failed|lowerMinIsr"))))
+                            "belowMinIsr|satisfies|watermarkStuck|unwritable|partlySent|move|failed"))))
         .orShould()
         .dependOnClassesThat()
         .belongToAnyOf(RecoveryContext.class, RecoveryPlanner.class, Consent.class)

@@ -36,6 +36,8 @@ final class ArchitectureTest {
     "repair, cluster plan salvage",
     "history, cluster plan execute files salvage repair",
     "workflow, cluster plan execute files salvage repair history",
+    "finding, cluster plan execute files salvage repair history workflow",
+    "check, cluster plan execute files salvage repair history workflow finding",
     "host, ''",
     "progress, cluster host",
     "disk, cluster host",
@@ -97,7 +99,7 @@ final class ArchitectureTest {
   void changes_wait_only_on_the_clock_of_their_cluster() {
     noClasses()
         .that()
-        .resideInAnyPackage("..execute..", "..workflow..")
+        .resideInAnyPackage("..execute..", "..workflow..", "..finding..", "..check..")
         .should()
         .callMethod(System.class, "nanoTime")
         .orShould()
@@ -120,6 +122,18 @@ final class ArchitectureTest {
         .should()
         .dependOnClassesThat()
         .resideInAPackage("dev.kafkarecovery.workflow.*")
+        .check(CORE);
+  }
+
+  @Test
+  void families_of_findings_have_no_cycles() {
+    slices().matching("dev.kafkarecovery.check.(*)..").should().beFreeOfCycles().check(CORE);
+    noClasses()
+        .that()
+        .resideInAPackage("dev.kafkarecovery.check.*")
+        .should()
+        .dependOnClassesThat()
+        .resideInAPackage("dev.kafkarecovery.check")
         .check(CORE);
   }
 }

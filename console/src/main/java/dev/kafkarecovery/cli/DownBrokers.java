@@ -1,6 +1,5 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.check.Symptoms;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
@@ -8,6 +7,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.finding.OfflineBrokers;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.progress.RecoveryWatch;
@@ -70,7 +70,7 @@ record DownBrokers(
   }
 
   /** Prints what was read, with the verdicts of a check. */
-  Told beside(Map<Integer, BrokerRecovery> recovery, Symptoms checked, String options) {
+  Told beside(Map<Integer, BrokerRecovery> recovery, OfflineBrokers checked, String options) {
     List<AdviceLine> lines = new ArrayList<>();
     for (BrokerRecovery broker : recovery.values()) {
       if (broker.comingBack() || broker.sourceFailed()) {

@@ -1,10 +1,13 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.finding.Finding;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Severity;
+import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.repair.FindingSummary;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.StepText;
@@ -16,8 +19,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,8 +31,8 @@ record FindingsOutput(Findings findings, String connection) {
 
   /** A finding in the JSON document. */
   record Row(
-      Finding.Kind kind,
-      Finding.Severity severity,
+      String kind,
+      Severity severity,
       long count,
       String problem,
       String effect,
@@ -56,7 +57,7 @@ record FindingsOutput(Findings findings, String connection) {
 
   static List<Stopped> stopped(Findings findings) {
     List<Stopped> rows = new ArrayList<>();
-    for (StartAdvice advice : findings.symptoms().starts().values()) {
+    for (StartAdvice advice : findings.offline().starts().values()) {
       Optional<Script> script =
           advice
               .remedy()
@@ -80,24 +81,27 @@ record FindingsOutput(Findings findings, String connection) {
   }
 
   private List<FindingText> texts() {
-    return NextStep.of(findings).stream().map(step -> new FindingText(step, findings)).toList();
+    return findings.all().stream().map(finding -> FindingText.of(finding, findings)).toList();
   }
 
   List<Row> rows() {
-    return texts().stream()
-        .map(
-            text ->
-                new Row(
-                    text.finding().kind(),
-                    text.finding().kind().severity(),
-                    text.finding().count(),
-                    FindingText.problem(text.finding()),
-                    text.effect(),
-                    words(text.step()).label(),
-                    words(text.step()).unattendedCommand(connection),
-                    text.finding().subjects(),
-                    text.details()))
-        .toList();
+    List<Row> rows = new ArrayList<>();
+    for (FindingText text : texts()) {
+      FindingSummary summary = text.finding().summary();
+      StepText step = step(text.finding());
+      rows.add(
+          new Row(
+              summary.kind(),
+              text.finding().severity(),
+              summary.count(),
+              text.problem(),
+              text.effect(),
+              step.label(),
+              step.unattendedCommand(connection),
+              summary.subjects(),
+              text.details()));
+    }
+    return rows;
   }
 
   /** The table, the verdict and the next command. */
@@ -109,64 +113,57 @@ record FindingsOutput(Findings findings, String connection) {
               .column("PROBLEM", Align.LEFT)
               .column("EFFECT", Align.LEFT)
               .column("NEXT STEP", Align.LEFT);
-      texts.forEach(
-          text ->
-              table.row(
-                  FindingText.problem(text.finding()), text.effect(), words(text.step()).label()));
+      texts.forEach(text -> table.row(text.problem(), text.effect(), step(text.finding()).label()));
       output.line("");
       output.table(table);
       output.line("");
     }
     for (FindingText text : texts) {
       if (details
-          || Set.of(Finding.Kind.NO_CONTROLLER, Finding.Kind.UNKNOWN)
-              .contains(text.finding().kind())) {
+          || text.finding().is(BrokerCheck.NO_CONTROLLER)
+          || text.finding().is(Unread.UNKNOWN)) {
         printDetails(output, text);
       }
     }
-    output.line(FindingText.verdict(texts.stream().map(FindingText::finding).toList()));
-    FindingText.limit(findings).filter(any -> details).ifPresent(output::line);
-    for (StartAdvice advice : findings.symptoms().starts().values()) {
+    output.line(FindingText.verdict(findings.summaries()));
+    if (details) {
+      FindingText.limit(findings).ifPresent(output::line);
+    }
+    for (StartAdvice advice : findings.offline().starts().values()) {
       VerdictText.beforeElections(advice).ifPresent(output::line);
     }
-    next(texts).forEach(output::line);
+    next().forEach(output::line);
   }
 
   private void printDetails(Output output, FindingText text) {
     List<String> lines = text.details();
-    int most = text.finding().kind() == Finding.Kind.NO_CONTROLLER ? lines.size() : DETAILS;
-    output.line(FindingText.problem(text.finding()) + ". " + lines.get(0));
+    int most = text.finding().is(BrokerCheck.NO_CONTROLLER) ? lines.size() : DETAILS;
+    output.line(text.problem() + ". " + lines.get(0));
     lines.stream().skip(1).limit(most).forEach(line -> output.line("  " + line));
     if (lines.size() > most + 1) {
       output.line(
           "  and %s more (--output json lists all)"
               .formatted(Words.number(lines.size() - most - 1L)));
     }
-    if (text.step().optional() && text.step().repair().isPresent()) {
-      output.line("  " + words(text.step()).line(connection));
+    if (text.finding().optional() && text.finding().step().repair().isPresent()) {
+      output.line("  " + step(text.finding()).line(connection));
     }
     output.line("");
   }
 
   /** The same in sentences, for a JSON document that has no place for findings. */
   List<String> sentences() {
-    List<FindingText> texts = texts();
-    return Stream.concat(
-            texts.stream()
-                .map(
-                    text ->
-                        "%s: %s.".formatted(FindingText.problem(text.finding()), text.effect())),
-            next(texts).stream())
-        .toList();
+    List<String> sentences = new ArrayList<>();
+    texts().forEach(text -> sentences.add("%s: %s.".formatted(text.problem(), text.effect())));
+    sentences.addAll(next());
+    return sentences;
   }
 
-  private List<String> next(List<FindingText> texts) {
-    return NextStep.first(texts.stream().map(FindingText::step).toList()).stream()
-        .map(step -> words(step).line(connection))
-        .toList();
+  private List<String> next() {
+    return findings.next().stream().map(finding -> step(finding).line(connection)).toList();
   }
 
-  private StepText words(NextStep step) {
-    return new StepText(step, findings);
+  private StepText step(Finding<?> finding) {
+    return new StepText(finding.step(), findings);
   }
 }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
 import dev.kafkarecovery.check.groups.Uncertain;
 import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
@@ -9,6 +10,7 @@ import dev.kafkarecovery.check.replicas.RecreateWorkflow;
 import dev.kafkarecovery.check.replicas.SettingsWorkflow;
 import dev.kafkarecovery.check.transactions.AbandonWorkflow;
 import dev.kafkarecovery.check.transactions.EpochWorkflow;
+import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
 import dev.kafkarecovery.check.unfinished.DismissWorkflow;
 import dev.kafkarecovery.files.Json;
@@ -174,15 +176,17 @@ public final class RepairCommand implements Callable<Integer> {
         salvage == null ? Journals.stateFolder(environment).resolve("salvage") : salvage;
     return run.repair(
         environment,
-        Optional.of("moving replicas").filter(any -> export == null),
-        Optional.of(directory).filter(any -> !unsaved),
+        export == null ? Optional.of("moving replicas") : Optional.empty(),
+        unsaved ? Optional.empty() : Optional.of(directory),
         new MoveRequest(lost.ids(), internalOnly, lower, rate),
         (repair, found, output) -> {
           MoveWorkflow move = (MoveWorkflow) repair;
-          if (lost.ids().isEmpty() && move.changes().isEmpty() && !found.downBrokers().isEmpty()) {
+          if (lost.ids().isEmpty()
+              && move.changes().isEmpty()
+              && !found.health().downBrokers().isEmpty()) {
             throw new UsageException(
                 "--lost-brokers is required: name those that will not come back (down: %s)"
-                    .formatted(Words.brokers(found.downBrokers())));
+                    .formatted(Words.brokers(found.health().downBrokers())));
           }
           if (export != null && !run.dryRun() && !move.plan().moves().isEmpty()) {
             move.export(export);
@@ -287,7 +291,7 @@ public final class RepairCommand implements Callable<Integer> {
               warnUnmatched(
                   groups,
                   group ->
-                      found.symptoms().resets(cause).stream()
+                      GroupCheck.changes(found, cause).stream()
                           .anyMatch(one -> one.group().equals(group)),
                   "Group '%s' has no such commit.",
                   output));
@@ -306,8 +310,9 @@ public final class RepairCommand implements Callable<Integer> {
             warnUnmatched(
                 groups,
                 group ->
-                    found.unchecked().containsKey(group)
-                        || found.rewinds().stream().anyMatch(one -> one.group().equals(group)),
+                    found.subjects(GroupCheck.UNCHECKED).contains(group)
+                        || GroupCheck.rewinds(found).stream()
+                            .anyMatch(one -> one.group().equals(group)),
                 "No commit of group '%s' was found to need a rewind.",
                 output));
   }
@@ -356,12 +361,14 @@ public final class RepairCommand implements Callable<Integer> {
             ? new TransactionsWorkflow.Request(given(fence))
             : new AbandonWorkflow.Request(abandon),
         (repair, found, output) -> {
-          warnUnmatched(abandon, found.stuck()::contains, "'%s' is not listed as stuck.", output);
+          warnUnmatched(
+              abandon,
+              found.subjects(TransactionCheck.STUCK_IDS)::contains,
+              "'%s' is not listed as stuck.",
+              output);
           warnUnmatched(
               fence,
-              id ->
-                  Stream.concat(found.transactions().stream(), found.symptoms().running().stream())
-                      .anyMatch(one -> one.name().equals(id)),
+              id -> found.openTransactions().stream().anyMatch(one -> one.name().equals(id)),
               "'%s' has no open transaction in any partition, and is not fenced.",
               output);
         });

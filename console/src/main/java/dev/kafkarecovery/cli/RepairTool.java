@@ -1,6 +1,5 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.RepairCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.MoveWorkflow;
@@ -10,9 +9,11 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.finding.Repaired;
+import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
@@ -106,12 +107,12 @@ final class RepairTool {
         throw e;
       }
       Findings found = new RepairCheck(context, () -> recovery).watched();
-      recall(context, found, found.downBrokers(), output);
+      recall(context, found, found.health().downBrokers(), output);
       output.title(
           "%s on %s"
               .formatted(Words.count(found.health().partitions().size(), "partition"), name()));
       warnings.addAll(
-          down.beside(recovery, found.symptoms(), connection.asTyped(journal)).sentences());
+          down.beside(recovery, found.offline(), connection.asTyped(journal)).sentences());
       show(found, output, /* details= */ true);
       return finish(
           output,
@@ -130,7 +131,7 @@ final class RepairTool {
     try (Cluster cluster = connection.open(environment)) {
       RecoveryContext context = context(environment, cluster, Optional.empty(), output);
       Findings found = new RepairCheck(context).confirmed();
-      recall(context, found, found.downBrokers(), output);
+      recall(context, found, found.health().downBrokers(), output);
       Optional<IncidentReport> report =
           context
               .report()
@@ -138,7 +139,7 @@ final class RepairTool {
                   one ->
                       one.checked(
                           new RepairHistory.LastCheck(
-                              found.health().cluster().takenAt(), found.rows())));
+                              found.health().cluster().takenAt(), found.summaries())));
       if (report.isEmpty()) {
         output.error(
             "No incident of %s is in this user's journals. Name a journal with --journal."
@@ -197,8 +198,9 @@ final class RepairTool {
   private void recall(RecoveryContext context, Findings found, Set<Integer> lost, Output output) {
     ClusterSnapshot cluster = context.log().witness().brokers(found.health().cluster());
     List<String> notices =
-        new ArrayList<>(found.unreadJournals().stream().map(MemoryText::unread).toList());
-    if (!lost.containsAll(found.downBrokers())) {
+        new ArrayList<>(
+            found.unread(Unread.Source.JOURNAL).stream().map(MemoryText::unread).toList());
+    if (!lost.containsAll(found.health().downBrokers())) {
       Journals.declaredEarlier(context.log().history(), cluster, lost).ifPresent(notices::add);
     }
     try {
@@ -239,7 +241,7 @@ final class RepairTool {
       recall(
           context,
           found,
-          request instanceof MoveRequest move ? move.lost() : found.downBrokers(),
+          request instanceof MoveRequest move ? move.lost() : found.health().downBrokers(),
           output);
       Repair repair =
           RepairCheck.propose(

@@ -1,10 +1,10 @@
 package dev.kafkarecovery.presenter;
 
-import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.RepairCheck;
-import dev.kafkarecovery.repair.Finding;
-import dev.kafkarecovery.repair.Finding.Kind;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.finding.Finding;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.terminal.Role;
@@ -31,19 +31,16 @@ public final class Checks {
   private static final Duration OLD = Duration.ofMinutes(1);
 
   /** A next step, worded in the background so that drawing stays fast. */
-  record Step(NextStep next, String problem, String effect, String label, List<String> details) {
-    Kind kind() {
-      return next.finding().kind();
+  record Step(
+      Finding<?> finding, String problem, String effect, String label, List<String> details) {
+    Kind<?> kind() {
+      return finding.kind();
     }
   }
 
-  private record Checked(Findings findings, List<Step> steps, List<String> done) {
-    List<Finding> found() {
-      return steps.stream().map(one -> one.next().finding()).toList();
-    }
-
-    long count(Kind kind) {
-      return found().stream().filter(one -> one.kind() == kind).mapToLong(Finding::count).sum();
+  private record Checked(Findings findings, List<Step> steps, List<String> done, String verdict) {
+    long count(Kind<?> kind) {
+      return findings.evidence(kind).size();
     }
   }
 
@@ -104,7 +101,7 @@ public final class Checks {
               () -> {
                 last = Optional.of(checked);
                 trouble = Optional.empty();
-                desk.incident().unsaved(checked.findings().symptoms().unsaved());
+                desk.incident().unsaved(checked.findings().offline().unsaved());
                 listeners.forEach(Runnable::run);
               });
     } catch (RuntimeException e) {
@@ -115,15 +112,10 @@ public final class Checks {
 
   private static Checked worded(Findings findings) {
     List<Step> steps = new ArrayList<>();
-    for (NextStep next : NextStep.of(findings)) {
-      FindingText text = new FindingText(next, findings);
-      steps.add(
-          new Step(
-              next,
-              FindingText.problem(next.finding()),
-              text.effect(),
-              new StepText(next, findings).label(),
-              next.action() == NextStep.Action.ELECT ? List.of() : text.details()));
+    for (Finding<?> finding : findings.all()) {
+      FindingText text = FindingText.of(finding, findings);
+      String label = new StepText(finding.step(), findings).label();
+      steps.add(new Step(finding, text.problem(), text.effect(), label, text.details()));
     }
     return new Checked(
         findings,
@@ -132,7 +124,8 @@ public final class Checks {
             findings.history().results().stream()
                 .map(RepairHistory.Entry::result)
                 .filter(RepairResult::success)
-                .toList()));
+                .toList()),
+        FindingText.verdict(findings.summaries()));
   }
 
   /** Empty before the first check. */
@@ -155,7 +148,7 @@ public final class Checks {
         .flatMap(
             one ->
                 Stream.concat(
-                    Stream.of("", "At the last check: " + FindingText.verdict(one.found())),
+                    Stream.of("", "At the last check: " + one.verdict()),
                     one.steps().stream().map(step -> "- " + step.problem())))
         .toList();
   }
@@ -163,21 +156,24 @@ public final class Checks {
   /** The command for the step with this key, after a comment that says when to run it. */
   public Optional<List<String>> command(String key, String connection) {
     return steps().stream()
-        .filter(
-            step ->
-                step.kind().name().equals(key)
-                    && step.next().action() != NextStep.Action.TELL_OWNERS)
+        .filter(step -> step.kind().code().equals(key))
         .findFirst()
-        .map(step -> new StepText(step.next(), findings().orElseThrow()).forShell(connection));
+        .map(
+            step ->
+                new StepText(step.finding().step(), findings().orElseThrow()).forShell(connection))
+        .filter(lines -> !lines.isEmpty());
   }
 
   /** Those of {@link #notWritable} that are internal, and have a row of their own. */
   public long internalNotWritable() {
-    return last.map(one -> one.count(Kind.INTERNAL_BELOW_MIN_ISR)).orElse(0L);
+    return last.map(one -> one.count(ReplicaCheck.INTERNAL_BELOW_MIN_ISR)).orElse(0L);
   }
 
   public long notWritable() {
-    return last.map(one -> one.count(Kind.BELOW_MIN_ISR) + one.count(Kind.INTERNAL_BELOW_MIN_ISR))
+    return last.map(
+            one ->
+                one.count(ReplicaCheck.BELOW_MIN_ISR)
+                    + one.count(ReplicaCheck.INTERNAL_BELOW_MIN_ISR))
         .orElse(0L);
   }
 
@@ -190,7 +186,7 @@ public final class Checks {
     Optional<Checked> recent =
         last.filter(
             one ->
-                one.count(Kind.OFFLINE) == 0
+                one.count(ReplicaCheck.OFFLINE) == 0
                     && one.findings()
                         .health()
                         .cluster()
@@ -204,19 +200,15 @@ public final class Checks {
               .orElse("Checking whether applications work ..."),
           Role.WAITING);
     }
-    boolean clear =
-        recent.get().found().stream()
-            .allMatch(one -> one.kind().severity() == Finding.Severity.NOTICE);
+    boolean clear = recent.get().findings().finished();
     if (clear && busy) {
       return new TextScreen.Line(FindingText.UNFINISHED, Role.WAITING);
     }
-    return new TextScreen.Line(
-        FindingText.verdict(recent.get().found())
-            + FindingText.limit(recent.get().findings())
-                .or(() -> Optional.of("l shows whether records were lost."))
-                .filter(any -> clear)
-                .map(limit -> " " + limit)
-                .orElse(""),
-        clear ? Role.DONE : Role.WAITING);
+    if (!clear) {
+      return new TextScreen.Line(recent.get().verdict(), Role.WAITING);
+    }
+    String more =
+        FindingText.limit(recent.get().findings()).orElse("l shows whether records were lost.");
+    return new TextScreen.Line(recent.get().verdict() + " " + more, Role.DONE);
   }
 }

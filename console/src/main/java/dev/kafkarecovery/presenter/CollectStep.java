@@ -1,5 +1,7 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskContents;
@@ -7,7 +9,6 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.history.SalvageLedger;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.TablePage;
 import dev.kafkarecovery.terminal.Role;
@@ -92,7 +93,7 @@ public final class CollectStep {
                 .filter(
                     found ->
                         found.history().anyElection()
-                            || !found.symptoms().unsaved().open().isEmpty())
+                            || !found.offline().unsaved().open().isEmpty())
                 .isEmpty();
     basis =
         Optional.of(
@@ -187,7 +188,7 @@ public final class CollectStep {
 
   /** Whether its row stands for the finding about unsaved records, as it can save them. */
   public boolean replaces(StepRow row) {
-    return row.key().equals(Finding.Kind.UNSAVED_RECORDS.name()) && open();
+    return row.key().equals(UnfinishedCheck.UNSAVED_RECORDS.code()) && open();
   }
 
   /** Whether the disks may hold records that a restore should include. */
@@ -249,7 +250,7 @@ public final class CollectStep {
     int order =
         role == Role.DIM
             ? Integer.MAX_VALUE
-            : StepRow.order(Finding.Kind.INTERNAL_BELOW_MIN_ISR) - 1;
+            : StepRow.order(ReplicaCheck.INTERNAL_BELOW_MIN_ISR) - 1;
     return new StepRow(
         role == Role.DIM ? "COLLECTED" : KEY,
         order,

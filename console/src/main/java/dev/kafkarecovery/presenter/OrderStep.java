@@ -1,10 +1,10 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.OrderChange;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.files.UnfinishedRun;
-import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.TablePage;
 import dev.kafkarecovery.terminal.Role;
@@ -63,7 +63,7 @@ public final class OrderStep {
         changes.keySet().stream().allMatch(id -> desk.incident().decision(id).isPresent());
     return new StepRow(
         key(journal),
-        StepRow.order(Finding.Kind.REPLICAS_SWAPPED) + 1,
+        StepRow.order(ReplicaCheck.REPLICAS_SWAPPED) + 1,
         Words.count(changes.size(), "changed replica order"),
         "preferred leaders differ",
         running ? "working ..." : offline ? "restore, after electing" : "restore the order",

@@ -1,18 +1,22 @@
 package dev.kafkarecovery.presenter;
 
-import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.RepairCheck;
+import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
 import dev.kafkarecovery.check.groups.Uncertain;
 import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.check.replicas.TemporarySettings;
+import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.finding.Finding;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairRequest;
-import dev.kafkarecovery.repair.Finding.Kind;
 import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.RepairPage;
 import dev.kafkarecovery.terminal.Key;
@@ -48,18 +52,17 @@ record RepairReviews(
     Operations operations,
     FilePrompts files,
     BrokerDisks disks,
-    BiConsumer<Kind, RepairReview> agreed) {
+    BiConsumer<Kind<?>, RepairReview> agreed) {
   /** What {@code c} does on a step. The brokers that a command would name are declared first. */
-  void begin(NextStep step, RepairRequest request) {
-    Kind kind = step.finding().kind();
-    if (!(request instanceof MoveRequest move)
-        || step.action() == NextStep.Action.RESTORE_SETTINGS) {
+  void begin(Finding<?> finding, RepairRequest request) {
+    Kind<?> kind = finding.kind();
+    if (!(request instanceof MoveRequest move) || finding.is(TemporarySettings.IN_FORCE)) {
       open(kind, request, "");
       return;
     }
     Incident incident = desk.incident();
     // A live broker cannot be declared lost. The review names its failed log directory instead.
-    Set<Integer> failedDisks = checks.findings().orElseThrow().symptoms().failedDirs().keySet();
+    Set<Integer> failedDisks = checks.findings().orElseThrow().offline().failedDirs().keySet();
     List<Integer> down = move.lost().stream().filter(id -> !failedDisks.contains(id)).toList();
     Runnable review =
         () ->
@@ -97,7 +100,7 @@ record RepairReviews(
    *
    * @param only a group or a transactional ID; empty for all
    */
-  void open(Kind kind, RepairRequest request, String only) {
+  void open(Kind<?> kind, RepairRequest request, String only) {
     App app = desk.app();
     RecoveryContext context = desk.context();
     operations.review(
@@ -105,13 +108,13 @@ record RepairReviews(
         stop ->
             () -> {
               Findings found =
-                  new RepairCheck(context)
-                      .before(request)
-                      .only(kind, name -> only.isEmpty() || only.equals(name));
+                  request.narrowed(new RepairCheck(context).before(request), kind, only);
               Repair repair = RepairCheck.propose(context, found, request, disks.partitions());
               RepairReview review = RepairReview.of(repair);
               Optional<String> nothing =
-                  Optional.of("Nothing can be changed now.").filter(any -> repair.planned() == 0);
+                  repair.planned() == 0
+                      ? Optional.of("Nothing can be changed now.")
+                      : Optional.empty();
               return () ->
                   new ConsentScreen(
                       app,
@@ -127,8 +130,19 @@ record RepairReviews(
             });
   }
 
+  /**
+   * Lowers the minimum ISR of all blocked topics, or for that finding only of the internal ones.
+   */
+  RepairRequest lowerMinIsr(Kind<?> kind) {
+    if (kind.equals(ReplicaCheck.INTERNAL_BELOW_MIN_ISR)) {
+      return ReplicaCheck.lowerInternalMinIsr(
+          checks.findings().orElseThrow().evidence(ReplicaCheck.INTERNAL_BELOW_MIN_ISR));
+    }
+    return new MinIsrWorkflow.LowerRequest(Set.of());
+  }
+
   /** The keys that change a request. */
-  private List<Binding> options(Kind kind, RepairRequest request, String only, Repair repair) {
+  private List<Binding> options(Kind<?> kind, RepairRequest request, String only, Repair repair) {
     if (repair instanceof MoveWorkflow move) {
       return options(kind, move);
     }
@@ -140,11 +154,12 @@ record RepairReviews(
                   open(
                       kind,
                       name.isEmpty()
-                          ? checks.findings().orElseThrow().lowerMinIsr(kind)
+                          ? lowerMinIsr(kind)
                           : new MinIsrWorkflow.LowerRequest(Set.of(name)),
                       "")));
     }
-    if (kind == Kind.GROUPS_UNCERTAIN && request instanceof OffsetsWorkflow.RewindRequest offsets) {
+    if (kind.equals(GroupCheck.UNCERTAIN)
+        && request instanceof OffsetsWorkflow.RewindRequest offsets) {
       boolean keep = offsets.uncertain() == Uncertain.KEEP;
       return List.of(
           instead(
@@ -170,7 +185,7 @@ record RepairReviews(
                           reset.cause(), name.isEmpty() ? Set.of() : Set.of(name)),
                       "")));
     }
-    if (kind == Kind.LONG_TRANSACTIONS) {
+    if (kind.equals(TransactionCheck.LONG_RUNNING)) {
       return List.of(
           only(
               "transactional ID",
@@ -180,12 +195,12 @@ record RepairReviews(
                       name.isEmpty() ? request : new TransactionsWorkflow.Request(Set.of(name)),
                       "")));
     }
-    return kind == Kind.OPEN_TRANSACTIONS
+    return kind.equals(TransactionCheck.OPEN)
         ? List.of(only("transactional ID", name -> open(kind, request, name)))
         : List.of();
   }
 
-  private List<Binding> options(Kind kind, MoveWorkflow move) {
+  private List<Binding> options(Kind<?> kind, MoveWorkflow move) {
     MoveRequest request = move.request();
     List<Binding> options = new ArrayList<>();
     boolean lower = request.lowerReplicationFactor();

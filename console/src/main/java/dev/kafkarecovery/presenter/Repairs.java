@@ -1,28 +1,32 @@
 package dev.kafkarecovery.presenter;
 
-import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.unfinished.DismissWorkflow;
+import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.disk.BrokerDisks;
-import dev.kafkarecovery.repair.Finding;
-import dev.kafkarecovery.repair.Finding.Kind;
+import dev.kafkarecovery.finding.Kind;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.finding.Severity;
 import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.text.Families;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.workflow.repair.MoveProgress;
 import java.util.ArrayList;
-import java.util.EnumMap;
-import java.util.EnumSet;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Shows the findings of the last check as steps, and runs their repairs. */
 public final class Repairs {
-  private record Running(Kind kind, String action, Run<MoveProgress> run) {}
+  private record Running(Kind<?> kind, String action, Run<MoveProgress> run) {}
 
   private final Desk desk;
   private final Checks checks;
@@ -38,10 +42,10 @@ public final class Repairs {
     reviews = new RepairReviews(desk, checks, operations, files, disks, this::apply);
     checks.onChecked(
         () -> {
-          Set<Kind> gone = EnumSet.allOf(Kind.class);
+          List<Kind<?>> gone = new ArrayList<>(Families.kinds());
           checks.steps().forEach(step -> gone.remove(step.kind()));
-          gone.remove(Kind.NOT_RESTORED);
-          gone.forEach(kind -> operations.resolved(kind.name()));
+          gone.remove(UnfinishedCheck.NOT_RESTORED);
+          gone.forEach(kind -> operations.resolved(kind.code()));
         });
   }
 
@@ -51,20 +55,21 @@ public final class Repairs {
         !desk.incident().decisions().isEmpty()
             && checks
                 .findings()
-                .filter(found -> found.history().anyElection() || !found.settings().isEmpty())
+                .filter(
+                    found -> found.history().anyElection() || found.has(TemporarySettings.IN_FORCE))
                 .isEmpty();
-    Map<Kind, StepRow> rows = new EnumMap<>(Kind.class);
+    Map<Kind<?>, StepRow> rows = new TreeMap<>(Comparator.comparing(StepRow::order));
     for (Checks.Step step : checks.steps()) {
-      if (step.kind() != Kind.OFFLINE
-          && step.kind() != Kind.NOT_RESTORED
+      if (!step.kind().equals(ReplicaCheck.OFFLINE)
+          && !step.kind().equals(UnfinishedCheck.NOT_RESTORED)
           && (!early
-              || step.kind().severity() == Finding.Severity.BLOCKING
+              || step.kind().severity() == Severity.BLOCKING
               || dismissible(step.kind()).isPresent())) {
         rows.put(step.kind(), operations.withFailure(row(step), "incomplete: see below"));
       }
     }
     for (Running one : running) {
-      if (one.kind() == Kind.NOT_RESTORED) {
+      if (one.kind().equals(UnfinishedCheck.NOT_RESTORED)) {
         continue;
       }
       Optional<MoveProgress> progress = one.run().progress();
@@ -72,7 +77,7 @@ public final class Repairs {
           rows.getOrDefault(
               one.kind(),
               new StepRow(
-                  one.kind().name(),
+                  one.kind().code(),
                   StepRow.order(one.kind()),
                   one.action(),
                   "",
@@ -101,33 +106,35 @@ public final class Repairs {
           case UNKNOWN, PENDING -> Role.WAITING;
           case NOTICE -> Role.DIM;
         };
-    NextStep next = step.next();
+    NextStep next = step.finding().step();
     return new StepRow(
-        step.kind().name(),
+        step.kind().code(),
         StepRow.order(step.kind()),
         step.problem(),
         step.effect(),
-        next.action() == NextStep.Action.MOVE && desk.incident().lostBrokers().isEmpty()
+        next.action() == ReplicaCheck.Step.MOVE && desk.incident().lostBrokers().isEmpty()
             ? "bring back, or move"
             : step.label(),
         role,
         OptionalDouble.empty(),
-        next.repair().isPresent() && !next.waits() && !next.optional(),
+        next.repair().isPresent() && !next.waits() && !step.finding().optional(),
         step.details(),
-        next.repair().map(request -> () -> reviews.begin(next, request)));
+        next.repair().map(request -> () -> reviews.begin(step.finding(), request)));
   }
 
   public Binding lowerMinIsr(Optional<StepRow> cursor) {
-    Kind kind =
-        cursor.filter(row -> row.key().equals(Kind.INTERNAL_BELOW_MIN_ISR.name())).isPresent()
-            ? Kind.INTERNAL_BELOW_MIN_ISR
-            : Kind.BELOW_MIN_ISR;
+    Kind<?> kind =
+        cursor
+                .filter(row -> row.key().equals(ReplicaCheck.INTERNAL_BELOW_MIN_ISR.code()))
+                .isPresent()
+            ? ReplicaCheck.INTERNAL_BELOW_MIN_ISR
+            : ReplicaCheck.BELOW_MIN_ISR;
     return Binding.of(
             'm',
             checks.notWritable() > 0 ? "lower min ISR" : "",
             "lower min.insync.replicas of blocked %stopics for now"
-                .formatted(kind == Kind.BELOW_MIN_ISR ? "" : "internal "),
-            () -> reviews.open(kind, checks.findings().orElseThrow().lowerMinIsr(kind), ""))
+                .formatted(kind.equals(ReplicaCheck.BELOW_MIN_ISR) ? "" : "internal "),
+            () -> reviews.open(kind, reviews.lowerMinIsr(kind), ""))
         .unless(
             () ->
                 checks.notWritable() > 0
@@ -135,19 +142,19 @@ public final class Repairs {
                     : Optional.of("No partition is below its minimum ISR."));
   }
 
-  private Optional<Unfinished> dismissible(Kind kind) {
-    return checks.findings().flatMap(found -> found.dismissible(kind));
+  private Optional<Unfinished> dismissible(Kind<?> kind) {
+    return checks.findings().flatMap(found -> UnfinishedCheck.dismissible(kind, found));
   }
 
-  private static boolean standsFor(StepRow row, Kind kind) {
-    return row.key().equals(kind.name())
-        || (kind == Kind.UNSAVED_RECORDS && row.key().equals(CollectStep.KEY));
+  private static boolean standsFor(StepRow row, Kind<?> kind) {
+    return row.key().equals(kind.code())
+        || (kind.equals(UnfinishedCheck.UNSAVED_RECORDS) && row.key().equals(CollectStep.KEY));
   }
 
   public Binding dismiss(Optional<StepRow> cursor) {
-    Optional<Kind> kind =
+    Optional<Kind<?>> kind =
         checks.steps().stream()
-            .map(Checks.Step::kind)
+            .<Kind<?>>map(Checks.Step::kind)
             .filter(
                 one ->
                     cursor.filter(row -> standsFor(row, one)).isPresent()
@@ -167,13 +174,13 @@ public final class Repairs {
             () -> kind.isPresent() ? Optional.empty() : Optional.of("This cannot be dismissed."));
   }
 
-  private void apply(Kind kind, RepairReview review) {
+  private void apply(Kind<?> kind, RepairReview review) {
     running.add(
         new Running(
             kind,
             review.action(),
             operations.startStep(
-                kind.name(),
+                kind.code(),
                 review.repair(),
                 done -> RepairText.totals(done.results()),
                 done -> RepairText.problems(done.results()),

@@ -3,9 +3,9 @@ package dev.kafkarecovery.presenter;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.IncidentReport;
-import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.util.ArrayList;
@@ -16,16 +16,17 @@ public final class ReportKeeper {
   private final Desk desk;
   private List<String> lines = List.of();
 
-  private List<Finding.Kind> found = List.of();
+  private List<Kind<?>> found = List.of();
   private boolean written;
 
   public ReportKeeper(Desk desk, Checks checks) {
     this.desk = desk;
-    checks.onChecked(() -> checked(checks.steps().stream().map(Checks.Step::kind).toList()));
+    checks.onChecked(
+        () -> checked(checks.steps().stream().<Kind<?>>map(Checks.Step::kind).toList()));
   }
 
   /** The report quotes the last check, which can change without an operation. */
-  private void checked(List<Finding.Kind> kinds) {
+  private void checked(List<Kind<?>> kinds) {
     if (!kinds.equals(found) && !lines.isEmpty()) {
       RecoveryContext context = desk.context();
       String name = desk.connection().name();

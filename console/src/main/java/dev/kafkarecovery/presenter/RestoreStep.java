@@ -1,9 +1,8 @@
 package dev.kafkarecovery.presenter;
 
-import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.TablePage;
 import dev.kafkarecovery.salvage.Fate;
@@ -16,7 +15,6 @@ import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.RunText;
-import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
@@ -45,7 +43,7 @@ import java.util.stream.Stream;
 
 /** The step that writes the incident's salvaged records back. */
 public final class RestoreStep {
-  private static final String KEY = Finding.Kind.NOT_RESTORED.name();
+  private static final String KEY = UnfinishedCheck.NOT_RESTORED.code();
 
   /** The topics with salvaged records, and those of them that a review leaves out. */
   private record Topics(Set<String> all, Set<String> leftOut) {}
@@ -70,14 +68,12 @@ public final class RestoreStep {
 
   private Optional<Checks.Step> step() {
     return checks.steps().stream()
-        .filter(one -> one.next().action() == NextStep.Action.RESTORE_RECORDS)
+        .filter(one -> one.finding().is(UnfinishedCheck.NOT_RESTORED))
         .findFirst();
   }
 
   private List<String> warnings() {
-    return step()
-        .map(one -> new StepText(one.next(), checks.findings().orElseThrow()).restoreWarnings())
-        .orElse(List.of());
+    return step().map(one -> RestoreText.tooEarly(one.finding().step())).orElse(List.of());
   }
 
   public List<StepRow> rows() {
@@ -89,7 +85,7 @@ public final class RestoreStep {
             review(RestoreOptions.intoSource(Set.of(), RestoreOptions.Timestamps.CHECK), Set.of());
     Optional<Checks.Step> step = step();
     if (step.isEmpty()) {
-      long leftOut = checks.findings().map(Findings::leftOut).orElse(0L);
+      long leftOut = checks.findings().map(Findings::optionalRecords).orElse(0L);
       return leftOut == 0
           ? List.of()
           : List.of(
@@ -103,7 +99,8 @@ public final class RestoreStep {
                       "Nothing needs to be done. Restoring these could repeat records, or bring back ones that were dropped, deleted or never committed. They stay in the salvage directory, and the review shows them."),
                   review));
     }
-    List<Unrestored> pending = checks.findings().orElseThrow().notRestored();
+    List<Unrestored> pending =
+        checks.findings().orElseThrow().evidence(UnfinishedCheck.NOT_RESTORED);
     Set<String> topics = new TreeSet<>();
     pending.forEach(one -> topics.addAll(one.topics()));
     List<String> details = new ArrayList<>(warnings());
@@ -119,11 +116,11 @@ public final class RestoreStep {
     boolean collect = uncollected.getAsBoolean();
     StepRow row =
         row(
-            step.get().next().finding().count(),
+            step.get().finding().summary().count(),
             missing(topics),
             collect ? "restore, after collecting" : step.get().label(),
             Role.WAITING,
-            !collect && !step.get().next().waits(),
+            !collect && !step.get().finding().step().waits(),
             details,
             review);
     return List.of(operations.withFailure(row, "incomplete: " + row.next()));
@@ -213,7 +210,7 @@ public final class RestoreStep {
       Runnable action) {
     return new StepRow(
         KEY,
-        StepRow.order(Finding.Kind.NOT_RESTORED),
+        StepRow.order(UnfinishedCheck.NOT_RESTORED),
         Words.count(records, "salvaged record"),
         effect,
         next,

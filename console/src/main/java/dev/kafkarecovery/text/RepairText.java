@@ -1,7 +1,9 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
+import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.history.IncidentReport;
-import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.repair.FindingSummary;
 import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
@@ -115,52 +117,12 @@ public final class RepairText {
   /** The report's part on applications: the last check, and what was repaired. */
   static List<String> facts(IncidentReport report, int named) {
     List<String> facts = new ArrayList<>();
-    report
-        .lastCheck()
-        .ifPresentOrElse(
-            check -> {
-              facts.add(
-                  "As of %s: %s"
-                          .formatted(
-                              Words.moment(check.at()), FindingText.verdict(check.findings()))
-                      + (report
-                                  .recoveredAt()
-                                  .filter(end -> check.at().isBefore(end.plusSeconds(10)))
-                                  .isPresent()
-                              && !check.findings().isEmpty()
-                          ? " Right after leaders came back, these counts are still settling."
-                          : ""));
-              for (Finding finding : check.findings()) {
-                // A gap is named by its kind, as in the JSON.
-                List<String> names =
-                    finding.subjects().stream()
-                        .limit(named)
-                        .map(
-                            name ->
-                                finding.kind() == Finding.Kind.UNKNOWN
-                                        && name.matches("[A-Z_]{4,}( .*)?")
-                                    ? name.replaceFirst(" .*", "")
-                                            .toLowerCase(Locale.ROOT)
-                                            .replace('_', ' ')
-                                        + name.replaceFirst("\\S+", "")
-                                    : name)
-                        .toList();
-                facts.add(
-                    "%s: %s%s"
-                        .formatted(
-                            FindingText.problem(finding),
-                            String.join(", ", names),
-                            names.size() < finding.count()
-                                    && finding.kind() != Finding.Kind.NOT_RESTORED
-                                ? ", ..."
-                                : ""));
-              }
-            },
-            () ->
-                facts.add(
-                    "Not checked yet: "
-                        + Program.REPAIR.command("check")
-                        + " tells whether they work."));
+    if (report.lastCheck().isPresent()) {
+      facts.addAll(lastCheck(report, report.lastCheck().get(), named));
+    } else {
+      facts.add(
+          "Not checked yet: " + Program.REPAIR.command("check") + " tells whether they work.");
+    }
     long lowered =
         report.repairs().stream()
             .map(RepairHistory.Entry::result)
@@ -173,6 +135,36 @@ public final class RepairText {
     }
     facts.addAll(totals(report.repairs().stream().map(RepairHistory.Entry::result).toList()));
     return facts;
+  }
+
+  private static List<String> lastCheck(
+      IncidentReport report, RepairHistory.LastCheck check, int named) {
+    boolean rightAfterRecovery =
+        report.recoveredAt().filter(end -> check.at().isBefore(end.plusSeconds(10))).isPresent();
+    List<String> facts = new ArrayList<>();
+    facts.add(
+        "As of %s: %s".formatted(Words.moment(check.at()), FindingText.verdict(check.findings()))
+            + (rightAfterRecovery && !check.findings().isEmpty()
+                ? " Right after leaders came back, these counts are still settling."
+                : ""));
+    for (FindingSummary finding : check.findings()) {
+      List<String> names =
+          finding.subjects().stream().limit(named).map(name -> subject(finding, name)).toList();
+      boolean countsRecords = finding.kind().equals(UnfinishedCheck.NOT_RESTORED.code());
+      boolean more = names.size() < finding.count() && !countsRecords;
+      facts.add(
+          FindingText.problem(finding) + ": " + String.join(", ", names) + (more ? ", ..." : ""));
+    }
+    return facts;
+  }
+
+  private static String subject(FindingSummary finding, String stored) {
+    if (!finding.kind().equals(Unread.UNKNOWN.code())) {
+      return stored;
+    }
+    return Unread.gapOf(stored)
+        .map(gap -> (word(gap.kind()) + " " + gap.subject()).strip())
+        .orElse(stored);
   }
 
   static TextTable table(IncidentReport report) {

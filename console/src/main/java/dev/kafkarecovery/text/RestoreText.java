@@ -1,6 +1,8 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.restore.Obstacle;
 import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
@@ -247,5 +249,20 @@ public final class RestoreText {
             whole && acknowledged != total
                 ? " The topics changed after the review; the report accounts for each record."
                 : "");
+  }
+
+  /** Why records should be restored only after the earlier repairs. */
+  public static List<String> tooEarly(NextStep restore) {
+    List<String> warnings = new ArrayList<>();
+    for (Stage stage : restore.after()) {
+      warnings.add(
+          switch (stage) {
+            case REWINDS -> "Rewind the consumer groups first, or they will skip restored records.";
+            case TRANSACTIONS ->
+                "read_committed consumers will not reach the records until the blocking transactions have ended.";
+            default -> "Partitions below min ISR accept no records.";
+          });
+    }
+    return warnings;
   }
 }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.kafkarecovery.check.RepairCheck;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.screen.HeadlessConsole;
@@ -205,7 +206,9 @@ final class ParityTest {
   void every_operation_has_a_case() {
     assertThat(
             new ClassFileImporter()
-                .importPackages(Operation.class.getPackageName()).stream()
+                    .importPackages(
+                        Operation.class.getPackageName(), RepairCheck.class.getPackageName())
+                    .stream()
                     .filter(
                         type ->
                             type.isAssignableTo(Operation.class)

@@ -1,6 +1,5 @@
 package dev.kafkarecovery.finding;
 
-import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.workflow.RecoveryContext;

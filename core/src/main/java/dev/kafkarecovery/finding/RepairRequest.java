@@ -1,6 +1,5 @@
 package dev.kafkarecovery.finding;
 
-import dev.kafkarecovery.check.Findings;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
@@ -38,6 +37,15 @@ public interface RepairRequest {
   /** Whether its review needs a check that has watched the followers. */
   default boolean needsWatchedFollowers() {
     return false;
+  }
+
+  /**
+   * What the console reviews for one finding, if the repair covers several.
+   *
+   * @param subject a group or a transactional ID; empty for all
+   */
+  default Findings narrowed(Findings findings, Kind<?> kind, String subject) {
+    return findings;
   }
 
   /** Selects these names, or all if there are none. */

@@ -141,5 +141,5 @@ public sealed interface RepairEvent {
   record Reported(RepairResult result) implements RepairEvent {}
 
   /** The findings of a check, if they differ from the last ones. */
-  record Checked(List<Finding> findings) implements RepairEvent {}
+  record Checked(List<FindingSummary> findings) implements RepairEvent {}
 }

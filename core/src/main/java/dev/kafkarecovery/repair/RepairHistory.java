@@ -32,7 +32,7 @@ public final class RepairHistory {
   public record Entry(Instant at, String by, RepairResult result) {}
 
   /** What a check found, and since when. */
-  public record LastCheck(Instant at, List<Finding> findings) {}
+  public record LastCheck(Instant at, List<FindingSummary> findings) {}
 
   /** A divergence, and the groups that were compared with it. */
   public record Election(Divergence divergence, Instant at, List<RepairEvent.Examined> examined) {

@@ -8,11 +8,16 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.kafkarecovery.check.brokers.BrokerCheck;
+import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.Uncertain;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.replicas.StalledFollower;
+import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.replicas.Throttle;
 import dev.kafkarecovery.check.transactions.EpochWorkflow;
 import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
+import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
@@ -21,9 +26,11 @@ import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeRepairs;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Kind;
+import dev.kafkarecovery.finding.NextStep;
 import dev.kafkarecovery.finding.Repair;
-import dev.kafkarecovery.repair.Finding;
-import dev.kafkarecovery.repair.Finding.Kind;
+import dev.kafkarecovery.repair.FindingSummary;
 import dev.kafkarecovery.repair.RepairResult;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,10 +75,11 @@ final class OutageFindingsTest {
     "90, 0, GROUPS_OLD_EPOCH, 60, rewind 1"
   })
   void a_notice_blocks_nothing_and_is_repaired_only_on_request(
-      long offset, int epoch, Kind kind, long reset, String consent) throws InterruptedException {
+      long offset, int epoch, String code, long reset, String consent) throws InterruptedException {
     rig.kafka.committed(
         "g", ORDERS, offset, epoch < 0 ? OptionalInt.empty() : OptionalInt.of(epoch));
-    assertThat(rig.kinds()).containsExactly(kind);
+    assertThat(rig.kinds()).extracting(Kind::code).containsExactly(code);
+    Kind<?> kind = rig.kinds().get(0);
     assertThat(rig.check().finished()).isTrue();
     assertThat(rig.offsets(Uncertain.REWIND).planned()).isZero();
     assertThat(rig.step(kind).consent().words()).contains(consent);
@@ -94,9 +102,10 @@ final class OutageFindingsTest {
             next < 0 ? OptionalLong.empty() : OptionalLong.of(next)));
     Findings found = rig.check();
     assertThat(found.applicationsWork()).isFalse();
-    assertThat(found.symptoms().soundCopies()).isEqualTo(Map.of(ORDERS, List.of(2)));
-    assertThat(RepairRig.step(found, Kind.GROUPS_AT_CORRUPT_BATCH).unattended()).isEmpty();
-    apply(rig.step(Kind.GROUPS_AT_CORRUPT_BATCH));
+    assertThat(found.evidence(GroupCheck.AT_CORRUPT_BATCH).get(0).intactCopies())
+        .containsExactly(2);
+    assertThat(RepairRig.step(found, GroupCheck.AT_CORRUPT_BATCH).unattended()).isEmpty();
+    apply(rig.step(GroupCheck.AT_CORRUPT_BATCH));
     assertThat(committed()).isEqualTo(expected);
   }
 
@@ -131,7 +140,7 @@ final class OutageFindingsTest {
                         Set.of(ORDERS),
                         /* stuck= */ false)))));
     rig.kafka.lastWriteMs.put(ORDERS, laterRecords ? now : 0);
-    assertThat(rig.kinds().stream().map(Kind::name).collect(Collectors.joining())).isEqualTo(kind);
+    assertThat(rig.kinds().stream().map(Kind::code).collect(Collectors.joining())).isEqualTo(kind);
     apply(
         RepairCheck.propose(
             rig.context(), rig.check(), new TransactionsWorkflow.Request(Set.of()), Set.of()));
@@ -172,7 +181,9 @@ final class OutageFindingsTest {
   void only_the_topic_of_groups_blocks_by_being_impossible(String topic, boolean work)
       throws InterruptedException {
     rig.kafka.missing.add(new MissingTopic(topic, "factor", 3, 1));
-    assertThat(rig.check().rows()).extracting(Finding::subjects).containsExactly(List.of(topic));
+    assertThat(rig.check().summaries())
+        .extracting(FindingSummary::subjects)
+        .containsExactly(List.of(topic));
     assertThat(rig.check().applicationsWork()).isEqualTo(work);
   }
 
@@ -180,9 +191,7 @@ final class OutageFindingsTest {
   void a_leader_that_refuses_clients_blocks_unless_it_is_only_handing_over()
       throws InterruptedException {
     rig.kafka.errors.put(ORDERS, "KAFKA_STORAGE_ERROR");
-    assertThat(NextStep.of(rig.watched()))
-        .extracting(NextStep::action)
-        .containsExactly(NextStep.Action.FIX_LEADERS);
+    assertThat(RepairRig.actions(rig.watched())).containsExactly(BrokerCheck.Step.FIX_LEADERS);
     AtomicInteger calls = new AtomicInteger();
     rig.kafka.step =
         () -> {
@@ -190,7 +199,7 @@ final class OutageFindingsTest {
             rig.kafka.errors.clear();
           }
         };
-    assertThat(rig.watched().rows()).isEmpty();
+    assertThat(rig.watched().summaries()).isEmpty();
   }
 
   @Test
@@ -205,13 +214,13 @@ final class OutageFindingsTest {
             rig.kafka.errors.clear();
           }
         };
-    assertThat(new RepairCheck(rig.context()).confirmed().rows()).isEmpty();
+    assertThat(new RepairCheck(rig.context()).confirmed().summaries()).isEmpty();
   }
 
   @ParameterizedTest
   @CsvSource({"FAILED, RECREATE", "NO_CONNECTION, FIX_FOLLOWERS", "THROTTLED, FIX_FOLLOWERS"})
-  void a_follower_that_stands_still_is_not_waited_for(
-      StalledFollower.Cause cause, NextStep.Action action) throws InterruptedException {
+  void a_follower_that_is_stalled_is_not_waited_for(
+      StalledFollower.Cause cause, ReplicaCheck.Step action) throws InterruptedException {
     rig.cluster.put(partition("lagging", 0).alive(1, "0:100").alive(2, "0:10").isr(1).leader(1));
     if (cause == StalledFollower.Cause.NO_CONNECTION) {
       rig.cluster.put(partition("orders", 0).alive(1, "0:100").alive(2, "0:100").isr(1).leader(1));
@@ -219,11 +228,13 @@ final class OutageFindingsTest {
       List<SettingKey> keys = Throttle.keys(new TopicPartition("lagging", 0), 1, 2);
       rig.kafka.settings.putAll(Map.of(keys.get(2), "0:2", keys.get(3), "10"));
     }
-    assertThat(RepairRig.step(rig.check(), Kind.REPLICAS_OUT_OF_SYNC).action())
-        .isEqualTo(NextStep.Action.AWAIT_FOLLOWERS);
+    assertThat(RepairRig.step(rig.check(), ReplicaCheck.REPLICAS_OUT_OF_SYNC).action())
+        .isEqualTo(ReplicaCheck.Step.AWAIT_FOLLOWERS);
     Findings found = rig.watched();
-    assertThat(found.symptoms().still()).extracting(StalledFollower::cause).containsOnly(cause);
-    assertThat(RepairRig.step(found, Kind.REPLICAS_OUT_OF_SYNC).action()).isEqualTo(action);
+    assertThat(ReplicaCheck.stalledFollowers(found))
+        .extracting(StalledFollower::cause)
+        .containsOnly(cause);
+    assertThat(RepairRig.step(found, ReplicaCheck.REPLICAS_OUT_OF_SYNC).action()).isEqualTo(action);
   }
 
   @ParameterizedTest
@@ -235,10 +246,10 @@ final class OutageFindingsTest {
     rig.cluster.put(
         (leavingInSync ? lagging.alive(3, "0:100").isr(1, 3) : lagging.isr(1))
             .reassigning(List.of(), leavingInSync ? List.of(3, 4) : List.of(4)));
-    NextStep step = RepairRig.step(rig.watched(), Kind.REPLICAS_OUT_OF_SYNC);
-    assertThat(step.action()).isEqualTo(NextStep.Action.RECREATE);
+    NextStep step = RepairRig.step(rig.watched(), ReplicaCheck.REPLICAS_OUT_OF_SYNC);
+    assertThat(step.action()).isEqualTo(ReplicaCheck.Step.RECREATE);
     assertThat(step.waits()).isEqualTo(waits);
-    assertThat(rig.step(Kind.REPLICAS_OUT_OF_SYNC).changes())
+    assertThat(rig.step(ReplicaCheck.REPLICAS_OUT_OF_SYNC).changes())
         .extracting(RepairResult::status)
         .containsExactly(waits ? RepairResult.Status.SKIPPED : RepairResult.Status.PLANNED);
   }
@@ -254,15 +265,15 @@ final class OutageFindingsTest {
                     .alive(2, "0:" + end.incrementAndGet())
                     .isr(1)
                     .leader(1));
-    assertThat(RepairRig.step(rig.watched(), Kind.REPLICAS_OUT_OF_SYNC).action())
-        .isEqualTo(NextStep.Action.AWAIT_FOLLOWERS);
+    assertThat(RepairRig.step(rig.watched(), ReplicaCheck.REPLICAS_OUT_OF_SYNC).action())
+        .isEqualTo(ReplicaCheck.Step.AWAIT_FOLLOWERS);
   }
 
   @Test
   void a_recreation_that_was_killed_after_the_removal_is_finished() throws InterruptedException {
     TopicPartition id = new TopicPartition("lagging", 0);
     rig.cluster.put(partition("lagging", 0).alive(1, "0:100").alive(2, "0:10").isr(1).leader(1));
-    Repair first = rig.step(Kind.REPLICAS_OUT_OF_SYNC);
+    Repair first = rig.step(ReplicaCheck.REPLICAS_OUT_OF_SYNC);
     rig.kafka.step =
         () -> {
           if (!rig.cluster.orders().isEmpty()) {
@@ -272,7 +283,7 @@ final class OutageFindingsTest {
         };
     assertThatThrownBy(() -> apply(first)).isInstanceOf(FakeRepairs.Killed.class);
     rig.kafka.step = () -> {};
-    Repair second = rig.step(Kind.REPLICAS_OUT_OF_SYNC);
+    Repair second = rig.step(ReplicaCheck.REPLICAS_OUT_OF_SYNC);
     rig.kafka.copies = true;
     apply(second);
     assertThat(rig.cluster.state(id).assignment()).containsExactly(1, 2);
@@ -288,18 +299,18 @@ final class OutageFindingsTest {
             .isr(1)
             .leader(1)
             .reassigning(List.of(2), List.of(1)));
-    assertThat(rig.watched().rows())
-        .extracting(Finding::kind, Finding::subjects)
-        .containsExactly(tuple(Kind.REASSIGNMENTS_STALLED, List.of("big-0")));
+    assertThat(rig.watched().summaries())
+        .extracting(FindingSummary::kind, FindingSummary::subjects)
+        .containsExactly(tuple("REASSIGNMENTS_STALLED", List.of("big-0")));
   }
 
   @Test
   void a_minimum_above_the_replica_count_can_be_kept_or_reverted() throws InterruptedException {
     rig.kafka.capped = false;
     rig.kafka.settings.put(SettingKey.minIsr("orders"), "3");
-    apply(rig.step(Kind.BELOW_MIN_ISR));
-    assertThat(RepairRig.step(rig.check(), Kind.TEMPORARY_SETTINGS).action())
-        .isEqualTo(NextStep.Action.KEEP_SETTINGS);
+    apply(rig.step(ReplicaCheck.BELOW_MIN_ISR));
+    assertThat(RepairRig.step(rig.check(), TemporarySettings.IN_FORCE).action())
+        .isEqualTo(UnfinishedCheck.Step.KEEP_SETTINGS);
     apply(rig.restore());
     assertThat(rig.kafka.settings).containsEntry(SettingKey.minIsr("orders"), "3");
   }

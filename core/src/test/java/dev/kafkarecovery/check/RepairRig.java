@@ -1,5 +1,6 @@
 package dev.kafkarecovery.check;
 
+import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
 import dev.kafkarecovery.check.groups.Uncertain;
 import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
@@ -14,11 +15,15 @@ import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.finding.Finding;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Kind;
+import dev.kafkarecovery.finding.NextStep;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.RecoveryPlanner;
-import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.repair.Rewind;
 import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.election.BrokerWait;
@@ -72,21 +77,26 @@ public final class RepairRig {
   }
 
   /** The repair that the next step of this finding names. */
-  public Repair step(Finding.Kind kind) throws InterruptedException {
+  public Repair step(Kind<?> kind) throws InterruptedException {
     Findings found = watched();
     return RepairCheck.propose(
         context(), found, step(found, kind).repair().orElseThrow(), Set.of());
   }
 
-  public static NextStep step(Findings found, Finding.Kind kind) {
-    return NextStep.of(found).stream()
-        .filter(one -> one.finding().kind() == kind)
-        .findFirst()
-        .orElseThrow();
+  public static NextStep step(Findings found, Kind<?> kind) {
+    return found.get(kind).orElseThrow().step();
   }
 
-  public List<Finding.Kind> kinds() throws InterruptedException {
-    return check().rows().stream().map(Finding::kind).toList();
+  public List<Kind<?>> kinds() throws InterruptedException {
+    return check().all().stream().<Kind<?>>map(Finding::kind).toList();
+  }
+
+  public List<Rewind> rewinds() throws InterruptedException {
+    return GroupCheck.rewinds(check());
+  }
+
+  public static List<NextStep.Action> actions(Findings found) {
+    return found.all().stream().map(one -> one.step().action()).toList();
   }
 
   public void elect() throws InterruptedException {
@@ -120,8 +130,9 @@ public final class RepairRig {
   }
 
   public TransactionsWorkflow transactions(String... fence) throws InterruptedException {
-    Findings found = check();
-    return new TransactionsWorkflow(context(), found, found.transactions(), Set.of(fence));
+    return (TransactionsWorkflow)
+        RepairCheck.propose(
+            context(), check(), new TransactionsWorkflow.Request(Set.of(fence)), Set.of());
   }
 
   public MinIsrWorkflow minIsr() throws InterruptedException {

@@ -2,23 +2,29 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.RepairCheck;
+import dev.kafkarecovery.check.brokers.BrokerCheck;
+import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
 import dev.kafkarecovery.check.groups.Uncertain;
 import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.transactions.AbandonWorkflow;
+import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Kind;
+import dev.kafkarecovery.finding.NextStep;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.kafka.KafkaCluster;
@@ -26,7 +32,6 @@ import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.repair.BlockingTransaction;
-import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.ReplicaMove;
@@ -41,8 +46,8 @@ import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.EnumSet;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -78,7 +83,7 @@ final class RandomRepair {
   private boolean watching;
   private final Set<Integer> lost = new TreeSet<>(RandomHistory.BROKERS);
   private final StockClients clients;
-  private final Set<Finding.Kind> seen = EnumSet.noneOf(Finding.Kind.class);
+  private final Set<Kind<?>> seen = new LinkedHashSet<>();
   private final Set<String> abandoned = new TreeSet<>();
   private final Set<String> elected = new TreeSet<>();
   private int allClears;
@@ -129,10 +134,9 @@ final class RandomRepair {
         MoveWorkflow.propose(context(cluster), found, request, Set.of()).plan().moves();
     for (int round = 0; round < ROUNDS && (round == 0 || !found.finished()); round++) {
       found = apply((context, now) -> MoveWorkflow.propose(context, now, request, Set.of()), found);
-      if (found.partitions(Finding.Kind.REPLICAS_OUT_OF_SYNC).stream()
-          .anyMatch(one -> one.reassignment().inFlight())) {
+      if (outOfSync(found).stream().anyMatch(one -> one.reassignment().inFlight())) {
         watching = true;
-        found = follow(Finding.Kind.REPLICAS_OUT_OF_SYNC, check());
+        found = follow(ReplicaCheck.REPLICAS_OUT_OF_SYNC, check());
       }
       found =
           apply(
@@ -149,21 +153,22 @@ final class RandomRepair {
                   RepairCheck.propose(
                       context, now, new TransactionsWorkflow.Request(goneProducers(now)), Set.of()),
               found);
-      found = follow(Finding.Kind.PRODUCER_EPOCHS_SET_BACK, found);
+      found = follow(TransactionCheck.EPOCHS_ROLLED_BACK, found);
     }
-    found = follow(Finding.Kind.GROUPS_BEFORE_LOG_START, found);
-    found.stuck().forEach(clients::assertCannotStart);
-    abandoned.addAll(found.stuck());
-    found = apply((context, now) -> new AbandonWorkflow(context, now.stuck()), found);
+    found = follow(GroupCheck.BEFORE_LOG_START, found);
+    found.subjects(TransactionCheck.STUCK_IDS).forEach(clients::assertCannotStart);
+    abandoned.addAll(found.subjects(TransactionCheck.STUCK_IDS));
+    found =
+        apply(
+            (context, now) ->
+                new AbandonWorkflow(context, now.subjects(TransactionCheck.STUCK_IDS)),
+            found);
     found = awaitFollowers(found);
-    assertThat(found.symptoms().resets(Rewind.Cause.BEFORE_LOG_START)).isEmpty();
-    assertThat(found.symptoms().running()).as("transactions left open").isEmpty();
-    assertThat(found.rows())
+    assertThat(found.evidence(GroupCheck.BEFORE_LOG_START)).isEmpty();
+    assertThat(found.openTransactions()).as("transactions left open").isEmpty();
+    assertThat(found.all())
         .as("left after the repair")
-        .allMatch(
-            row ->
-                row.kind().severity() == Finding.Severity.NOTICE
-                    || row.kind() == Finding.Kind.REPLICAS_OUT_OF_SYNC);
+        .allMatch(one -> one.optional() || one.is(ReplicaCheck.REPLICAS_OUT_OF_SYNC));
     assertThat(admin.assignments())
         .allSatisfy((id, replicas) -> assertThat(replicas).as("%s", id).noneMatch(lost::contains));
     assertThat(admin.settings()).isEqualTo(settings);
@@ -188,12 +193,13 @@ final class RandomRepair {
   }
 
   /** Makes the repair that the next step of this finding names, if there is one. */
-  private Findings follow(Finding.Kind kind, Findings found) throws Exception {
+  private Findings follow(Kind<?> kind, Findings found) throws Exception {
     Optional<RepairRequest> request =
-        NextStep.of(found).stream()
-            .filter(step -> step.finding().kind() == kind && !step.waits())
-            .flatMap(step -> step.repair().stream())
-            .findFirst();
+        found
+            .get(kind)
+            .map(one -> one.step())
+            .filter(step -> !step.waits())
+            .flatMap(NextStep::repair);
     return request.isEmpty()
         ? found
         : apply(
@@ -204,13 +210,14 @@ final class RandomRepair {
   private Findings awaitFollowers(Findings last) throws Exception {
     watching = true;
     Findings found = last;
-    if (!found.partitions(Finding.Kind.REPLICAS_OUT_OF_SYNC).isEmpty()) {
-      found = follow(Finding.Kind.REPLICAS_OUT_OF_SYNC, check());
+    if (!outOfSync(found).isEmpty()) {
+      found = follow(ReplicaCheck.REPLICAS_OUT_OF_SYNC, check());
     }
     long end = System.nanoTime() + LIMIT.toNanos();
-    while (!found.partitions(Finding.Kind.REPLICAS_OUT_OF_SYNC).stream()
-        .allMatch(one -> history.stuck.contains(one.id()))) {
-      assertThat(end - System.nanoTime()).as("time for followers: %s", found.rows()).isPositive();
+    while (!outOfSync(found).stream().allMatch(one -> history.stuck.contains(one.id()))) {
+      assertThat(end - System.nanoTime())
+          .as("time for followers: %s", found.summaries())
+          .isPositive();
       found = check();
     }
     return found;
@@ -219,7 +226,7 @@ final class RandomRepair {
   /** The applications' transactional IDs, and their producer IDs if coordinators lost those. */
   private Set<String> goneProducers(Findings found) {
     Set<String> names = new TreeSet<>(applications.producers().keySet());
-    found.transactions().stream()
+    found.evidence(TransactionCheck.OPEN).stream()
         .filter(one -> one.verdict() == BlockingTransaction.Verdict.UNLISTED)
         .forEach(one -> names.add(one.name()));
     return names;
@@ -286,13 +293,13 @@ final class RandomRepair {
   private Findings check() throws Exception {
     RepairCheck check = new RepairCheck(context(cluster));
     Findings found = watching ? check.watched() : check.confirmed();
-    if (found.coordinators().stream().anyMatch(id -> id.topic().equals(ClusterHealth.OFFSETS))) {
-      history.say("", "coordinators stand still: " + found.coordinators());
+    if (coordinators(found).stream().anyMatch(id -> id.topic().equals(ClusterHealth.OFFSETS))) {
+      history.say("", "coordinators stand still: " + coordinators(found));
       commitAsAdvised(found);
       found = check.confirmed();
     }
-    history.say("", "check: " + found.rows());
-    found.rows().forEach(row -> seen.add(row.kind()));
+    history.say("", "check: " + found.summaries());
+    found.all().forEach(one -> seen.add(one.kind()));
     if (found.applicationsWork()) {
       allClears++;
       confirm(found);
@@ -314,7 +321,7 @@ final class RandomRepair {
     found
         .health()
         .probes(
-            found.coordinators().stream()
+            coordinators(found).stream()
                 .filter(id -> id.topic().equals(ClusterHealth.OFFSETS))
                 .toList())
         .keySet()
@@ -330,7 +337,7 @@ final class RandomRepair {
   private void confirm(Findings allClear) throws Exception {
     StockAdmin admin = new StockAdmin(history.admin);
     assertThat(
-            allClear.symptoms().resets(Rewind.Cause.BEFORE_LOG_START).stream()
+            allClear.evidence(GroupCheck.BEFORE_LOG_START).stream()
                 .map(Rewind::group)
                 .collect(Collectors.toSet()))
         .as("groups before the log start")
@@ -338,7 +345,7 @@ final class RandomRepair {
     // A transaction that may be live holds read_committed back until a later step fences it.
     Set<TopicPartition> usable = new HashSet<>(admin.partitions().keySet());
     Set<String> unusable = new TreeSet<>(abandoned);
-    for (BlockingTransaction running : allClear.symptoms().running()) {
+    for (BlockingTransaction running : allClear.openTransactions()) {
       assertThat(admin.ongoing()).contains(running.name());
       usable.remove(RandomHistory.kafka(running.open().id()));
       unusable.add(running.name());
@@ -351,5 +358,17 @@ final class RandomRepair {
         }
       }
     }
+  }
+
+  private static List<PartitionHealth> outOfSync(Findings found) {
+    return found.evidence(ReplicaCheck.REPLICAS_OUT_OF_SYNC).stream()
+        .map(ReplicaCheck.Affected::partition)
+        .toList();
+  }
+
+  private static List<dev.kafkarecovery.cluster.TopicPartition> coordinators(Findings found) {
+    return found.evidence(BrokerCheck.COORDINATOR_UNAVAILABLE).stream()
+        .map(PartitionHealth::id)
+        .toList();
   }
 }

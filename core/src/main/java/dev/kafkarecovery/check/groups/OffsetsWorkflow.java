@@ -1,11 +1,13 @@
 package dev.kafkarecovery.check.groups;
 
-import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
 import dev.kafkarecovery.finding.RepairRequest;
@@ -28,12 +30,10 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** Rewinds consumer groups to the offset where the histories diverge. */
@@ -46,10 +46,10 @@ public final class OffsetsWorkflow implements Repair {
       Predicate<String> chosen = RepairRequest.among(groups);
       return new OffsetsWorkflow(
           input,
-          found.rewinds().stream().filter(one -> chosen.test(one.group())).toList(),
-          found.unchecked().keySet().stream()
-              .filter(chosen)
-              .collect(Collectors.toCollection(TreeSet::new)),
+          GroupCheck.rewinds(found).stream().filter(one -> chosen.test(one.group())).toList(),
+          found.evidence(GroupCheck.UNCHECKED).stream()
+              .filter(one -> chosen.test(one.name()))
+              .toList(),
           uncertain);
     }
 
@@ -72,17 +72,24 @@ public final class OffsetsWorkflow implements Repair {
 
     @Override
     public boolean mayMissWork(Findings findings) {
+      List<PartitionHealth> unavailable = findings.evidence(BrokerCheck.COORDINATOR_UNAVAILABLE);
       for (PartitionHealth one : findings.health().topic(ClusterHealth.OFFSETS)) {
         boolean hidesCommits =
             one.offline()
                 || one.belowMinIsr()
                 || one.service() == PartitionHealth.Service.STALLED
-                || findings.coordinators().contains(one.id());
+                || unavailable.contains(one);
         if (hidesCommits) {
           return true;
         }
       }
       return findings.anyUnread();
+    }
+
+    @Override
+    public Findings narrowed(Findings findings, Kind<?> kind, String group) {
+      return findings.only(
+          kind, group, List.of(GroupCheck.WILL_SKIP, GroupCheck.UNCERTAIN, GroupCheck.UNCHECKED));
     }
   }
 
@@ -92,10 +99,10 @@ public final class OffsetsWorkflow implements Repair {
     public Repair propose(RepairInput input) {
       Predicate<String> chosen = RepairRequest.among(groups);
       List<Rewind> resets =
-          input.findings().symptoms().resets(cause).stream()
+          GroupCheck.changes(input.findings(), cause).stream()
               .filter(one -> chosen.test(one.group()))
               .toList();
-      return new OffsetsWorkflow(input, resets, Set.of(), Uncertain.REWIND);
+      return new OffsetsWorkflow(input, resets, List.of(), Uncertain.REWIND);
     }
 
     @Override
@@ -123,7 +130,10 @@ public final class OffsetsWorkflow implements Repair {
   private final List<RepairResult> changes = new ArrayList<>();
 
   private OffsetsWorkflow(
-      RepairInput input, List<Rewind> chosen, Set<String> unchecked, Uncertain uncertain) {
+      RepairInput input,
+      List<Rewind> chosen,
+      List<GroupCheck.UncheckedGroup> unchecked,
+      Uncertain uncertain) {
     context = input.context();
     recheck = input.recheck();
     Findings findings = input.findings();
@@ -150,16 +160,14 @@ public final class OffsetsWorkflow implements Repair {
                     "the commit may be valid: decide with --uncertain rewind or --uncertain keep"));
       }
     }
-    for (String group : unchecked) {
-      RepairResult change =
-          RepairResult.planned(
-              new AcceptGroup(findings.unchecked().getOrDefault(group, ""), group));
+    for (GroupCheck.UncheckedGroup group : unchecked) {
+      RepairResult change = RepairResult.planned(new AcceptGroup(group.type(), group.name()));
       changes.add(
           uncertain == Uncertain.KEEP
               ? change
               : change.skipped("check it with its own tool, then accept it with --uncertain keep"));
       if (uncertain == Uncertain.KEEP) {
-        kept.add(new RepairEvent.Accepted(group));
+        kept.add(new RepairEvent.Accepted(group.name()));
       }
     }
   }
@@ -222,8 +230,9 @@ public final class OffsetsWorkflow implements Repair {
   private void rewind(RepairRun run, BooleanSupplier stop) throws InterruptedException {
     Findings now = recheck.run();
     Map<RepairResult, Rewind> current = new HashMap<>();
-    Stream.concat(now.rewinds().stream(), now.symptoms().resets().stream())
-        .forEach(one -> current.put(one.planned(), one));
+    for (Rewind.Cause cause : Rewind.Cause.values()) {
+      GroupCheck.changes(now, cause).forEach(one -> current.put(one.planned(), one));
+    }
     Map<String, List<Rewind>> byGroup = new TreeMap<>();
     for (Rewind reviewed : rewinds) {
       Rewind same = current.get(reviewed.planned());

@@ -27,7 +27,7 @@ import java.util.stream.Stream;
  * Watches the live replicas outside the ISR from one check to the next, and finds those that stand
  * still.
  */
-public final class FollowerWatch {
+final class FollowerWatch {
   /** After an error, a follower backs off for 1 s by default. */
   private static final Duration WINDOW = Duration.ofSeconds(4);
 
@@ -45,19 +45,19 @@ public final class FollowerWatch {
   private final RecoveryContext context;
   private Map<Follower, Sample> samples = Map.of();
 
-  public FollowerWatch(RecoveryContext context) {
+  FollowerWatch(RecoveryContext context) {
     this.context = context;
   }
 
   /** How long it takes until a look can tell about all that the last one saw. */
-  public Duration undecided() {
+  Duration undecided() {
     return samples.values().stream()
         .map(one -> one.still().remaining())
         .max(Comparator.naturalOrder())
         .orElse(Duration.ZERO);
   }
 
-  public List<StalledFollower> look(ClusterHealth health, RepairHistory history)
+  List<StalledFollower> look(ClusterHealth health, RepairHistory history)
       throws InterruptedException {
     List<Follower> followers = new ArrayList<>();
     for (PartitionHealth one :

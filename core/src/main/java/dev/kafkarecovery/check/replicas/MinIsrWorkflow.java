@@ -1,10 +1,10 @@
 package dev.kafkarecovery.check.replicas;
 
-import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
 import dev.kafkarecovery.finding.RepairRequest;

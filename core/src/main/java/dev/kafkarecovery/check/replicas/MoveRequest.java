@@ -1,6 +1,6 @@
 package dev.kafkarecovery.check.replicas;
 
-import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
 import dev.kafkarecovery.finding.RepairRequest;

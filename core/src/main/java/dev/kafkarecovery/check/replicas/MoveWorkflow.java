@@ -1,11 +1,11 @@
 package dev.kafkarecovery.check.replicas;
 
-import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.RepairCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.Json;
 import dev.kafkarecovery.files.TextFile;
+import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairRun;
 import dev.kafkarecovery.finding.Repaired;
@@ -104,7 +104,7 @@ public final class MoveWorkflow implements Repair {
   /** Those of the request, without the live ones of which only a log directory is lost. */
   public Set<Integer> lostBrokers() {
     return request.lost().stream()
-        .filter(id -> !findings.symptoms().failedDirs().containsKey(id))
+        .filter(id -> !findings.offline().failedDirs().containsKey(id))
         .collect(Collectors.toSet());
   }
 

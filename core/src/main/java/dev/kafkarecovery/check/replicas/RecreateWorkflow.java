@@ -1,12 +1,12 @@
 package dev.kafkarecovery.check.replicas;
 
-import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
 import dev.kafkarecovery.finding.RepairRequest;
@@ -74,7 +74,7 @@ public final class RecreateWorkflow implements Repair {
         context.cluster().repairs().disks(found.health(), context.settings().checkTimeout());
     Map<Integer, DiskRoom> rooms = new HashMap<>();
     disks.forEach((broker, usage) -> rooms.put(broker, new DiskRoom(usage)));
-    for (StalledFollower one : found.symptoms().still(/* adding= */ false)) {
+    for (StalledFollower one : ReplicaCheck.stalledFollowers(found)) {
       if (!brokers.contains(one.broker())) {
         continue;
       }

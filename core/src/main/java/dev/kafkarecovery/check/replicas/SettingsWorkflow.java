@@ -1,7 +1,7 @@
 package dev.kafkarecovery.check.replicas;
 
-import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
 import dev.kafkarecovery.finding.RepairRequest;
@@ -69,7 +69,7 @@ public final class SettingsWorkflow implements Repair {
                 && findings.health().topic(setting.key().name()).stream()
                     .anyMatch(one -> one.neverSatisfies(setting.minIsr().orElse(1)));
         changes.add(change);
-      } else if (findings.settings().contains(setting)) {
+      } else if (findings.evidence(TemporarySettings.IN_FORCE).contains(setting)) {
         changes.add(change.skipped(obstacle));
       }
     }

@@ -24,7 +24,10 @@ public record AbandonWorkflow(RecoveryContext context, List<String> transactiona
     @Override
     public Repair propose(RepairInput input) {
       return new AbandonWorkflow(
-          input.context(), input.findings().stuck().stream().filter(ids::contains).toList());
+          input.context(),
+          input.findings().subjects(TransactionCheck.STUCK_IDS).stream()
+              .filter(ids::contains)
+              .toList());
     }
 
     @Override

@@ -1,28 +1,33 @@
 package dev.kafkarecovery.check.transactions;
 
-import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.brokers.BrokerCheck;
+import dev.kafkarecovery.check.transactions.TransactionCheck.RolledBackId;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ProducerEpochs;
+import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
 import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.finding.RepairRun;
 import dev.kafkarecovery.finding.Repaired;
+import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.workflow.Consent;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.repair.MoveProgress;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
 /**
- * Fences transactional IDs that were set back, until their coordinators are level with the
+ * Fences transactional IDs that were rolled back, until their coordinators are level with the
  * partitions.
  */
 public final class EpochWorkflow implements Repair {
@@ -53,12 +58,11 @@ public final class EpochWorkflow implements Repair {
   private EpochWorkflow(RepairInput input) {
     context = input.context();
     recheck = input.recheck();
-    Findings findings = input.findings();
-    for (ProducerEpochs one : findings.symptoms().setBack()) {
-      Optional<String> obstacle = findings.obstacle(one);
-      changes.add(obstacle.map(planned(one)::skipped).orElse(planned(one)));
-      if (obstacle.isEmpty()) {
-        producers.add(one);
+    for (RolledBackId id : input.findings().evidence(TransactionCheck.EPOCHS_ROLLED_BACK)) {
+      RepairResult change = planned(id.epochs());
+      changes.add(id.obstacle().map(change::skipped).orElse(change));
+      if (id.obstacle().isEmpty()) {
+        producers.add(id.epochs());
       }
     }
   }
@@ -80,46 +84,54 @@ public final class EpochWorkflow implements Repair {
   @Override
   public Repaired apply(Consumer<MoveProgress> progress, BooleanSupplier stop)
       throws InterruptedException {
-    return RepairRun.of(
-        context,
-        this,
-        run -> {
-          Findings before = recheck.run();
-          Map<ProducerEpochs, Answer> sent = new LinkedHashMap<>();
-          for (ProducerEpochs reviewed : producers) {
-            Optional<ProducerEpochs> now = current(before, reviewed);
-            Optional<String> obstacle =
-                now.isEmpty()
-                    ? Optional.of("it changed since the review: check again")
-                    : before.obstacle(now.get());
-            if (obstacle.isPresent()) {
-              run.remember(planned(reviewed).skipped(obstacle.get()));
-            } else if (!stop.getAsBoolean()) {
-              run.sending(List.of(planned(reviewed)), List.of());
-              sent.put(reviewed, run.cluster().raiseEpoch(now.orElseThrow(), stop, run.limit()));
-            }
-          }
-          Findings after = recheck.confirmed();
-          boolean seen = after.coordinators().isEmpty() && after.unknown().isEmpty();
-          run.report(
-              sent.entrySet().stream()
-                  .map(
-                      one ->
-                          after.symptoms().epochs().stream()
-                                      .noneMatch(left -> left.name().equals(one.getKey().name()))
-                                  && (seen || one.getValue().status() == Answer.Status.DONE)
-                                  && !stop.getAsBoolean()
-                              ? planned(one.getKey()).done()
-                              : RepairRun.notInPlace(planned(one.getKey()), one.getValue()))
-                  .toList(),
-              List.of());
-        });
+    return RepairRun.of(context, this, run -> verify(run, send(run, stop), stop));
   }
 
-  private static Optional<ProducerEpochs> current(Findings found, ProducerEpochs reviewed) {
-    return found.symptoms().setBack().stream()
-        .filter(
-            one -> one.name().equals(reviewed.name()) && one.producerId() == reviewed.producerId())
+  private Map<ProducerEpochs, Answer> send(RepairRun run, BooleanSupplier stop)
+      throws InterruptedException {
+    Findings before = recheck.run();
+    Map<ProducerEpochs, Answer> sent = new LinkedHashMap<>();
+    for (ProducerEpochs reviewed : producers) {
+      Optional<RolledBackId> now = current(before, reviewed);
+      Optional<String> obstacle =
+          now.isEmpty()
+              ? Optional.of("it changed since the review: check again")
+              : now.get().obstacle();
+      if (obstacle.isPresent()) {
+        run.remember(planned(reviewed).skipped(obstacle.get()));
+      } else if (!stop.getAsBoolean()) {
+        run.sending(List.of(planned(reviewed)), List.of());
+        sent.put(reviewed, run.cluster().raiseEpoch(now.orElseThrow().epochs(), stop, run.limit()));
+      }
+    }
+    return sent;
+  }
+
+  private void verify(RepairRun run, Map<ProducerEpochs, Answer> sent, BooleanSupplier stop)
+      throws InterruptedException {
+    Findings after = recheck.confirmed();
+    boolean allRead =
+        !after.has(BrokerCheck.COORDINATOR_UNAVAILABLE)
+            && after.unread(Unread.Source.CHECK).isEmpty();
+    Set<String> left = new HashSet<>(after.subjects(TransactionCheck.EPOCHS_ROLLED_BACK));
+    left.addAll(after.subjects(TransactionCheck.STUCK_IDS));
+    List<RepairResult> results = new ArrayList<>();
+    sent.forEach(
+        (producer, answer) -> {
+          boolean raised =
+              !left.contains(producer.name())
+                  && (allRead || answer.status() == Answer.Status.DONE)
+                  && !stop.getAsBoolean();
+          results.add(
+              raised ? planned(producer).done() : RepairRun.notInPlace(planned(producer), answer));
+        });
+    run.report(results, List.of());
+  }
+
+  private static Optional<RolledBackId> current(Findings found, ProducerEpochs reviewed) {
+    return found.evidence(TransactionCheck.EPOCHS_ROLLED_BACK).stream()
+        .filter(one -> one.epochs().name().equals(reviewed.name()))
+        .filter(one -> one.epochs().producerId() == reviewed.producerId())
         .findFirst();
   }
 

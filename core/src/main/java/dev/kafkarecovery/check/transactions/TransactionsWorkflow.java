@@ -1,11 +1,12 @@
 package dev.kafkarecovery.check.transactions;
 
-import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
 import dev.kafkarecovery.finding.RepairRequest;
@@ -36,10 +37,13 @@ public final class TransactionsWorkflow implements Repair {
     @Override
     public Repair propose(RepairInput input) {
       Findings found = input.findings();
-      List<BlockingTransaction> chosen = new ArrayList<>(found.transactions());
-      found.symptoms().running().stream()
-          .filter(one -> fence.contains(one.name()))
-          .forEach(chosen::add);
+      List<BlockingTransaction> chosen = new ArrayList<>(found.evidence(TransactionCheck.HANGING));
+      chosen.addAll(found.evidence(TransactionCheck.OPEN));
+      for (BlockingTransaction one : found.openTransactions()) {
+        if (!one.blocks() && fence.contains(one.name())) {
+          chosen.add(one);
+        }
+      }
       return new TransactionsWorkflow(input.context(), found, chosen, fence);
     }
 
@@ -53,6 +57,14 @@ public final class TransactionsWorkflow implements Repair {
     public Optional<RepairRequest> unattended() {
       return Optional.of(new Request(Set.of()));
     }
+
+    @Override
+    public Findings narrowed(Findings findings, Kind<?> kind, String transactionalId) {
+      return findings.only(
+          kind,
+          transactionalId,
+          List.of(TransactionCheck.HANGING, TransactionCheck.OPEN, TransactionCheck.LONG_RUNNING));
+    }
   }
 
   private final RecoveryContext context;
@@ -62,17 +74,14 @@ public final class TransactionsWorkflow implements Repair {
   private final List<BlockingTransaction> aborts = new ArrayList<>();
   private final List<RepairResult> changes = new ArrayList<>();
 
-  /**
-   * @param fence transactional IDs whose producers the operator declares gone
-   */
-  public TransactionsWorkflow(
+  private TransactionsWorkflow(
       RecoveryContext context,
       Findings findings,
       List<BlockingTransaction> chosen,
       Set<String> fence) {
     this.context = context;
     this.fence = fence;
-    stuck = findings.stuck();
+    stuck = findings.subjects(TransactionCheck.STUCK_IDS);
     history = findings.history();
     for (BlockingTransaction one : chosen) {
       Optional<String> obstacle = obstacle(one, findings.health());
@@ -225,7 +234,7 @@ public final class TransactionsWorkflow implements Repair {
         && now.open().stream().noneMatch(other -> other.key().equals(one.open().key()));
   }
 
-  /** A partition refuses a commit marker only from a coordinator that was set back. */
+  /** A partition refuses a commit marker only from a coordinator that was rolled back. */
   private boolean markerRefused(BlockingTransaction one, ClusterHealth health) {
     return one.open()
             .coordinated()

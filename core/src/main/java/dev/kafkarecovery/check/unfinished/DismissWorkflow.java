@@ -1,17 +1,20 @@
 package dev.kafkarecovery.check.unfinished;
 
-import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
 import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.finding.RepairRun;
 import dev.kafkarecovery.finding.Repaired;
+import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.Unfinished;
+import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.workflow.Consent;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.repair.MoveProgress;
@@ -23,6 +26,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /**
  * Journals that unfinished work is to be left as it is, so that checks stop listing it. Sends
@@ -67,47 +71,42 @@ public final class DismissWorkflow implements Repair {
     work = request.work();
     Set<String> only = request.only();
     switch (work) {
-      case RECORDS ->
-          found.notRestored().stream()
-              .filter(
-                  one ->
-                      only.isEmpty()
-                          || only.stream()
-                              .anyMatch(name -> absolute(name).equals(one.directory().normalize())))
-              .forEach(
-                  one ->
-                      add(
-                          one.directory().toString(),
-                          "leave %d records unrestored".formatted(one.records())));
+      case RECORDS -> {
+        for (Unrestored one : found.evidence(UnfinishedCheck.NOT_RESTORED)) {
+          if (chosen(only, name -> absolute(name).equals(one.directory().normalize()))) {
+            add(one.directory().toString(), "leave %d records unrestored".formatted(one.records()));
+          }
+        }
+      }
       case UNSAVED -> {
-        for (LogTail tail : found.symptoms().unsaved().open()) {
-          if (only.isEmpty()
-              || only.contains(String.valueOf(tail.broker()))
-              || only.contains(tail.id().topic())) {
+        for (LogTail tail : found.evidence(UnfinishedCheck.UNSAVED_RECORDS)) {
+          if (chosen(
+              only, name -> name.equals("" + tail.broker()) || name.equals(tail.id().topic()))) {
             add(tail.subject(), "leave them unsaved");
           }
         }
       }
-      case SETTINGS ->
-          found.settings().stream()
-              .filter(one -> only.isEmpty() || only.contains(one.key().name()))
-              .forEach(
-                  one -> {
-                    add(one.key().toString(), "keep " + one.value());
-                    events.add(new IncidentEvent.Repairs(new RepairEvent.SettingClosed(one.key())));
-                  });
-      case JOURNALS ->
-          found.unreadJournals().stream()
-              .filter(
-                  what ->
-                      only.isEmpty()
-                          || only.stream()
-                              .anyMatch(
-                                  name ->
-                                      what.contains(name)
-                                          || what.contains(absolute(name).toString())))
-              .forEach(what -> add(what, "go on without it"));
+      case SETTINGS -> {
+        for (RepairEvent.Setting one : found.evidence(TemporarySettings.IN_FORCE)) {
+          if (chosen(only, one.key().name()::equals)) {
+            add(one.key().toString(), "keep " + one.value());
+            events.add(new IncidentEvent.Repairs(new RepairEvent.SettingClosed(one.key())));
+          }
+        }
+      }
+      case JOURNALS -> {
+        for (String what : found.unread(Unread.Source.JOURNAL)) {
+          if (chosen(
+              only, name -> what.contains(name) || what.contains(absolute(name).toString()))) {
+            add(what, "go on without it");
+          }
+        }
+      }
     }
+  }
+
+  private static boolean chosen(Set<String> only, Predicate<String> matches) {
+    return only.isEmpty() || only.stream().anyMatch(matches);
   }
 
   private static Path absolute(String name) {

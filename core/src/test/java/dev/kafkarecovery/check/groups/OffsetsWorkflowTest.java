@@ -1,5 +1,6 @@
 package dev.kafkarecovery.check.groups;
 
+
 import static dev.kafkarecovery.check.RepairRig.ORDERS;
 import static dev.kafkarecovery.check.RepairRig.apply;
 import static dev.kafkarecovery.fake.Partitions.partition;
@@ -9,7 +10,6 @@ import static org.assertj.core.api.Assertions.tuple;
 import dev.kafkarecovery.check.RepairRig;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.Rewind;
 import java.nio.file.Path;
@@ -83,7 +83,7 @@ final class OffsetsWorkflowTest {
     timePasses();
     rig.kafka.committed("g", ORDERS, 150);
     rig.kafka.committed("new", ORDERS, 110);
-    assertThat(rig.check().rewinds()).isEmpty();
+    assertThat(rig.rewinds()).isEmpty();
   }
 
   @Test
@@ -95,7 +95,7 @@ final class OffsetsWorkflowTest {
     rig.kafka.committed("g", ORDERS, 180);
     apply(reviewed);
     assertThat(committed()).isEqualTo(180);
-    assertThat(rig.check().movedOn())
+    assertThat(rig.check().evidence(GroupCheck.MOVED_ON))
         .singleElement()
         .asString()
         .contains("skipped offsets 100-149");
@@ -130,7 +130,7 @@ final class OffsetsWorkflowTest {
         partition("orders", 0).alive(1, "0:150").alive(2, "0:100 2:120").dead(3).isr(3));
     committedBefore(110, OptionalInt.empty());
     rig.elect();
-    assertThat(rig.check().rewinds())
+    assertThat(rig.rewinds())
         .extracting(Rewind::to, Rewind::certain)
         .containsExactly(tuple(100L, false));
   }
@@ -141,7 +141,7 @@ final class OffsetsWorkflowTest {
     rig.cluster.lead(ORDERS, OptionalInt.of(1));
     rig.check();
     timePasses();
-    assertThat(rig.check().rewinds())
+    assertThat(rig.rewinds())
         .extracting(Rewind::to, Rewind::certain, Rewind::estimated)
         .containsExactly(tuple(120L, true, true));
   }
@@ -167,7 +167,7 @@ final class OffsetsWorkflowTest {
         .asString()
         .startsWith("FAILED")
         .contains("active");
-    assertThat(rig.kinds()).contains(Finding.Kind.GROUPS_WILL_SKIP);
+    assertThat(rig.kinds()).contains(GroupCheck.WILL_SKIP);
   }
 
   @Test
@@ -176,7 +176,7 @@ final class OffsetsWorkflowTest {
     rig.elect();
     rig.check();
     rig.kafka.committed("g", ORDERS, 110, OptionalInt.of(2));
-    assertThat(rig.check().rewinds()).extracting(Rewind::to).containsExactly(100L);
+    assertThat(rig.rewinds()).extracting(Rewind::to).containsExactly(100L);
   }
 
   @Test
@@ -188,7 +188,7 @@ final class OffsetsWorkflowTest {
     rig.check();
     timePasses();
     rig.kafka.committed("g", ORDERS, 130, OptionalInt.of(4));
-    assertThat(rig.check().movedOn())
+    assertThat(rig.check().evidence(GroupCheck.MOVED_ON))
         .hasSize(2)
         .asString()
         .contains("may skip offsets from 100", "skipped offsets 100-109");
@@ -202,7 +202,7 @@ final class OffsetsWorkflowTest {
     rig.now = rig.now.plus(Duration.ofDays(7));
     rig.cluster.lead(ORDERS, OptionalInt.of(1));
     rig.kafka.committed("g", ORDERS, 230);
-    assertThat(rig.check().rewinds())
+    assertThat(rig.rewinds())
         .extracting(Rewind::to, Rewind::estimated)
         .containsExactly(tuple(200L, true));
   }
@@ -214,7 +214,7 @@ final class OffsetsWorkflowTest {
     rig.kafka.committed("g", ORDERS, 50_001);
     apply(rig.offsets(Uncertain.SKIP));
     assertThat(committed()).isEqualTo(50_001);
-    assertThat(rig.check().rewinds())
+    assertThat(rig.rewinds())
         .extracting(Rewind::to, Rewind::certain, Rewind::again)
         .containsExactly(tuple(50_000L, false, 0L));
   }
@@ -225,7 +225,7 @@ final class OffsetsWorkflowTest {
     rig.cluster.put(partition("orders", 0).alive(1, "0:200").alive(2, "0:200").isr(1, 2).leader(1));
     rig.cluster.lead(ORDERS, OptionalInt.of(2));
     rig.kafka.committed("g", ORDERS, 230);
-    assertThat(rig.check().rewinds())
+    assertThat(rig.rewinds())
         .extracting(Rewind::to, Rewind::certain)
         .containsExactly(tuple(200L, false));
   }
@@ -242,7 +242,7 @@ final class OffsetsWorkflowTest {
     rig.elect();
     rig.check();
     timePasses();
-    assertThat(rig.check().rewinds())
+    assertThat(rig.rewinds())
         .extracting(Rewind::to, Rewind::certain, Rewind::again)
         .containsExactly(tuple(120L, true, 30L));
   }
@@ -265,11 +265,11 @@ final class OffsetsWorkflowTest {
     rig.elect();
     apply(rig.offsets(Uncertain.SKIP));
     assertThat(rig.kafka.sent).isEmpty();
-    assertThat(rig.check().rewinds()).extracting(Rewind::again).containsExactly(30L);
+    assertThat(rig.rewinds()).extracting(Rewind::again).containsExactly(30L);
     apply(rig.offsets(Uncertain.REWIND));
     assertThat(rig.kafka.sent).containsExactly("start g");
     assertThat(committed()).isEqualTo(90);
-    assertThat(rig.check().rewinds()).isEmpty();
+    assertThat(rig.rewinds()).isEmpty();
   }
 
   @ParameterizedTest
@@ -298,7 +298,7 @@ final class OffsetsWorkflowTest {
     rig.kafka.open.clear();
     rig.kafka.committed("g", ORDERS, 150);
     rig.kafka.committed("new", ORDERS, 150);
-    assertThat(rig.check().rewinds())
+    assertThat(rig.rewinds())
         .extracting(Rewind::group, Rewind::to)
         .containsExactly(tuple("g", 100L));
   }
@@ -309,7 +309,7 @@ final class OffsetsWorkflowTest {
     committedBefore(110, OptionalInt.empty());
     rig.kafka.shares.add("g");
     rig.elect();
-    assertThat(rig.check().rewinds()).noneMatch(one -> one.to() < 110);
+    assertThat(rig.rewinds()).noneMatch(one -> one.to() < 110);
   }
 
   @Test

@@ -4,9 +4,9 @@ import static dev.kafkarecovery.check.RepairRig.ORDERS;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.RepairRig;
 import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.finding.Findings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,10 +39,14 @@ final class RepeatedCheckTest {
         rig.now = rig.now.plus(pause);
         Findings again = rig.check();
 
-        assertThat(again.rewinds()).as("seed %d after %s", seed, pause).isEqualTo(first.rewinds());
-        assertThat(again.rows()).as("seed %d after %s", seed, pause).isEqualTo(first.rows());
+        assertThat(GroupCheck.rewinds(again))
+            .as("seed %d after %s", seed, pause)
+            .isEqualTo(GroupCheck.rewinds(first));
+        assertThat(again.summaries())
+            .as("seed %d after %s", seed, pause)
+            .isEqualTo(first.summaries());
       }
-      first.rewinds().forEach(rewind -> certainties.add(rewind.certain()));
+      GroupCheck.rewinds(first).forEach(rewind -> certainties.add(rewind.certain()));
     }
     assertThat(certainties).containsExactlyInAnyOrder(true, false);
   }

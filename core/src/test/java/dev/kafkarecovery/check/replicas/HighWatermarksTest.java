@@ -6,12 +6,10 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.RepairRig;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeRepairs;
-import dev.kafkarecovery.repair.Finding;
+import dev.kafkarecovery.finding.Findings;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -49,7 +47,7 @@ final class HighWatermarksTest {
         };
     assertThatThrownBy(() -> apply(rig.minIsr())).isInstanceOf(FakeRepairs.Killed.class);
     rig.kafka.step = () -> {};
-    assertThat(rig.kinds()).contains(Finding.Kind.REPLICAS_SWAPPED);
+    assertThat(rig.kinds()).contains(ReplicaCheck.REPLICAS_SWAPPED);
     assertThat(apply(rig.minIsr())).containsExactly("DONE orders-0 advance the high watermark");
     assertThat(rig.cluster.state(ORDERS).assignment()).containsExactly(3, 4, 1);
   }
@@ -60,10 +58,8 @@ final class HighWatermarksTest {
     assertThat(apply(rig.minIsr()).toString()).contains("FAILED orders-0", "move its replicas");
     Findings found = rig.check();
     assertThat(found.applicationsWork()).isFalse();
-    assertThat(NextStep.of(found))
-        .filteredOn(step -> step.finding().kind() == Finding.Kind.HIGH_WATERMARK_BEHIND)
-        .extracting(NextStep::action)
-        .containsExactly(NextStep.Action.MOVE);
+    assertThat(RepairRig.step(found, ReplicaCheck.HIGH_WATERMARK_BEHIND).action())
+        .isEqualTo(ReplicaCheck.Step.MOVE);
   }
 
   @Test

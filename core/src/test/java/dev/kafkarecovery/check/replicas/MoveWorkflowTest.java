@@ -7,8 +7,6 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.kafkarecovery.check.Findings;
-import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.RepairRig;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -21,9 +19,10 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.history.IncidentEvent;
-import dev.kafkarecovery.repair.Finding;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.ReplicaMove;
@@ -163,7 +162,7 @@ final class MoveWorkflowTest {
     assertThat(apply(rig.move(false, OptionalLong.of(4096))).get(0))
         .startsWith("UNVERIFIED orders-0");
     assertThat(rig.kafka.settings).containsEntry(list, "7:2,0:2,0:5").containsEntry(rate, "4096");
-    assertThat(rig.kinds()).contains(Finding.Kind.TEMPORARY_SETTINGS);
+    assertThat(rig.kinds()).contains(TemporarySettings.IN_FORCE);
     rig.kafka.settings.merge(list, ",8:6", String::concat);
     rig.kafka.copies = true;
     apply(rig.move(false, UNTHROTTLED));
@@ -203,7 +202,7 @@ final class MoveWorkflowTest {
   void an_unreadable_minimum_is_no_all_clear() throws InterruptedException {
     rig.kafka.defaultMinIsr = OptionalInt.empty();
     assertThat(rig.check().applicationsWork()).isFalse();
-    assertThat(rig.check().unknown())
+    assertThat(rig.check().unread(Unread.Source.CHECK))
         .singleElement()
         .asString()
         .contains("DESCRIBE_CONFIGS", "orders-0.");
@@ -452,7 +451,7 @@ final class MoveWorkflowTest {
             .isr(1, 5)
             .leader(1));
     assertThat(apply(rig.move(false, UNTHROTTLED))).containsExactly("DONE orders-0 1,2,3 -> 1,2,5");
-    assertThat(rig.kinds()).containsExactly(Finding.Kind.REPLICAS_OUT_OF_SYNC);
+    assertThat(rig.kinds()).containsExactly(ReplicaCheck.REPLICAS_OUT_OF_SYNC);
     assertThat(rig.check().applicationsWork()).isTrue();
     assertThat(rig.check().finished()).isFalse();
   }
@@ -579,8 +578,8 @@ final class MoveWorkflowTest {
                 OptionalLong.empty(),
                 OptionalLong.empty()),
             0));
-    assertThat(rig.check().symptoms().failedDirs()).isEqualTo(Map.of(7, List.of("/bad")));
-    assertThat(RepairRig.lines(rig.step(Finding.Kind.REPLICAS_OFFLINE).changes()))
+    assertThat(rig.check().offline().failedDirs()).isEqualTo(Map.of(7, List.of("/bad")));
+    assertThat(RepairRig.lines(rig.step(ReplicaCheck.REPLICAS_OFFLINE).changes()))
         .containsExactlyInAnyOrder(
             "PLANNED orders-0 7,1 -> 1,2", "PLANNED healthy-0 4,1,2 -> 1,2,7");
   }
@@ -602,7 +601,7 @@ final class MoveWorkflowTest {
             .isr(1, 3)
             .leader(1)
             .reassigning(List.of(2), List.of(4)));
-    Repair next = rig.step(Finding.Kind.REPLICAS_OFFLINE);
+    Repair next = rig.step(ReplicaCheck.REPLICAS_OFFLINE);
     rig.kafka.copies = true;
     assertThat(apply(next)).containsExactly("DONE orders-0 3,4,1 -> 1,2,3");
     assertThat(rig.check().finished()).isTrue();
@@ -659,7 +658,7 @@ final class MoveWorkflowTest {
             .isr(1, 5)
             .leader(1)
             .reassigning(List.of(), List.of(4)));
-    assertThat(apply(rig.step(Finding.Kind.REPLICAS_OUT_OF_SYNC)))
+    assertThat(apply(rig.step(ReplicaCheck.REPLICAS_OUT_OF_SYNC)))
         .singleElement()
         .asString()
         .startsWith("UNVERIFIED");
@@ -683,9 +682,9 @@ final class MoveWorkflowTest {
     recreateFollowerOfMove();
     rig.kafka.defaultMinIsr = OptionalInt.of(3);
     Findings found = rig.watched();
-    assertThat(List.of(Finding.Kind.REASSIGNMENTS_STALLED, Finding.Kind.BELOW_MIN_ISR))
+    assertThat(List.of(ReplicaCheck.REASSIGNMENTS_STALLED, ReplicaCheck.BELOW_MIN_ISR))
         .extracting(kind -> RepairRig.step(found, kind).action())
-        .containsOnly(NextStep.Action.FIX_FOLLOWERS);
+        .containsOnly(ReplicaCheck.Step.FIX_FOLLOWERS);
   }
 
   @Test

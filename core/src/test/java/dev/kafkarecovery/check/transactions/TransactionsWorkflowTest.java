@@ -1,5 +1,6 @@
 package dev.kafkarecovery.check.transactions;
 
+
 import static dev.kafkarecovery.check.RepairRig.ORDERS;
 import static dev.kafkarecovery.check.RepairRig.apply;
 import static dev.kafkarecovery.fake.Partitions.partition;
@@ -10,7 +11,6 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.BlockingTransaction.Verdict;
-import dev.kafkarecovery.repair.Finding;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.Set;
@@ -64,7 +64,8 @@ final class TransactionsWorkflowTest {
                         1,
                         listed ? Set.of(ORDERS) : Set.of(),
                         /* stuck= */ false)))));
-    assertThat(rig.check().transactions())
+    assertThat(rig.check().openTransactions())
+        .filteredOn(BlockingTransaction::blocks)
         .extracting(BlockingTransaction::verdict)
         .containsExactly(expected);
     apply(rig.transactions());
@@ -110,7 +111,7 @@ final class TransactionsWorkflowTest {
     assertThat(rig.transactions("producer 7").consent().words()).contains("fence 1");
     rig.cluster.put(partition("orders", 0).alive(1, "0:100").dead(3).isr(3));
     rig.elect();
-    assertThat(rig.kinds()).contains(Finding.Kind.HANGING_TRANSACTIONS);
+    assertThat(rig.kinds()).contains(TransactionCheck.HANGING);
   }
 
   @Test
@@ -119,10 +120,9 @@ final class TransactionsWorkflowTest {
     rig.kafka.open.replaceAll(
         one ->
             one.with(Observed.known(one.coordinated().map(OpenTransaction.Coordinated::asStuck))));
-    assertThat(rig.kinds())
-        .containsExactly(Finding.Kind.HANGING_TRANSACTIONS, Finding.Kind.STUCK_TRANSACTIONAL_IDS);
-    apply(new AbandonWorkflow(rig.context(), rig.check().stuck()));
-    assertThat(rig.kinds()).containsExactly(Finding.Kind.HANGING_TRANSACTIONS);
+    assertThat(rig.kinds()).containsExactly(TransactionCheck.HANGING, TransactionCheck.STUCK_IDS);
+    apply(new AbandonWorkflow(rig.context(), rig.check().subjects(TransactionCheck.STUCK_IDS)));
+    assertThat(rig.kinds()).containsExactly(TransactionCheck.HANGING);
   }
 
   @Test

@@ -1,0 +1,245 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.check.groups.LostCommits;
+import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.finding.Finding;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.repair.Rewind;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** The words for findings about consumer groups. */
+final class GroupFindingText implements FamilyText<GroupCheck.Step> {
+  @Override
+  public List<Entry<?>> findings() {
+    return List.of(
+        new Entry<>(
+            GroupCheck.WILL_SKIP,
+            "group",
+            "past the truncation offset",
+            "A commit belongs to truncated records. See [offsets](repair.md#offsets).",
+            GroupFindingText::willSkip),
+        new Entry<>(
+            GroupCheck.UNCERTAIN,
+            "group",
+            "with uncertain commits",
+            "A commit may belong to truncated records, or to the present history. See [offsets](repair.md#offsets).",
+            GroupFindingText::uncertain),
+        new Entry<>(
+            GroupCheck.UNCHECKED,
+            "group",
+            "not checked",
+            "A group's offsets cannot be read after an election.",
+            GroupFindingText::unchecked),
+        new Entry<>(
+            GroupCheck.AT_CORRUPT_BATCH,
+            "group",
+            "at a corrupt batch",
+            "The batch at a commit [fails its checksum](repair.md#commits-that-cannot-be-read).",
+            GroupFindingText::corrupt),
+        new Entry<>(
+            GroupCheck.ROLLED_BACK,
+            "group",
+            "possibly set back",
+            "An election may have removed commits, so the group may read records again. Tell its owners.",
+            GroupFindingText::rolledBack),
+        new Entry<>(
+            GroupCheck.MOVED_ON,
+            "commit",
+            "of running consumers",
+            "A group committed again before it was rewound, and may have skipped records. Tell its owners.",
+            GroupFindingText::movedOn),
+        new Entry<>(
+            GroupCheck.BEFORE_LOG_START,
+            "group",
+            "before the log start",
+            "A commit's records [were deleted](repair.md#commits-that-cannot-be-read).",
+            GroupFindingText::beforeLogStart),
+        new Entry<>(
+            GroupCheck.OLD_EPOCH,
+            "group",
+            "with an old leader epoch",
+            "A commit's leader epoch [ends before it](repair.md#offsets), and no election is journalled.",
+            GroupFindingText::oldEpoch));
+  }
+
+  @Override
+  public Class<GroupCheck.Step> steps() {
+    return GroupCheck.Step.class;
+  }
+
+  @Override
+  public StepWords words(GroupCheck.Step action, NextStep step, Findings all) {
+    return switch (action) {
+      case REWIND ->
+          new StepWords(StepText.label(step, "rewind offsets", "rewind"), StepText.next(step));
+      case STOP_AND_REWIND ->
+          new StepWords(
+              "stop them, then rewind",
+              "Next, once you have stopped "
+                  + Words.few(active(all.evidence(GroupCheck.WILL_SKIP))));
+      case REWIND_OR_KEEP ->
+          new StepWords(
+              "rewind or keep",
+              "Next, if repeating records is better than skipping them (else --uncertain keep)");
+      case ACCEPT ->
+          new StepWords(
+              "check by hand, accept",
+              "Next, once you have checked these groups with their own tool");
+      case SKIP_CORRUPT_BATCH ->
+          new StepWords(
+              "skip the batch", "Only if these groups can do without the corrupt records");
+      case RESET_TO_LOG_START ->
+          new StepWords(
+              "reset to the log start", "To go on with the oldest record, once they are stopped");
+      case RESET_TO_EPOCH_END ->
+          new StepWords("see details", "Only if there was an unclean election");
+      case TELL_OWNERS -> new StepWords("tell their owners", "", Optional.empty());
+    };
+  }
+
+  @Override
+  public List<Review<?>> reviews() {
+    return List.of(new Review<>(OffsetsWorkflow.class, OffsetsReview::of));
+  }
+
+  private static Description willSkip(Finding<Rewind> finding, Findings all) {
+    List<Rewind> rewinds = finding.evidence();
+    return new Description(
+        "will skip " + Words.count(distance(rewinds), "offset"),
+        "These commits belong to truncated records, so new records at those offsets would be skipped. Rewind before the consumers restart."
+            + stopFirst(rewinds)
+            + hiddenCommits(all.health()),
+        rewinds.stream().map(GroupFindingText::divergence).toList());
+  }
+
+  private static Description uncertain(Finding<Rewind> finding, Findings all) {
+    List<Rewind> rewinds = finding.evidence();
+    return new Description(
+        "may skip " + Words.count(distance(rewinds), "offset"),
+        "These commits may belong to truncated records, or to the present history. Rewinding may repeat records; keeping them may skip records."
+            + stopFirst(rewinds),
+        rewinds.stream().map(GroupFindingText::divergence).toList());
+  }
+
+  private static long distance(List<Rewind> rewinds) {
+    return rewinds.stream().mapToLong(Rewind::distance).sum();
+  }
+
+  private static List<String> active(List<Rewind> rewinds) {
+    return rewinds.stream().filter(Rewind::active).map(Rewind::group).distinct().toList();
+  }
+
+  private static String stopFirst(List<Rewind> rewinds) {
+    List<String> active = active(rewinds);
+    return active.isEmpty()
+        ? ""
+        : " Stop these groups first: %s.".formatted(String.join(", ", active));
+  }
+
+  /** A sentence to append while some commits cannot be read; else empty. */
+  static String hiddenCommits(ClusterHealth health) {
+    return health.topic(ClusterHealth.OFFSETS).stream().anyMatch(PartitionHealth::mayHideRecords)
+        ? " More groups may need a rewind: some commits cannot be read until __consumer_offsets is repaired."
+        : "";
+  }
+
+  private static String divergence(Rewind one) {
+    String commit = "%s: committed %d".formatted(one.planned().subject(), one.commit().offset());
+    if (one.estimated() && !one.certain()) {
+      return commit + " beyond the log end, without a known truncation; would go to " + one.to();
+    }
+    return commit
+        + ", histories diverge at "
+        + one.to()
+        + (one.estimated() ? " (estimated: no journalled election)" : "");
+  }
+
+  private static Description unchecked(Finding<GroupCheck.UncheckedGroup> finding, Findings all) {
+    return new Description(
+        "unknown",
+        "Their positions could not be read. For share groups, compare kafka-share-groups.sh --describe with the lost offsets in the report. One without a start offset may have lost its state in __share_group_state, and then cannot fetch: give it one with kafka-share-groups.sh --reset-offsets.",
+        finding.evidence().stream().map(one -> one.name() + ": " + one.type() + " group").toList());
+  }
+
+  private static Description corrupt(Finding<GroupCheck.CorruptCommit> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (GroupCheck.CorruptCommit one : finding.evidence()) {
+      Rewind skip = one.skip();
+      String offsets =
+          skip.distance() == 0
+              ? "from offset " + skip.to()
+              : "offsets %d-%d".formatted(skip.commit().offset(), skip.to() - 1);
+      String copy =
+          one.intactCopies().isEmpty()
+              ? ""
+              : "; the copy on %s is sound: move the leadership there instead, and nothing is lost"
+                  .formatted(Words.brokers(one.intactCopies()));
+      lines.add(skip.planned().subject() + ": corrupt " + offsets + copy);
+    }
+    return new Description(
+        "consumers stand still",
+        "The batch at these commits fails its checksum on the leader, so the groups cannot pass it. Skipping it loses its records for them.",
+        lines);
+  }
+
+  private static Description rolledBack(Finding<LostCommits> finding, Findings all) {
+    return new Description(
+        "may read records again",
+        "__consumer_offsets was elected with possible data loss. A group that lost all its commits starts where auto.offset.reset says.",
+        finding.evidence().stream().map(one -> one.group() + " " + loss(one)).toList());
+  }
+
+  private static String loss(LostCommits one) {
+    return switch (one.state()) {
+      case POSSIBLY_LOST -> "may have lost commits in " + one.where();
+      case POSSIBLY_LOST_AND_HIDDEN ->
+          "may have lost commits in %s; its latest commits cannot be checked yet, so keep it stopped"
+              .formatted(one.where());
+      case ACKNOWLEDGEMENTS_POSSIBLY_LOST -> "may have lost acknowledgements in " + one.where();
+      case NO_COMMIT_LEFT ->
+          "has no commit left in some partitions: auto.offset.reset decides where it starts";
+      case BEHIND_SALVAGED_COMMITS ->
+          "is %d offsets behind its salvaged commits".formatted(one.offsets());
+    };
+  }
+
+  private static Description movedOn(Finding<RepairResult> finding, Findings all) {
+    return new Description(
+        "may have skipped records",
+        "Their present commits are valid in the new history, so they are not rewound.",
+        finding.evidence().stream().map(one -> one.subject() + ": " + one.detail()).toList());
+  }
+
+  private static Description beforeLogStart(Finding<Rewind> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (Rewind one : finding.evidence()) {
+      lines.add(
+          "%s: missed offsets %d-%d"
+              .formatted(one.planned().subject(), one.commit().offset(), one.to() - 1));
+    }
+    return new Description(
+        "missed " + Words.count(-distance(finding.evidence()), "offset"),
+        "Records were deleted before these groups read them. With auto.offset.reset=none their consumers fail, and with latest they skip the rest too.",
+        lines);
+  }
+
+  private static Description oldEpoch(Finding<Rewind> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (Rewind one : finding.evidence()) {
+      lines.add(
+          "%s: committed %d, its epoch ends at %d"
+              .formatted(one.planned().subject(), one.commit().offset(), one.to()));
+    }
+    return new Description(
+        "probably none",
+        "These commits carry a leader epoch that ended before them. Some clients always do that. It means a truncation only if somebody else elected a leader uncleanly.",
+        lines);
+  }
+}

@@ -1,0 +1,334 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
+import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.check.replicas.RecreateWorkflow;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.check.replicas.ReplicaCheck.Affected;
+import dev.kafkarecovery.check.replicas.ReplicaCheck.Step;
+import dev.kafkarecovery.check.replicas.SettingsWorkflow;
+import dev.kafkarecovery.check.replicas.StalledFollower;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.finding.Finding;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.NextStep;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** The words for findings about leaders and replicas. */
+final class ReplicaFindingText implements FamilyText<Step> {
+  private static final String MOVE_BEGUN =
+      "A move has begun. If no console or kafka-repair is running it any more, continue it: Kafka does not send its remaining steps or remove its throttle.";
+  private static final String STALLED =
+      "These replicas are live, but outside the ISR and not advancing, so waiting does not help.";
+
+  @Override
+  public List<Entry<?>> findings() {
+    return List.of(
+        new Entry<>(
+            ReplicaCheck.OFFLINE,
+            "partition",
+            "without a leader",
+            "A partition has no leader.",
+            ReplicaFindingText::offline),
+        new Entry<>(
+            ReplicaCheck.INTERNAL_BELOW_MIN_ISR,
+            "internal partition",
+            "below min ISR",
+            "The ISR of a partition of one of Kafka's own topics is smaller than the leader's `min.insync.replicas`.",
+            ReplicaFindingText::internalBelowMinIsr),
+        new Entry<>(
+            ReplicaCheck.BELOW_MIN_ISR,
+            "partition",
+            "below min ISR",
+            "The ISR is smaller than the leader's `min.insync.replicas`. From Kafka 3.7 that is capped at the replica count.",
+            ReplicaFindingText::belowMinIsr),
+        new Entry<>(
+            ReplicaCheck.HIGH_WATERMARK_BEHIND,
+            "high watermark",
+            "behind",
+            "The last records cannot be read until the next write, move or [`min-isr`](repair.md#minimum-isr). If followers could move the high watermark, it must not advance for 1.5 s; a slow follower can cause that too.",
+            ReplicaFindingText::highWatermarks),
+        new Entry<>(
+            ReplicaCheck.REPLICAS_SWAPPED,
+            "partition",
+            "with swapped replicas",
+            "A run of [`min-isr`](repair.md#minimum-isr) was killed before it had restored a replica order.",
+            ReplicaFindingText::swapped),
+        new Entry<>(
+            ReplicaCheck.REPLICAS_OFFLINE,
+            "partition",
+            "with offline replicas",
+            "A partition has a leader, but some of its replicas are on stopped brokers or in failed log directories. See [replicas](repair.md#replicas).",
+            ReplicaFindingText::offlineReplicas),
+        new Entry<>(
+            ReplicaCheck.REPLICAS_OUT_OF_SYNC,
+            "partition",
+            "with lagging replicas",
+            "Live replicas are [not in the ISR](repair.md#lagging-replicas).",
+            ReplicaFindingText::outOfSync),
+        new Entry<>(
+            ReplicaCheck.REASSIGNMENTS_STALLED,
+            "reassignment",
+            "not advancing",
+            "A reassignment copies nothing, or needs more than a day at its throttle. While a replica is offline, this tool's own move reports that itself.",
+            ReplicaFindingText::reassignments));
+  }
+
+  @Override
+  public Class<Step> steps() {
+    return Step.class;
+  }
+
+  @Override
+  public StepWords words(Step action, NextStep step, Findings all) {
+    return switch (action) {
+      case ELECT ->
+          new StepWords(
+              "elect leaders",
+              "Next",
+              Optional.of(
+                  Program.UNCLEAN_RECOVERY.command(
+                      "--all-offline-partitions --show-replica-info")));
+      case MOVE ->
+          new StepWords(
+              "move replicas",
+              "Next, if %s will not come back".formatted(new OfflineReplicaText(all).down()));
+      case CONTINUE_MOVE -> new StepWords("continue the move", "Next");
+      case LOWER_MIN_ISR -> new StepWords("lower min ISR", "Next");
+      case ADVANCE -> new StepWords("advance", "Next");
+      case SWAP_BACK -> new StepWords("swap back", "Next");
+      case RECREATE ->
+          new StepWords(
+              StepText.label(step, "recreate the followers", "recreate"),
+              step.after().isEmpty()
+                  ? "Next, if their brokers' logs say \"marked as failed\""
+                  : StepText.next(step));
+      case FIX_FOLLOWERS ->
+          new StepWords(
+              "see the probable cause",
+              "Next, once you have removed what keeps the followers from copying");
+      case AWAIT_FOLLOWERS ->
+          new StepWords(
+              "wait for followers",
+              "Next, once the followers have caught up (if they do not, read their brokers' logs)");
+      case AWAIT_REASSIGNMENT ->
+          new StepWords(
+              "wait for the reassignment",
+              "Next, once the reassignments that somebody else began have completed");
+      case AWAIT_WRITE ->
+          new StepWords(
+              "wait for a write",
+              "Next, once those partitions have had a write or a new in-sync replica");
+      case AWAIT_LEADERS ->
+          new StepWords("see details", "Next, once you have fixed what could not be read");
+    };
+  }
+
+  @Override
+  public List<Review<?>> reviews() {
+    return List.of(
+        new Review<>(MoveWorkflow.class, MoveReview::of),
+        new Review<>(MinIsrWorkflow.class, ReplicaFindingText::review),
+        new Review<>(SettingsWorkflow.class, ReplicaFindingText::review),
+        new Review<>(RecreateWorkflow.class, ReplicaFindingText::review));
+  }
+
+  private static Description offline(Finding<Affected> finding, Findings all) {
+    return new Description(
+        "reads and writes fail",
+        "Groups and transactions that use these partitions can be checked once they have leaders.",
+        lines(finding));
+  }
+
+  private static Description internalBelowMinIsr(Finding<Affected> finding, Findings all) {
+    return new Description(
+        BrokerFindingText.internalEffect(finding.evidence().stream().map(Affected::id).toList()),
+        tooFewInSync(finding.step(), all) + GroupFindingText.hiddenCommits(all.health()),
+        lines(finding));
+  }
+
+  private static Description belowMinIsr(Finding<Affected> finding, Findings all) {
+    return new Description(
+        "acks=all writes fail", tooFewInSync(finding.step(), all), lines(finding));
+  }
+
+  private static String tooFewInSync(NextStep step, Findings all) {
+    if (step.action() == Step.CONTINUE_MOVE) {
+      return MOVE_BEGUN;
+    }
+    if (followersAreStalled(step)) {
+      return STALLED + " You can lower min ISR meanwhile.";
+    }
+    if (step.action() == Step.AWAIT_FOLLOWERS) {
+      return "Enough replicas are live, but not in sync yet. If catching up takes too long, lower min ISR meanwhile.";
+    }
+    if (step.action() == Step.LOWER_MIN_ISR) {
+      return "min.insync.replicas is higher than the replica count, which Kafka before 3.7 does not allow for.";
+    }
+    return "Too few replicas are live. %s, or move the replicas if they are lost. If copying takes too long, lower min ISR meanwhile."
+        .formatted(new OfflineReplicaText(all).restart());
+  }
+
+  private static boolean followersAreStalled(NextStep step) {
+    return step.action() == Step.FIX_FOLLOWERS || step.action() == Step.RECREATE;
+  }
+
+  private static Description highWatermarks(Finding<Affected> finding, Findings all) {
+    List<Affected> partitions = finding.evidence();
+    boolean hidesCommits =
+        partitions.stream().anyMatch(one -> one.id().topic().equals(ClusterHealth.OFFSETS));
+    boolean hasFollowers = partitions.stream().anyMatch(one -> one.partition().isr().size() > 1);
+    return new Description(
+        hidesCommits ? "some groups not checked" : "last records unreadable",
+        "Consumers cannot read the last records until the next write, or until another replica joins the ISR. In __consumer_offsets this also hides the latest commits from this check: keep the groups stored there stopped, because they may need a rewind."
+            + (hasFollowers
+                ? " A slow in-sync follower has the same effect while it lags, so check again first."
+                : ""),
+        lines(finding));
+  }
+
+  private static Description swapped(Finding<Affected> finding, Findings all) {
+    return new Description(
+        "replica order differs",
+        "A run that advanced their high watermarks ended before it had restored their replica order.",
+        lines(finding));
+  }
+
+  private static Description offlineReplicas(Finding<Affected> finding, Findings all) {
+    String explanation =
+        finding.step().action() == Step.CONTINUE_MOVE
+            ? MOVE_BEGUN
+            : new OfflineReplicaText(all).restart()
+                + ", or move the replicas if the data is lost for good.";
+    return new Description(
+        "no copy on " + Words.brokers(all.health().downBrokers()), explanation, lines(finding));
+  }
+
+  private static Description outOfSync(Finding<Affected> finding, Findings all) {
+    return new Description(
+        "fewer in-sync copies",
+        followersAreStalled(finding.step())
+            ? STALLED
+            : "These replicas are live, but not in the ISR yet.",
+        lines(finding));
+  }
+
+  private static Description reassignments(Finding<StalledFollower> finding, Findings all) {
+    return new Description(
+        "the move does not end",
+        "Their new replicas copied nothing while they were watched, or need more than a day at their throttle.",
+        causes(finding.evidence()));
+  }
+
+  /** The causes of stalled followers, then the partitions by topic. */
+  private static List<String> lines(Finding<Affected> finding) {
+    List<StalledFollower> stalled = new ArrayList<>();
+    Map<String, List<String>> topics = new LinkedHashMap<>();
+    for (Affected one : finding.evidence()) {
+      stalled.addAll(one.stalled());
+      topics
+          .computeIfAbsent(one.id().topic(), any -> new ArrayList<>())
+          .add("" + one.id().partition());
+    }
+    List<String> lines = causes(stalled);
+    topics.forEach(
+        (topic, numbers) ->
+            lines.add(
+                "%s: %s %s"
+                    .formatted(
+                        topic,
+                        numbers.size() == 1 ? "partition" : "partitions",
+                        Words.few(numbers, 8))));
+    return lines;
+  }
+
+  /** A sentence for each probable cause, with its partitions. */
+  private static List<String> causes(List<StalledFollower> followers) {
+    Map<String, List<String>> partitions = new LinkedHashMap<>();
+    for (StalledFollower one : followers) {
+      partitions.computeIfAbsent(cause(one), any -> new ArrayList<>()).add(one.id().toString());
+    }
+    List<String> lines = new ArrayList<>();
+    partitions.forEach((cause, ids) -> lines.add(Words.few(ids) + ": " + cause));
+    return lines;
+  }
+
+  private static String cause(StalledFollower one) {
+    String link =
+        "an expired certificate, wrong credentials or the network of the inter-broker listener";
+    return switch (one.cause()) {
+      case THROTTLED ->
+          "broker %d is throttled (%s). Raise the rate with kafka-configs.sh"
+              .formatted(one.broker(), one.detail());
+      case UNREADABLE ->
+          "broker %d does not tell its log end (%s). Its log tells why"
+              .formatted(one.broker(), one.detail());
+      case NO_CONNECTION ->
+          "broker %d follows nothing from broker %d, so it probably cannot connect: %s. Its log tells which"
+              .formatted(one.broker(), one.leader(), link);
+      case FAILED ->
+          "broker %d copies nothing here, but follows other partitions of broker %d. Look for \"marked as failed\" in its log. With tiered storage it may only wait for __remote_log_metadata"
+              .formatted(one.broker(), one.leader());
+      case UNCLEAR ->
+          "broker %d probably cannot connect to broker %d: %s. If its log says \"marked as failed\" instead, use replicas --recreate %d"
+              .formatted(one.broker(), one.leader(), link, one.broker());
+      case REMOVED ->
+          "broker %d was removed to be recreated, and not added again".formatted(one.broker());
+    };
+  }
+
+  private static RepairReview review(MinIsrWorkflow lower) {
+    List<String> remarks = new ArrayList<>();
+    if (lower.advanced() > 0) {
+      remarks.add(
+          "Consumers cannot read the last records of %s. To advance the high watermark there, the last two replicas of the assignment are swapped and swapped back. No record is written or copied."
+              .formatted(Words.count(lower.advanced(), "partition")));
+      if (lower.lowered() == 0) {
+        return new RepairReview(
+            lower,
+            "Advance " + Words.count(lower.advanced(), "high watermark"),
+            List.of(),
+            remarks);
+      }
+    }
+    remarks.add(
+        0,
+        "Previous values are journalled. They are restored when a move completes, or on request once the replicas have caught up.");
+
+    return new RepairReview(
+        lower,
+        "Lower min.insync.replicas of " + Words.count(lower.lowered(), "topic"),
+        List.of(
+            "Writes are then acknowledged with fewer copies. With a minimum of 1, losing one more broker loses acknowledged records.",
+            "Rewind groups and abort hanging transactions before producers resume.",
+            "Where Kafka keeps eligible leader replicas (ELR), it forgets those of these topics. If you delete such a topic later, those brokers can fail to register after a crash."),
+        remarks);
+  }
+
+  private static RepairReview review(SettingsWorkflow restore) {
+    List<String> warnings = new ArrayList<>();
+    if (restore.blocksAgain()) {
+      warnings.add(
+          "Before Kafka 3.7, a minimum ISR above the replica count refuses acks=all writes again.");
+    }
+    return new RepairReview(
+        restore,
+        "Restore " + Words.count(restore.planned(), "temporary setting"),
+        warnings,
+        List.of("A value that somebody else has changed since is left as it is."));
+  }
+
+  private static RepairReview review(RecreateWorkflow recreate) {
+    return new RepairReview(
+        recreate,
+        "Recreate " + Words.count(recreate.planned(), "follower"),
+        List.of(
+            "These followers' logs are DELETED, with any record that the leader lacks. To keep those, copy the partitions' folders first.",
+            "Until they have caught up, writes have fewer copies or are refused."),
+        List.of("Each broker is removed from its partition and added again."));
+  }
+}

@@ -1,0 +1,185 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.check.replicas.TemporarySettings;
+import dev.kafkarecovery.check.unfinished.DismissWorkflow;
+import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.finding.Finding;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.finding.Unread;
+import dev.kafkarecovery.repair.RepairEvent;
+import dev.kafkarecovery.repair.Unfinished;
+import dev.kafkarecovery.salvage.Unrestored;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+
+/** The words for what a recovery has left undone or unread. */
+final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
+  @Override
+  public List<Entry<?>> findings() {
+    return List.of(
+        new Entry<>(
+            UnfinishedCheck.UNSAVED_RECORDS,
+            "log",
+            "with unsaved records",
+            "A stopped broker has records that no leader has and that are not salvaged. Its [start](down-brokers.md#the-verdict) would truncate them.",
+            UnfinishedFindingText::unsaved),
+        new Entry<>(
+            UnfinishedCheck.NOT_RESTORED,
+            "salvaged record",
+            "not restored",
+            "Salvaged records are missing from their topics. See [restore](restore.md).",
+            UnfinishedFindingText::unrestored),
+        new Entry<>(
+            TemporarySettings.IN_FORCE,
+            "temporary setting",
+            "in force",
+            "This tool has lowered a minimum ISR or set a throttle, and has not restored it.",
+            UnfinishedFindingText::settings),
+        new Entry<>(
+            Unread.UNKNOWN,
+            "check",
+            "incomplete",
+            "Something could not be read, in the cluster or in a journal, and may hide other findings.",
+            UnfinishedFindingText::unread));
+  }
+
+  @Override
+  public Class<UnfinishedCheck.Step> steps() {
+    return UnfinishedCheck.Step.class;
+  }
+
+  @Override
+  public StepWords words(UnfinishedCheck.Step action, NextStep step, Findings all) {
+    return switch (action) {
+      case COLLECT ->
+          new StepWords(
+              "collect records",
+              "Next, with their disks and before those brokers start",
+              all.offline().unsaved().directory().map(VerdictText::collect));
+      case ACCEPT_LOSS ->
+          new StepWords("tell the owners, dismiss", "Once the topics' owners know of the loss");
+      case RESTORE_RECORDS ->
+          new StepWords(
+              StepText.label(step, "restore", "restore"),
+              StepText.next(step),
+              Optional.of(produce(all)));
+      case RESTORE_SETTINGS -> new StepWords(settingsLabel(step), StepText.next(step));
+      case KEEP_SETTINGS ->
+          new StepWords(
+              "keep the settings",
+              "Next, to keep the lower min ISR (min-isr --restore reverts it)");
+      case AWAIT_ANSWERS ->
+          new StepWords("see details", "Next, once you have fixed what could not be read");
+    };
+  }
+
+  @Override
+  public List<Review<?>> reviews() {
+    return List.of(new Review<>(DismissWorkflow.class, UnfinishedFindingText::review));
+  }
+
+  private static String produce(Findings all) {
+    Path directory = all.evidence(UnfinishedCheck.NOT_RESTORED).get(0).directory();
+    return Program.SALVAGE.command(
+        "produce %s --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions"
+            .formatted(Words.path(directory)));
+  }
+
+  private static String settingsLabel(NextStep step) {
+    if (step.after().isEmpty()) {
+      return "restore settings";
+    }
+    return step.after().contains(Stage.OFFLINE_REPLICAS)
+        ? "undone by the move"
+        : "restore, once in sync";
+  }
+
+  private static Description unsaved(Finding<LogTail> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (LogTail tail : finding.evidence()) {
+      boolean stopped = all.offline().starts().containsKey(tail.broker());
+      lines.add(
+          tail.subject() + (stopped ? "" : ": it has started since, so they are probably lost"));
+    }
+    return new Description(
+        finding.step().action() == UnfinishedCheck.Step.COLLECT
+            ? "truncated at startup"
+            : "probably truncated",
+        "Only these brokers' disks had these records, and a broker truncates them when it starts. Save them before that, with its disk in --log-dirs or behind --broker-shell, or after r in the console."
+            + dismissal("To do without them", Unfinished.UNSAVED),
+        lines);
+  }
+
+  private static Description unrestored(Finding<Unrestored> finding, Findings all) {
+    return new Description(
+        "missing from their topics",
+        "Restore them after the rewinds, once their partitions accept acks=all writes."
+            + dismissal("To leave them as they are", Unfinished.RECORDS),
+        finding.subjects());
+  }
+
+  private static Description settings(Finding<RepairEvent.Setting> finding, Findings all) {
+    long lowered = finding.evidence().stream().filter(one -> one.key().isMinIsr()).count();
+    String effect = "min ISR lowered, throttled";
+    if (lowered == 0) {
+      effect = "replication is throttled";
+    } else if (lowered == finding.evidence().size()) {
+      effect = "min ISR is lowered";
+    }
+    String explanation =
+        finding.step().action() == UnfinishedCheck.Step.KEEP_SETTINGS
+            ? "The previous min.insync.replicas is above the replica count. Before Kafka 3.7, reverting it makes acks=all writes fail again, unless you add replicas first."
+            : "This tool changed them. A move restores them when it completes.";
+    return new Description(
+        effect,
+        explanation + dismissal("To leave them as they are", Unfinished.SETTINGS),
+        finding.subjects());
+  }
+
+  private static Description unread(Finding<Unread> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    if (!all.unread(Unread.Source.GAP).isEmpty()) {
+      lines.addAll(GapText.sentences(all.health().cluster()));
+    }
+    lines.addAll(all.unread(Unread.Source.CHECK));
+    List<String> journals = all.unread(Unread.Source.JOURNAL);
+    journals.forEach(what -> lines.add(MemoryText.unread(what)));
+    String dismissal =
+        journals.isEmpty()
+            ? ""
+            : dismissal(
+                "Replace a damaged journal with a copy, or dismiss it", Unfinished.JOURNALS);
+    return new Description(
+        "unknown", "Problems may be hidden until these can be read." + dismissal, lines);
+  }
+
+  private static String dismissal(String lead, Unfinished work) {
+    return " %s: kafka-repair dismiss %s, or x in the console."
+        .formatted(lead, work.name().toLowerCase(Locale.ROOT));
+  }
+
+  private static RepairReview review(DismissWorkflow dismiss) {
+    return new RepairReview(
+        dismiss,
+        "Dismiss " + Words.count(dismiss.planned(), "finding"),
+        List.of(
+            switch (dismiss.work()) {
+              case RECORDS ->
+                  "These records stay missing from their topics. The files are kept, and kafka-salvage produce can still restore them.";
+              case UNSAVED ->
+                  "These records are lost once their broker starts, and its start verdict no longer waits for them.";
+              case SETTINGS ->
+                  "These settings stay in force, and this tool will no longer revert them.";
+              case JOURNALS ->
+                  "What these lines recorded stays unknown. It may be a lowered min.insync.replicas, a throttle, unrestored records or commits that need a rewind: check those by hand.";
+            }),
+        List.of(
+            "Nothing is sent to the cluster. The check stops listing them, and the report names them."));
+  }
+}
