@@ -16,8 +16,10 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
 import org.apache.kafka.common.KafkaException;
@@ -58,6 +60,15 @@ final class ReplicaLogReader {
    * @param epoch the last epoch that is claimed to be known; -1 for none
    */
   private record Position(PartitionState partition, long offset, int epoch) {}
+
+  private interface BatchReceiver {
+    /**
+     * False to have the partition fetched again.
+     *
+     * @param alone whether the request had no other partition, so that no size limit applied
+     */
+    boolean accept(Position position, PartitionData data, boolean alone);
+  }
 
   private final BrokerConnection broker;
   private final Deadline deadline;
@@ -184,44 +195,56 @@ final class ReplicaLogReader {
 
   private static final OptionalLong NO_TIMESTAMP = OptionalLong.empty();
 
+  private void readLastBatches(
+      Map<TopicPartition, Position> open, Map<TopicPartition, Observed<ReplicaLog>> logs)
+      throws BrokerException, InterruptedException {
+    Set<TopicPartition> unanswered =
+        fetchBatches(
+            open.values(),
+            FETCHES_PER_REQUEST,
+            (position, data, alone) -> {
+              Optional<Observed<ReplicaLog>> log = log(position, data, alone);
+              log.ifPresent(found -> logs.put(position.partition().id(), found));
+              return log.isPresent();
+            });
+    for (TopicPartition id : unanswered) {
+      logs.put(id, Observed.unknown(Reason.FAILED, "its last batch cannot be read"));
+    }
+  }
+
   /**
    * Fetches until each partition is answered for. A batch that does not fit beside others is left
    * out of an answer, but never the first one: what is missing is asked for again, in the end
    * alone.
+   *
+   * @return the partitions whose answer the receiver never accepted
    */
-  private void readLastBatches(
-      Map<TopicPartition, Position> open, Map<TopicPartition, Observed<ReplicaLog>> logs)
+  private Set<TopicPartition> fetchBatches(
+      Collection<Position> positions, int perRequest, BatchReceiver receiver)
       throws BrokerException, InterruptedException {
-    int perRequest = FETCHES_PER_REQUEST;
+    Map<TopicPartition, Position> open = new LinkedHashMap<>();
+    positions.forEach(position -> open.put(position.partition().id(), position));
+    int size = perRequest;
     while (!open.isEmpty()) {
       int before = open.size();
-      boolean alone = perRequest == 1;
+      boolean alone = size == 1;
       fetch(
           List.copyOf(open.values()),
-          perRequest,
+          size,
           (id, data) -> {
             Position position = open.get(id);
-            if (position != null) {
-              log(position, data, alone)
-                  .ifPresent(
-                      log -> {
-                        logs.put(id, log);
-                        open.remove(id);
-                      });
+            if (position != null && receiver.accept(position, data, alone)) {
+              open.remove(id);
             }
           });
       if (open.size() == before) {
         if (alone) {
-          open.keySet()
-              .forEach(
-                  id ->
-                      logs.put(
-                          id, Observed.unknown(Reason.FAILED, "its last batch cannot be read")));
-          return;
+          break;
         }
-        perRequest = 1;
+        size = 1;
       }
     }
+    return open.keySet();
   }
 
   /** The log by its last batch; empty if the answer has none and may have one another time. */
@@ -298,7 +321,7 @@ final class ReplicaLogReader {
 
   /**
    * As {@link #epochs}, but what is said of offline partitions is checked against their batches
-   * wherever the broker may know no epoch so old.
+   * wherever the broker may know no epoch so old. Those whose batches cannot be read are missing.
    */
   Map<TopicPartition, Optional<EpochEnd>> checkedEpochs(Map<PartitionState, Integer> lookups)
       throws BrokerException, InterruptedException {
@@ -336,15 +359,24 @@ final class ReplicaLogReader {
         }
       }
       open.clear();
-      fetch(
-          positions,
-          MAX_RESPONSE_BYTES / MAX_PARTITION_BYTES,
-          (id, data) -> {
-            EpochBisection check = checks.get(id);
-            if (check != null && tellFirstBatch(data, check) && !check.done()) {
-              open.put(id, check);
-            }
-          });
+      Set<TopicPartition> unanswered =
+          fetchBatches(
+              positions,
+              MAX_RESPONSE_BYTES / MAX_PARTITION_BYTES,
+              (position, data, alone) -> {
+                TopicPartition id = position.partition().id();
+                EpochBisection check = Objects.requireNonNull(checks.get(id));
+                if (tellFirstBatch(data, check)) {
+                  if (!check.done()) {
+                    open.put(id, check);
+                  }
+                  return true;
+                }
+                return hasNoBatch(data, alone);
+              });
+      // The broker's claim could understate a loss.
+      checks.keySet().removeAll(unanswered);
+      found.keySet().removeAll(unanswered);
     }
     checks.forEach((id, check) -> found.put(id, Optional.of(check.result())));
     return found;
@@ -364,6 +396,15 @@ final class ReplicaLogReader {
     } catch (KafkaException e) {
       return false;
     }
+  }
+
+  /** Whether the response shows that the local log has no batch at the fetched offset. */
+  private static boolean hasNoBatch(PartitionData data, boolean alone) {
+    return switch (Errors.forCode(data.errorCode())) {
+      case OFFSET_OUT_OF_RANGE, OFFSET_MOVED_TO_TIERED_STORAGE -> true;
+      case NONE -> alone && FetchResponse.recordsSize(data) == 0;
+      default -> false;
+    };
   }
 
   private void fetch(

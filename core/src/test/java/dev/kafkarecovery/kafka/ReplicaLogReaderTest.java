@@ -1,0 +1,118 @@
+package dev.kafkarecovery.kafka;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.time.Deadline;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Properties;
+import org.apache.kafka.common.Node;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
+import org.apache.kafka.common.message.FetchResponseData;
+import org.apache.kafka.common.message.FetchResponseData.EpochEndOffset;
+import org.apache.kafka.common.message.FetchResponseData.FetchableTopicResponse;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
+import org.apache.kafka.common.protocol.ApiKeys;
+import org.apache.kafka.common.protocol.Errors;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
+import org.apache.kafka.common.requests.FetchRequest;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * Three logs in which epoch 1 ends at offset 10, on a broker that claims 15, as after a crash that
+ * undid a DeleteRecords.
+ */
+final class ReplicaLogReaderTest {
+  private static final int PARTITIONS = 3;
+  private static final long TRUE_END = 10;
+  private static final long CLAIMED_END = 15;
+
+  private volatile int batchBytes = 100;
+  private volatile Errors readError = Errors.NONE;
+
+  @ParameterizedTest
+  @ValueSource(ints = {100, 300 * 1024})
+  void the_batches_correct_the_end_of_an_epoch_whatever_their_size(int bytes) throws Exception {
+    batchBytes = bytes;
+    assertThat(endsOfEpochOne().values())
+        .hasSize(PARTITIONS)
+        .containsOnly(Optional.of(new EpochEnd(1, TRUE_END)));
+  }
+
+  @Test
+  void an_end_whose_batch_cannot_be_read_is_unknown() throws Exception {
+    readError = Errors.KAFKA_STORAGE_ERROR;
+    assertThat(endsOfEpochOne()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"OFFSET_OUT_OF_RANGE", "OFFSET_MOVED_TO_TIERED_STORAGE"})
+  void an_end_before_the_local_log_stays_as_claimed(Errors error) throws Exception {
+    readError = error;
+    assertThat(endsOfEpochOne().values())
+        .hasSize(PARTITIONS)
+        .containsOnly(Optional.of(new EpochEnd(1, CLAIMED_END)));
+  }
+
+  private Map<TopicPartition, Optional<EpochEnd>> endsOfEpochOne() throws Exception {
+    Map<PartitionState, Integer> lookups = new HashMap<>();
+    for (int index = 0; index < PARTITIONS; index++) {
+      lookups.put(Partitions.partition("orders", index).dead(2).isr(2).build(), 1);
+    }
+    try (FakePort port =
+        new FakePort(new FakeBroker().on(ApiKeys.FETCH, FetchRequest.class, this::fetch))) {
+      Properties client = new Properties();
+      client.setProperty("bootstrap.servers", "127.0.0.1:" + port.number());
+      Node node = new Node(1, "127.0.0.1", port.number());
+      try (BrokerConnection broker = BrokerConnection.open(new ClientSettings(client), node)) {
+        return new ReplicaLogReader(broker, Deadline.after(Duration.ofSeconds(60)))
+            .checkedEpochs(lookups);
+      }
+    }
+  }
+
+  /** As in Kafka, only the first batch of a response may exceed the limit of its partition. */
+  private FetchResponseData fetch(FetchRequest request) {
+    var response = new FetchResponseData();
+    boolean first = true;
+    for (var topic : request.data().topics()) {
+      var answers =
+          new FetchableTopicResponse().setTopic(topic.topic()).setTopicId(topic.topicId());
+      response.responses().add(answers);
+      for (FetchPartition asked : topic.partitions()) {
+        var answer =
+            new PartitionData()
+                .setPartitionIndex(asked.partition())
+                .setRecords(MemoryRecords.EMPTY);
+        answers.partitions().add(answer);
+        if (asked.lastFetchedEpoch() >= 0) {
+          answer.setDivergingEpoch(
+              new EpochEndOffset().setEpoch(asked.lastFetchedEpoch()).setEndOffset(CLAIMED_END));
+        } else if (readError != Errors.NONE) {
+          answer.setErrorCode(readError.code());
+        } else if (first || batchBytes <= asked.partitionMaxBytes()) {
+          answer.setRecords(batchAt(asked.fetchOffset()));
+          first = false;
+        }
+      }
+    }
+    return response;
+  }
+
+  private MemoryRecords batchAt(long offset) {
+    int epoch = offset < TRUE_END ? 1 : 3;
+    return MemoryRecords.withRecords(
+        offset, Compression.NONE, epoch, new SimpleRecord(new byte[batchBytes]));
+  }
+}
