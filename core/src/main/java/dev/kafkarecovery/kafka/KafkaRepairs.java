@@ -103,7 +103,7 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
   @Override
   public ConsumerGroups groups(ClusterHealth health, Duration timeLimit)
       throws InterruptedException {
-    return new GroupReader(new Leaders(brokers, health), calls, timeLimit).read();
+    return new GroupReader(new Leaders(brokers, health), timeLimit).read();
   }
 
   @Override

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -20,12 +21,14 @@ import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicReference;
 import org.apache.kafka.common.message.DescribeTransactionsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListTransactionsResponseData;
-import org.apache.kafka.common.message.MetadataResponseData;
-import org.apache.kafka.common.message.MetadataResponseData.MetadataResponseBroker;
 import org.apache.kafka.common.message.OffsetFetchResponseData;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseGroup;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponsePartitions;
+import org.apache.kafka.common.message.OffsetFetchResponseData.OffsetFetchResponseTopics;
 import org.apache.kafka.common.protocol.ApiKeys;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
@@ -84,7 +87,6 @@ final class CoordinatorReadsTest {
   void a_group_coordinator_is_unavailable_while_it_has_no_stable_offsets(boolean behind)
       throws Exception {
     broker
-        .on(ApiKeys.METADATA, AbstractRequest.class, any -> metadata())
         .on(
             ApiKeys.LIST_GROUPS,
             AbstractRequest.class,
@@ -112,12 +114,56 @@ final class CoordinatorReadsTest {
     assertThat(groups.unchecked()).as("the group that got it going").isEmpty();
   }
 
-  private MetadataResponseData metadata() {
-    var answer = new MetadataResponseData().setClusterId("c").setControllerId(1);
-    answer
-        .brokers()
-        .add(new MetadataResponseBroker().setNodeId(1).setHost("127.0.0.1").setPort(port.number()));
-    return answer;
+  @ParameterizedTest
+  @CsvSource({"NONE, 450", "NOT_COORDINATOR, 450", "GROUP_AUTHORIZATION_FAILED, 449"})
+  void offsets_are_read_from_the_broker_that_lists_the_group(Errors firstAnswer, int read)
+      throws Exception {
+    var listing = new ListGroupsResponseData();
+    for (int n = 0; n < 450; n++) {
+      listing
+          .groups()
+          .add(new ListGroupsResponseData.ListedGroup().setGroupId("g" + n).setGroupState("Empty"));
+    }
+    AtomicReference<Errors> nextAnswer = new AtomicReference<>(firstAnswer);
+    broker
+        .on(ApiKeys.LIST_GROUPS, AbstractRequest.class, any -> listing)
+        .on(
+            ApiKeys.DESCRIBE_GROUPS,
+            AbstractRequest.class,
+            request -> request.getErrorResponse(Errors.GROUP_ID_NOT_FOUND.exception()).data())
+        .on(
+            ApiKeys.OFFSET_FETCH,
+            OffsetFetchRequest.class,
+            request -> {
+              var answer = new OffsetFetchResponseData();
+              for (String name : request.groupIds()) {
+                Errors error = name.equals("g7") ? nextAnswer.getAndSet(Errors.NONE) : Errors.NONE;
+                answer.groups().add(commitAt42(name).setErrorCode(error.code()));
+              }
+              return answer;
+            });
+    ClusterHealth health = start(ClusterHealth.OFFSETS);
+
+    ConsumerGroups groups = cluster.repairs().groups(health, LIMIT);
+
+    assertThat(groups.groups()).hasSize(read);
+    assertThat(groups.unknown()).hasSize(450 - read);
+    var commit = new GroupCommit(42, OptionalInt.empty(), "");
+    assertThat(groups.groups().get(0))
+        .isEqualTo(
+            new ConsumerGroups.Group(
+                "g0",
+                /* active= */ false,
+                /* share= */ false,
+                Map.of(new TopicPartition("orders", 0), commit)));
+  }
+
+  private static OffsetFetchResponseGroup commitAt42(String group) {
+    var committed = new OffsetFetchResponsePartitions().setCommittedOffset(42).setMetadata(null);
+    var none = new OffsetFetchResponsePartitions().setPartitionIndex(1).setCommittedOffset(-1);
+    var topic =
+        new OffsetFetchResponseTopics().setName("orders").setPartitions(List.of(committed, none));
+    return new OffsetFetchResponseGroup().setGroupId(group).setTopics(List.of(topic));
   }
 
   /** No partition shows a newer epoch, as after a marker that was fenced under protocol 2. */

@@ -14,8 +14,6 @@ import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDi
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsResult;
 import org.apache.kafka.common.message.DescribeLogDirsResponseData.DescribeLogDirsTopic;
 import org.apache.kafka.common.message.FetchResponseData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData;
-import org.apache.kafka.common.message.FindCoordinatorResponseData.Coordinator;
 import org.apache.kafka.common.message.ListGroupsResponseData;
 import org.apache.kafka.common.message.ListGroupsResponseData.ListedGroup;
 import org.apache.kafka.common.message.ListOffsetsResponseData;
@@ -38,7 +36,6 @@ import org.apache.kafka.common.protocol.ApiMessage;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.AbstractRequest;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
-import org.apache.kafka.common.requests.FindCoordinatorRequest;
 import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.apache.kafka.common.requests.OffsetFetchRequest;
@@ -94,7 +91,6 @@ public final class SyntheticCluster implements AutoCloseable {
                     AbstractRequest.class,
                     request ->
                         request.getErrorResponse(Errors.GROUP_ID_NOT_FOUND.exception()).data())
-                .on(ApiKeys.FIND_COORDINATOR, FindCoordinatorRequest.class, this::coordinators)
                 .on(ApiKeys.OFFSET_FETCH, OffsetFetchRequest.class, this::commits));
   }
 
@@ -212,21 +208,6 @@ public final class SyntheticCluster implements AutoCloseable {
                   .setProtocolType("consumer")
                   .setGroupType("classic")
                   .setGroupState("Empty"));
-    }
-    return answer;
-  }
-
-  private ApiMessage coordinators(FindCoordinatorRequest request) {
-    var answer = new FindCoordinatorResponseData();
-    for (String key : request.data().coordinatorKeys()) {
-      answer
-          .coordinators()
-          .add(
-              new Coordinator()
-                  .setKey(key)
-                  .setNodeId(1)
-                  .setHost("127.0.0.1")
-                  .setPort(port.number()));
     }
     return answer;
   }
