@@ -30,6 +30,13 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- For Prerequisite, which runs in JUnit. -->
+      <groupId>org.opentest4j</groupId>
+      <artifactId>opentest4j</artifactId>
+      <version>1.3.0</version>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

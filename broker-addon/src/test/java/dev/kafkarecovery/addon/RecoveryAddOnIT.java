@@ -2,6 +2,7 @@ package dev.kafkarecovery.addon;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.lab.Prerequisite;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 
@@ -19,6 +20,7 @@ final class RecoveryAddOnIT {
   @Test
   void a_process_that_is_not_java_is_not_even_signalled_and_wrong_arguments_are_told()
       throws Exception {
+    Prerequisite.PROCPS.require();
     Process sleep = new ProcessBuilder("sleep", "60").start();
     Shell.Result result = Shell.addOn("attach", sleep.pid());
     assertThat(result.status()).isEqualTo(1);

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.kafkarecovery.incident.AdviceDraw.Condition;
+import dev.kafkarecovery.lab.Prerequisite;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,11 +22,9 @@ final class AdviceHost implements AutoCloseable {
   private final Path home;
   private final Process namespace;
 
-  static void assumePossible() throws Exception {
-    String probe = "[ $(id -u) = 0 ] && unshare -mpf --mount-proc setpriv busybox true";
-    assumeTrue(
-        AdviceTranscript.runUnrecorded(List.of("sh", "-c", probe), Map.of()).status() == 0,
-        "needs root, namespaces, util-linux and busybox");
+  static void assumePossible() {
+    Prerequisite.ROOT.require();
+    Prerequisite.BUSYBOX.require();
   }
 
   /**

@@ -1,10 +1,10 @@
 package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.kafkarecovery.lab.Await;
 import dev.kafkarecovery.lab.Lab;
+import dev.kafkarecovery.lab.Prerequisite;
 import dev.kafkarecovery.lab.SshAccess;
 import java.io.File;
 import java.io.IOException;
@@ -28,10 +28,9 @@ final class CutOff implements AutoCloseable {
 
   /** Skips the test on a machine that cannot do this. */
   static void assumePossible() {
-    assumeTrue(Files.isExecutable(Path.of("/usr/sbin/sshd")), "openssh-server is not installed");
-    assumeTrue(
-        Shell.sh(UNSHARE + " busybox ip link set lo up >/dev/null 2>&1; echo $?").equals("0"),
-        "busybox is not installed, or namespaces are not allowed");
+    Prerequisite.OPENSSH.require();
+    Prerequisite.BUSYBOX.require();
+    Prerequisite.USER_NAMESPACES.require();
   }
 
   CutOff(Lab lab, Path folder) throws IOException {

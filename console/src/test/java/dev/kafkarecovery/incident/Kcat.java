@@ -2,27 +2,15 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
-import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 
 /** A librdkafka consumer. Debian 12's neither sends nor checks the leader epoch of a commit. */
 final class Kcat {
-  static final boolean INSTALLED =
-      Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-          .anyMatch(folder -> Files.isExecutable(Path.of(folder, "kcat")));
-
-  static {
-    if (!INSTALLED) {
-      System.out.println("Checks with kcat are skipped: it is not installed.");
-    }
-  }
-
   private Kcat() {}
 
   /** Joins a group, reads to the end and commits. Returns each record as {@code topic-0@offset}. */

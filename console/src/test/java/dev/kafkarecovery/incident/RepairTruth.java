@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.lab.Await;
 import dev.kafkarecovery.lab.Expected.ExpectedPartition;
 import dev.kafkarecovery.lab.Lab;
+import dev.kafkarecovery.lab.Prerequisite;
 import dev.kafkarecovery.lab.Topics;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -178,7 +179,7 @@ final class RepairTruth implements AutoCloseable {
         .read(transactional())
         .forEach((id, records) -> assertThat(records).as("%s", id).containsValue(LIVE_TRANSACTION));
     clients.assertWork(assignments.keySet());
-    if (Kcat.INSTALLED) {
+    if (Prerequisite.KCAT.isMet()) {
       for (String group : staleGroups) {
         List<String> unread = new ArrayList<>();
         clients

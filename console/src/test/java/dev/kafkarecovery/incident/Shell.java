@@ -2,18 +2,15 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
+import dev.kafkarecovery.lab.Prerequisite;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * A shell in a real terminal of 100x30, a tmux server of its own, in which the console is started.
@@ -23,15 +20,6 @@ final class Shell implements AutoCloseable {
   static final String CONSOLE = Tool.BIN.resolve("kafka-recovery-console").toString();
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
-  private static final boolean TMUX =
-      Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-          .anyMatch(folder -> Files.isExecutable(Path.of(folder, "tmux")));
-
-  static {
-    if (!TMUX) {
-      System.out.println("Tests in a real terminal are skipped: tmux is not installed.");
-    }
-  }
 
   private final Path folder;
   private final String before;
@@ -42,7 +30,8 @@ final class Shell implements AutoCloseable {
    * @param folder takes the socket of tmux and the state of the console
    */
   Shell(Path folder) {
-    Assumptions.assumeTrue(TMUX, "tmux is not installed");
+    Prerequisite.TMUX.require();
+    Prerequisite.PROCPS.require();
     this.folder = folder;
     tmux(
         "-f /dev/null new-session -d -x 100 -y 30 -e LANG=C.UTF-8 -e LC_ALL=C.UTF-8 -e XDG_STATE_HOME="

@@ -1,10 +1,10 @@
 package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import dev.kafkarecovery.lab.Await;
 import dev.kafkarecovery.lab.Lab;
+import dev.kafkarecovery.lab.Prerequisite;
 import dev.kafkarecovery.lab.Topics;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -20,7 +20,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.apache.kafka.common.TopicPartition;
 import org.assertj.core.api.SoftAssertions;
-import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
@@ -65,7 +64,7 @@ final class WillNotStartIT {
     return on("3.9.2");
   }
 
-  private Map<String, Executable> cases() {
+  private Map<String, Executable> cases(String release) {
     Map<String, Executable> cases = new LinkedHashMap<>();
     cases.put("sound disk", () -> expect(Set.of(), broker.log(), broker.disk(), broker.cluster()));
     for (String name : List.of("recovery-point", "replication", "log-start", "cleaner")) {
@@ -116,13 +115,16 @@ final class WillNotStartIT {
     cases.put("configuration", this::configuration);
     cases.put("permissions", this::permissions);
     cases.put("full volume", this::fullVolume);
-    cases.put("registration", this::registration);
+    boolean hasElr = release.startsWith("4.");
+    if (hasElr) {
+      cases.put("registration", this::registration);
+    }
     return cases;
   }
 
   private Stream<DynamicTest> on(String release) throws Exception {
     String wanted = ".*(?:" + System.getProperty("recovery.cases", "") + ").*";
-    Map<String, Executable> cases = cases();
+    Map<String, Executable> cases = cases(release);
     cases.keySet().removeIf(name -> !(release + " " + name).matches(wanted));
     if (cases.isEmpty()) {
       return Stream.empty();
@@ -288,7 +290,6 @@ final class WillNotStartIT {
   /** The last case: the controller keeps its fault. */
   private void registration() throws Exception {
     Lab lab = broker.lab();
-    Assumptions.assumeTrue(lab.kafkaVersion().startsWith("4."), "ELR is new in Kafka 4");
     Topics topics = new Topics(lab.admin());
     Set<TopicPartition> gone = Set.of(new TopicPartition("gone", 0));
     broker.start();
@@ -346,10 +347,12 @@ final class WillNotStartIT {
   /** One partition was copied by root. */
   private void permissions() throws Exception {
     String nobody = "setpriv --reuid=65534 --regid=65534 --clear-groups";
+    Prerequisite.ROOT.require();
     broker.sh("chmod a+x ..");
-    assumeTrue(
-        broker.sh(nobody + " ls . " + Tool.BIN + " >/dev/null && echo yes || true").equals("yes"),
-        "needs root, and a project that other users can read");
+    new Prerequisite(
+            "a checkout and a lab that other users can read",
+            "%s ls '%s' '%s'".formatted(nobody, broker.home(), Tool.BIN))
+        .require();
     broker.sh("chown -R 65534 .");
     broker.user(nobody.split(" ", -1));
     try {
@@ -365,7 +368,7 @@ final class WillNotStartIT {
 
   /** A heap dump fills a volume that only a mount namespace of the test has. */
   private void fullVolume() throws Exception {
-    assumeTrue(broker.sh("unshare -m true && echo yes || true").equals("yes"), "needs root");
+    Prerequisite.ROOT.require();
     Process namespace = new ProcessBuilder("unshare", "-m", "cat").start();
     try {
       Await.until(

@@ -22,7 +22,9 @@ final class BusyBoxDiskTest extends CrashedDiskTest {
 
   @AfterEach
   void close() {
-    shells.close();
+    if (shells != null) {
+      shells.close();
+    }
   }
 
   @Override

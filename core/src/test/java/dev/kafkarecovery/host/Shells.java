@@ -1,5 +1,7 @@
 package dev.kafkarecovery.host;
 
+import dev.kafkarecovery.lab.Prerequisite;
+import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -13,14 +15,17 @@ public final class Shells {
 
   private Shells() {}
 
-  /** With nothing but BusyBox, whose links are made in this directory. */
+  /**
+   * With nothing but BusyBox, whose links are made in this directory. Skips the test without it.
+   */
   public static String busyBox(Path directory) throws IOException {
+    Prerequisite.BUSYBOX.require();
     Path program =
-        Stream.of("/bin/busybox", "/usr/bin/busybox")
-            .map(Path::of)
-            .filter(Files::exists)
+        Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
+            .map(folder -> Path.of(folder, "busybox"))
+            .filter(Files::isExecutable)
             .findFirst()
-            .orElseThrow(() -> new AssertionError("install busybox"));
+            .orElseThrow();
     // JUnit warns of every link that leaves a temporary directory.
     Path copy = Files.createDirectories(directory).resolve("busybox");
     if (!Files.exists(copy)) {

@@ -2,7 +2,6 @@ package dev.kafkarecovery.lab;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -16,7 +15,7 @@ class SshServerTest {
 
   @BeforeEach
   void needs_openssh() {
-    assumeTrue(Files.isExecutable(Path.of("/usr/sbin/sshd")), "openssh-server is not installed");
+    Prerequisite.OPENSSH.require();
   }
 
   @Test
