@@ -41,7 +41,9 @@ import java.util.stream.Stream;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.TypeConversionException;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /** Runs a command and turns whatever goes wrong into a sentence and an exit status. */
 public final class Commands {
@@ -143,7 +145,7 @@ public final class Commands {
               (mistake, given) -> {
                 say(
                     environment,
-                    Sanitizer.withoutCredentials(explained(mistake, config))
+                    Sanitizer.withoutCredentials(explained(withoutCommands(mistake, given), config))
                         + " (--help shows the options)");
                 return ExitStatus.USAGE;
               })
@@ -195,6 +197,34 @@ public final class Commands {
           "it cannot be read in this locale: set LC_ALL to a UTF-8 locale that locale -a lists");
     }
     return ShellWord.read(text);
+  }
+
+  /**
+   * Picocli quotes the arguments that it cannot place, and those may be parts of a shell command.
+   */
+  private static Exception withoutCommands(ParameterException mistake, String[] arguments) {
+    if (mistake instanceof UnmatchedArgumentException unknown
+        && !unknown.getUnmatched().isEmpty()) {
+      String name = unknown.getUnmatched().get(0).split("=", 2)[0];
+      if (name.matches("--[a-z.-]+")) {
+        return new UsageException("Unknown option: '%s'".formatted(name));
+      }
+      for (String argument : arguments) {
+        if (HostOptions.COMMAND_OPTIONS.contains(argument.split("=", 2)[0])) {
+          return new UsageException(
+              "Unexpected argument: put the command of %s in quotes"
+                  .formatted(argument.split("=", 2)[0]));
+        }
+      }
+    }
+    String message = oneLine(mistake);
+    for (String argument : arguments) {
+      String name = argument.split("=", 2)[0];
+      if (HostOptions.COMMAND_OPTIONS.contains(name)) {
+        message = message.replace(argument.replace('\n', ' '), name);
+      }
+    }
+    return new UsageException(message);
   }
 
   private static String explained(Exception failure, Optional<ConfigFile> config) {

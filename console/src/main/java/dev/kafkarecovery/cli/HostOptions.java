@@ -13,16 +13,19 @@ import java.net.URL;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** The options that reach brokers where they run: a picocli mixin. Every command accepts them. */
 final class HostOptions {
-  private static final Pattern SECRET =
-      Pattern.compile("(?i)token|passw|secret|sshpass|(key|pass|pwd|auth|cred)\\w*=|://\\S*@");
+
+  /** The options whose values are commands. */
+  static final List<String> COMMAND_OPTIONS =
+      List.of("--broker-shell", "--broker-log-command", "--connect-via");
+
   private static final int SPARE_SHELLS = 4;
 
   @Option(
@@ -49,6 +52,11 @@ final class HostOptions {
       paramLabel = "<id=command>",
       description = "The same from a command's output, such as 'kubectl logs -f kafka-{id}'.")
   private List<String> logCommands = List.of();
+
+  @Spec private @Nullable CommandSpec spec;
+
+  /** Whether the shell was saved under a cluster ID, where only some commands look for it. */
+  private boolean shellReplaced;
 
   private final BrokerShells shells = new BrokerShells();
   private @Nullable Tunnel tunnel;
@@ -87,6 +95,7 @@ final class HostOptions {
       case LOG_COMMAND -> logCommands = entries;
       case SHELL -> {
         shellCommands = entries;
+        shellReplaced = true;
         shells.use(parse(SourceAddresses.Kind.SHELL, entries));
       }
       case JMX, EXPORTER -> throw new IllegalArgumentException(source.kind().name());
@@ -168,18 +177,45 @@ final class HostOptions {
         .or(this::tunnel);
   }
 
-  /** As one would type them, but for commands that may hold a secret. */
+  /** The options that a next command needs. It reads the configuration file by itself. */
   String asTyped() {
-    return typed("--connect-via", connectVia.isEmpty() ? List.of() : List.of(connectVia))
-        + typed("--broker-shell", shellCommands);
+    String options = "";
+    if (!connectVia.isEmpty() && !fromConfigFile("--connect-via")) {
+      options += repeated("--connect-via", "CONNECT_VIA", List.of(connectVia));
+    }
+    if (shellReplaced || !fromConfigFile("--broker-shell")) {
+      options += repeated("--broker-shell", "BROKER_SHELL", shellCommands);
+    }
+    return options;
   }
 
-  private static String typed(String option, List<String> commands) {
-    return commands.stream()
-        .map(
-            one ->
-                " %s %s"
-                    .formatted(option, SECRET.matcher(one).find() ? "COMMAND" : Words.shell(one)))
-        .collect(Collectors.joining());
+  private boolean fromConfigFile(String option) {
+    return spec != null && spec.findOption(option).originalStringValues().isEmpty();
+  }
+
+  /**
+   * A shell variable stands for commands with arguments. While it is unset, the shell runs nothing
+   * and says why.
+   */
+  private static String repeated(String option, String variable, List<String> values) {
+    StringBuilder options = new StringBuilder();
+    for (String value : values) {
+      if (!printable(value)) {
+        return " %s \"${%s:?set it to your %s}\"".formatted(option, variable, option);
+      }
+      options.append(" ").append(option).append(" ").append(Words.shell(value));
+    }
+    return options.toString();
+  }
+
+  private static boolean printable(String value) {
+    try {
+      PerBroker commands = parse(SourceAddresses.Kind.SHELL, List.of(value));
+      return Stream.concat(commands.named().values().stream(), commands.others().stream())
+          .map(ShellCommand::parse)
+          .allMatch(ShellCommand::printable);
+    } catch (InvalidOptionException e) {
+      return false;
+    }
   }
 }

@@ -33,13 +33,14 @@ final class Children {
         .anyMatch(folder -> new File(folder, program).canExecute());
   }
 
-  static Process start(List<String> command) {
+  /** Starts a command line that runs the user's command. */
+  static Process start(ShellCommand command, List<String> line) {
     if (ending) {
       throw new HostException("the program is ending");
     }
     ProcessBuilder builder =
         new ProcessBuilder(
-            Stream.concat(Stream.of("setsid").filter(any -> SETSID), command.stream()).toList());
+            Stream.concat(Stream.of("setsid").filter(any -> SETSID), line.stream()).toList());
     builder.environment().put("SSH_ASKPASS_REQUIRE", "never");
     try {
       Process process = builder.start();
@@ -49,8 +50,7 @@ final class Children {
       }
       return process;
     } catch (IOException e) {
-      throw new HostException(
-          "%s cannot be run: check that it is installed".formatted(command.get(0)));
+      throw new HostException("%s cannot be run: check that it is installed".formatted(command));
     }
   }
 

@@ -23,11 +23,12 @@ public final class FollowedCommand implements AutoCloseable {
     this.command = command;
     process =
         Children.start(
+            command,
             Stream.concat(
                     Stream.of("sh", "-c", LEASH.formatted(Children.SETSID ? "0" : "$p"), "sh"),
-                    command.words().stream())
+                    command.executable().stream())
                 .toList());
-    lastWords = new LastWords(process);
+    lastWords = new LastWords(command, process);
     reader = Children.background("followed-command", () -> read(listener));
   }
 

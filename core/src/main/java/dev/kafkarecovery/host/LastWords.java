@@ -12,10 +12,12 @@ final class LastWords {
   private static final Pattern SECRET =
       Pattern.compile("(?i)((?:password|secret|token)[\\w.-]*=|bearer |://[^\\s/:]+:)[^\\s@]+");
 
+  private final ShellCommand command;
   private final Thread reader;
   private volatile String text = "";
 
-  LastWords(Process process) {
+  LastWords(ShellCommand command, Process process) {
+    this.command = command;
     reader = Children.background("last-words", () -> read(process));
   }
 
@@ -40,7 +42,7 @@ final class LastWords {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return lineOf(text);
+    return lineOf(command.hideArguments(text));
   }
 
   static String lineOf(String text) {

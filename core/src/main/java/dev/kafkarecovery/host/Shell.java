@@ -60,8 +60,10 @@ final class Shell implements AutoCloseable {
 
   private Shell(ShellCommand command) {
     this.command = command;
-    process = Children.start(Stream.concat(command.words().stream(), Stream.of("sh")).toList());
-    lastWords = new LastWords(process);
+    process =
+        Children.start(
+            command, Stream.concat(command.executable().stream(), Stream.of("sh")).toList());
+    lastWords = new LastWords(command, process);
   }
 
   private static ScheduledThreadPoolExecutor watchdog() {

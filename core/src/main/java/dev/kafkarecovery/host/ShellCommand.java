@@ -1,12 +1,29 @@
 package dev.kafkarecovery.host;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
-/** A user's command that gives a shell when {@code sh} is appended, such as {@code ssh {host}}. */
-public record ShellCommand(List<String> words) {
+/**
+ * A user's command that gives a shell when {@code sh} is appended, such as {@code ssh {host}}. Any
+ * of its arguments may be a password, so none is ever printed.
+ *
+ * @param words with the placeholders filled in, once the broker is known
+ * @param typed the words as the user gave them
+ */
+public record ShellCommand(List<String> words, List<String> typed) {
+  private static final Pattern ASSIGNMENT = Pattern.compile("[A-Za-z_]\\w*=.*", Pattern.DOTALL);
+
+  /** Anything else in a program's place may be a whole command with one pair of quotes too many. */
+  private static final Pattern PROGRAM = Pattern.compile("[\\w./~+{}-]+");
+
+  /** Hiding shorter text would garble messages. */
+  private static final int SHORTEST_SECRET = 4;
+
   private static final Pattern WORD_PART =
       Pattern.compile("'([^']*)'|\"([^\"]*)\"|\\\\(.)|([^\\s'\"\\\\]+)|(\\s+)");
 
@@ -15,6 +32,11 @@ public record ShellCommand(List<String> words) {
 
   public ShellCommand {
     words = List.copyOf(words);
+    typed = List.copyOf(typed);
+  }
+
+  public ShellCommand(List<String> words) {
+    this(words, words);
   }
 
   /**
@@ -37,7 +59,7 @@ public record ShellCommand(List<String> words) {
       }
       inWord = part.group(5) == null;
     }
-    if (words.isEmpty()) {
+    if (programIndex(words) == words.size()) {
       throw new IllegalArgumentException("the command is empty; write one such as 'ssh {host}'");
     }
     return new ShellCommand(words);
@@ -63,7 +85,8 @@ public record ShellCommand(List<String> words) {
     return new ShellCommand(
         words.stream()
             .map(word -> word.replace("{id}", Integer.toString(broker)).replace("{host}", host))
-            .toList());
+            .toList(),
+        typed);
   }
 
   static void requireHostName(String host) {
@@ -80,9 +103,60 @@ public record ShellCommand(List<String> words) {
     return "'" + word.replace("'", "'\\''") + "'";
   }
 
-  /** Only the program, since an argument may be a secret. */
+  /** The program follows any {@code NAME=value}. */
+  private static int programIndex(List<String> words) {
+    int index = 0;
+    while (index < words.size() && ASSIGNMENT.matcher(words.get(index)).matches()) {
+      index++;
+    }
+    return index;
+  }
+
+  /** What to execute. As in a shell, a leading {@code NAME=value} sets a variable. */
+  List<String> executable() {
+    return programIndex(words) == 0
+        ? words
+        : Stream.concat(Stream.of("env"), words.stream()).toList();
+  }
+
+  /** Whether it has only a program and placeholders, and so no place for a secret. */
+  public boolean printable() {
+    return PROGRAM.matcher(typed.get(0)).matches()
+        && Set.of("{host}", "{id}").containsAll(typed.subList(1, typed.size()));
+  }
+
+  /**
+   * Replaces the arguments in what the command printed, since programs quote those that they
+   * refuse.
+   */
+  String hideArguments(String message) {
+    List<String> parts = new ArrayList<>();
+    int program = programIndex(typed);
+    for (int index = 0; index < typed.size(); index++) {
+      String word = typed.get(index);
+      if (index == program && PROGRAM.matcher(word).matches()) {
+        continue;
+      }
+      parts.add(word);
+      parts.addAll(List.of(word.split("[=:@]", -1)));
+      if (word.matches("-\\w.+")) {
+        // The value of -pVALUE.
+        parts.add(word.substring(2));
+      }
+    }
+    parts.removeIf(part -> part.length() < SHORTEST_SECRET);
+    parts.sort(Comparator.comparingInt(String::length).reversed());
+    String hidden = message;
+    for (String part : parts) {
+      hidden = hidden.replace(part, "***");
+    }
+    return hidden;
+  }
+
+  /** Only the program. */
   @Override
   public String toString() {
-    return words.get(0);
+    String program = words.get(programIndex(words));
+    return PROGRAM.matcher(program).matches() ? program : "the command";
   }
 }
