@@ -133,7 +133,10 @@ public final class Commands {
           Collections.disjoint(List.of(arguments), HELP)
               ? Optional.of(new ConfigFile(environment.variables(), arguments))
               : Optional.empty();
-      config.ifPresent(line::setDefaultValueProvider);
+      if (config.isPresent()) {
+        line.setDefaultValueProvider(config.get());
+        config.get().warnings().forEach(warning -> say(environment, warning));
+      }
       return line.setOut(out)
           .setColorScheme(CommandLine.Help.defaultColorScheme(Ansi.OFF))
           .setUsageHelpWidth(100)

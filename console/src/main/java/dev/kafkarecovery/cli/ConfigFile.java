@@ -7,6 +7,9 @@ import dev.kafkarecovery.text.ShellWord;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -73,7 +76,7 @@ final class ConfigFile implements IDefaultValueProvider {
 
   private static final Pattern SWALLOWED =
       Pattern.compile(
-          "(^|\\s)(cluster\\.\\S+\\.)?(name|%s|[\\w.-]*(password|secret|token))\\s*(=|:\\s)|metrics-url[\\s=:]"
+          "(^|\\s)(cluster\\.\\S+\\.name|(cluster\\.\\S+\\.)?(%s|[\\w.-]*(password|secret|token)))\\s*(=|:\\s)|metrics-url[\\s=:]"
               .formatted(String.join("|", SETTINGS)));
 
   private final Path file;
@@ -82,6 +85,7 @@ final class ConfigFile implements IDefaultValueProvider {
   private final Map<String, String> values = new TreeMap<>();
   private final Set<String> clusters = new TreeSet<>();
   private final String cluster;
+  private final List<String> warnings = new ArrayList<>();
 
   /** The keys whose values the running command took. */
   private final Set<String> used = new TreeSet<>();
@@ -97,7 +101,7 @@ final class ConfigFile implements IDefaultValueProvider {
     file = Environment.folder(variables, "XDG_CONFIG_HOME", ".config").resolve("config.properties");
     cluster = named(this.arguments).map(ShellWord::read).orElse("");
     if (Files.exists(file)) {
-      SettingsFile.settings(file).forEach(this::take);
+      read();
     }
     // With an address of its own on the command line, it is only a name to show.
     if (!cluster.isEmpty() && !clusters.contains(cluster) && !typed("--bootstrap-server")) {
@@ -115,6 +119,41 @@ final class ConfigFile implements IDefaultValueProvider {
   /** The configuration that a running command was given. */
   static ConfigFile of(@Nullable CommandSpec command) {
     return (ConfigFile) Objects.requireNonNull(command).defaultValueProvider();
+  }
+
+  /** About lines that have no effect. */
+  List<String> warnings() {
+    return List.copyOf(warnings);
+  }
+
+  private void read() {
+    Map<String, Deque<Setting>> lastFirst = new TreeMap<>();
+    for (Setting line : SettingsFile.settings(file)) {
+      lastFirst.computeIfAbsent(line.key(), key -> new ArrayDeque<>()).push(line);
+    }
+    for (Deque<Setting> lines : lastFirst.values()) {
+      Setting last = lines.pop();
+      take(last);
+      for (Setting earlier : lines) {
+        if (!earlier.value().equals(last.value()) && !combine(earlier)) {
+          warnings.add(
+              "%s, line %d is ignored: line %d sets %s again"
+                  .formatted(file, earlier.line(), last.line(), last.key()));
+        }
+      }
+    }
+  }
+
+  /** Adds an earlier line for other brokers, as a repeated option does. False if it is not one. */
+  private boolean combine(Setting earlier) {
+    if (!earlier.quoted() && ambiguity(earlier).isPresent()) {
+      return false;
+    }
+    Optional<String> both =
+        HostOptions.combined(
+            setting(earlier.key()), earlier.value(), values.getOrDefault(earlier.key(), ""));
+    both.ifPresent(value -> values.put(earlier.key(), value));
+    return both.isPresent();
   }
 
   private void take(Setting given) {
@@ -139,7 +178,10 @@ final class ConfigFile implements IDefaultValueProvider {
     }
     // A path that exists is meant as it is written.
     if (!given.quoted() && !(PATHS.contains(setting) && new File(value).exists())) {
-      refuseAmbiguous(given);
+      Optional<String> ambiguity = ambiguity(given);
+      if (ambiguity.isPresent()) {
+        throw new UsageException(ambiguity.get());
+      }
     }
     if (ofCluster) {
       clusters.add(key.substring(PREFIX.length(), key.lastIndexOf('.')));
@@ -147,22 +189,24 @@ final class ConfigFile implements IDefaultValueProvider {
     values.put(key, SWITCHES.contains(setting) ? String.valueOf(isOn(key, value)) : value);
   }
 
-  private void refuseAmbiguous(Setting given) {
+  /** Why the line may not mean what it says. */
+  private Optional<String> ambiguity(Setting given) {
     Matcher key = KEY.matcher(given.written());
     String written = key.lookingAt() ? given.written().substring(key.end()) : given.written();
     String place = "%s, line %d: the value of %s".formatted(file, given.line(), given.key());
     if ((setting(given.key()).equals("name") ? COMMENT_IN_NAME : COMMENT).matcher(written).find()) {
-      throw new UsageException(
+      return Optional.of(
           place
               + " is ambiguous, since # starts a comment only at the start of a line: move the"
               + " comment to its own line, or put the value in quotes if the # is part of it");
     }
     if (SWALLOWED.matcher(written).find()) {
-      throw new UsageException(
+      return Optional.of(
           place
               + " contains another setting, so lines were probably joined: put each setting on its"
               + " own line, without a backslash at its end, or put the value in quotes");
     }
+    return Optional.empty();
   }
 
   private static String setting(String key) {
@@ -218,8 +262,10 @@ final class ConfigFile implements IDefaultValueProvider {
 
   /** Saves a setting under the name given by {@code --cluster}, or else under the cluster ID. */
   void save(String clusterId, String setting, String value) {
+    // Unescaped, such a value would be refused as two joined lines.
+    String special = SWALLOWED.matcher(value).find() ? "=: " : "";
     SettingsWriter.set(
-        file, PREFIX + (cluster.isEmpty() ? clusterId : cluster) + "." + setting, value);
+        file, PREFIX + (cluster.isEmpty() ? clusterId : cluster) + "." + setting, value, special);
   }
 
   Path file() {

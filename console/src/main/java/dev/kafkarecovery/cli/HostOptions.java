@@ -129,6 +129,34 @@ final class HostOptions {
     return new LogSources(files, commands);
   }
 
+  /**
+   * Two values of a setting as one; empty unless the setting is per broker and they are for
+   * different brokers.
+   */
+  static Optional<String> combined(String setting, String earlier, String later) {
+    for (SourceAddresses.Kind kind : SourceAddresses.Kind.values()) {
+      if (kind.gauges() || !kind.setting().equals(setting)) {
+        continue;
+      }
+      try {
+        var unused = parse(kind, List.of(earlier, later));
+      } catch (InvalidOptionException e) {
+        return Optional.empty();
+      }
+      // The entry for all other brokers has no ID to separate it, so it must come first.
+      Optional<String> forAll = parse(kind, List.of(earlier)).others();
+      if (forAll.isEmpty()) {
+        return Optional.of(later + "; " + earlier);
+      }
+      boolean usable =
+          kind == SourceAddresses.Kind.SHELL
+              || forAll.get().contains("{id}")
+              || forAll.get().contains("{host}");
+      return usable ? Optional.of(earlier + "; " + later) : Optional.empty();
+    }
+    return Optional.empty();
+  }
+
   /** One value can hold several entries, as in the configuration file: {@code 3=A; 4=B}. */
   private static PerBroker parse(SourceAddresses.Kind kind, List<String> values) {
     boolean files = kind == SourceAddresses.Kind.LOG;

@@ -75,4 +75,48 @@ final class ConfigCommentsTest {
     assertThat(ThemeFile.find(folder, "a").style(Role.LOSS))
         .isEqualTo(ThemeFile.find(folder, "b").style(Role.LOSS));
   }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "kubectl logs -l name=kafka-{id}",
+        "logs {id} token=abc",
+        "logs {id} theme : dark",
+        "logs {id} --metrics-url x",
+        "ssh {host} 'a \"b\" journal=c' # d"
+      })
+  void saved_command_reads_back(String command) {
+    new ConfigFile(rig.variables).save("x", "broker-log-command", command);
+    assertThat(new ConfigFile(rig.variables).byCluster("broker-log-command"))
+        .containsEntry("x", command);
+  }
+
+  @Test
+  void label_selector_saved_by_an_earlier_release_is_accepted() {
+    rig.file(CONFIG, "cluster.x.broker-log-command=kubectl logs -l name=kafka-{id}");
+    assertThat(new ConfigFile(rig.variables).byCluster("broker-log-command"))
+        .containsEntry("x", "kubectl logs -l name=kafka-{id}");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "broker-log|3=/a|4=/b|4=/b; 3=/a|false",
+        "broker-shell|ssh {host}|4=env|ssh {host}; 4=env|false",
+        "broker-shell|4=env|ssh {host}|ssh {host}; 4=env|false",
+        "broker-log|3=/a|3=/a|3=/a|false",
+        "broker-log|3=/a|3=/b|3=/b|true",
+        "broker-log|/a|3=/b|3=/b|true",
+        "broker-log|3=/a # old|4=/b|4=/b|true",
+        "read-only|maybe|true|true|true"
+      })
+  void repeated_key_is_combined_or_reported(
+      String setting, String first, String second, String value, boolean reported) {
+    rig.file(CONFIG, "cluster.x.%1$s=%2$s\ncluster.x.%1$s=%3$s".formatted(setting, first, second));
+    assertThat(new ConfigFile(rig.variables).byCluster(setting)).containsEntry("x", value);
+    Rig.Run run = rig.recovery("--show-replica-info");
+    assertThat(run.status()).isZero();
+    assertThat(run.err().contains(CONFIG + ", line 1")).isEqualTo(reported);
+  }
 }

@@ -40,9 +40,9 @@ public final class SettingsFile {
     return values;
   }
 
-  /** The same with their places, by key. Of two settings with one key the later counts. */
+  /** The same with their places, in the order of the file. A key may be repeated. */
   public static List<Setting> settings(Path file) {
-    Map<String, Setting> settings = new TreeMap<>();
+    List<Setting> settings = new ArrayList<>();
     try {
       List<String> lines =
           text(FileContent.of(file, FileKind.SETTINGS)).replaceAll("\\p{Zs}", " ").lines().toList();
@@ -53,8 +53,7 @@ public final class SettingsFile {
           while (next < lines.size() && continued(lines.get(next - 1))) {
             next++;
           }
-          parse(first + 1, String.join("\n", lines.subList(first, next)))
-              .forEach(one -> settings.put(one.key(), one));
+          settings.addAll(parse(first + 1, String.join("\n", lines.subList(first, next))));
         }
       }
     } catch (IOException e) {
@@ -63,7 +62,7 @@ public final class SettingsFile {
       throw new FileException(
           "%s contains a malformed \\uxxxx escape: write \\\\ for a backslash".formatted(file), e);
     }
-    return List.copyOf(settings.values());
+    return settings;
   }
 
   private static boolean continued(String line) {

@@ -24,6 +24,11 @@ public final class SettingsWriter {
    * @throws FileException if that fails; the file is then unchanged
    */
   public static void set(Path file, String key, String value) {
+    set(file, key, value, "");
+  }
+
+  /** The same, with a backslash before each of these characters in the value. */
+  public static void set(Path file, String key, String value, String special) {
     try {
       boolean exists = Files.exists(file);
       Path target = exists ? file.toRealPath() : file.toAbsolutePath();
@@ -46,7 +51,11 @@ public final class SettingsWriter {
               StandardCopyOption.COPY_ATTRIBUTES);
         }
         // ISO-8859-1 keeps every byte of the other lines, whatever their encoding.
-        String text = edited(Files.readString(draft, StandardCharsets.ISO_8859_1), key, value);
+        String text =
+            edited(
+                Files.readString(draft, StandardCharsets.ISO_8859_1),
+                key,
+                escaped(value, "#" + special));
         Files.writeString(
             draft,
             text,
@@ -66,9 +75,9 @@ public final class SettingsWriter {
     }
   }
 
-  private static String edited(String text, String key, String value) {
+  private static String edited(String text, String key, String escapedValue) {
     String name = escaped(key, " =:#!");
-    String line = name + "=" + escaped(value, "#");
+    String line = name + "=" + escapedValue;
     Matcher old =
         Pattern.compile("(?m)^[ \\t]*" + Pattern.quote(name) + "[ \\t=:].*").matcher(text);
     return old.find()
