@@ -111,7 +111,9 @@ final class ConsoleArchitectureTest {
         .that()
         .haveNameNotMatching(".*\\.(OperationRunner|Operations)")
         .should()
-        .callMethodWhere(target(owner(assignableTo(Operation.class))).and(target(name("apply"))))
+        .callMethodWhere(
+            target(owner(assignableTo(Operation.class)))
+                .and(target(nameMatching("apply(AndLog)?"))))
         .check(CONSOLE);
     noClasses()
         .that()

@@ -27,6 +27,7 @@ final class ArchitectureTest {
   @ParameterizedTest
   @CsvSource({
     "time, ''",
+    "debug, ''",
     "cluster, ''",
     "plan, cluster",
     "execute, cluster plan",
@@ -46,7 +47,7 @@ final class ArchitectureTest {
   })
   void packages_know_only_those_below_them(String name, String below) {
     String[] known =
-        Stream.concat(Stream.of(name, "time"), Arrays.stream(below.split(" ")))
+        Stream.concat(Stream.of(name, "time", "debug"), Arrays.stream(below.split(" ")))
             .filter(one -> !one.isEmpty())
             .map(one -> "dev.kafkarecovery." + one + "..")
             .toArray(String[]::new);

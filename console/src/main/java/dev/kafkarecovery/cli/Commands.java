@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.LastSeen;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.execute.OrderChange;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.Json;
@@ -29,6 +30,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
@@ -36,6 +38,7 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.Callable;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import picocli.CommandLine;
@@ -92,12 +95,15 @@ public final class Commands {
     System.exit(status);
   }
 
-  /** Obeys {@code --verbose}; to be called before the first logger is made. */
+  /**
+   * Obeys {@code --verbose} and {@code --debug-log}; to be called before the first logger is made.
+   */
   static void logMore(String[] arguments) {
     if (Arrays.asList(arguments).contains(VERBOSE)) {
       System.setProperty(LOG_LEVEL, "WARN");
-    } else if (Stream.of(LOG_LEVEL, LOG_PROVIDER, "logback.configurationFile")
-        .allMatch(name -> System.getProperty(name) == null)) {
+    } else if (Stream.of(arguments).noneMatch(one -> one.startsWith(DebugLogOption.NAME))
+        && Stream.of(LOG_LEVEL, LOG_PROVIDER, "logback.configurationFile")
+            .allMatch(name -> System.getProperty(name) == null)) {
       // Nothing will be logged, so Logback need not start.
       System.setProperty(LOG_PROVIDER, "org.slf4j.helpers.NOP_FallbackServiceProvider");
       System.setProperty("slf4j.internal.verbosity", "WARN");
@@ -124,6 +130,24 @@ public final class Commands {
 
   /** Runs the command; gives the exit status and never throws. */
   static int run(Callable<Integer> command, String[] arguments, Environment environment) {
+    List<DebugLogFile> opened = new ArrayList<>();
+    try {
+      int status = run(command, arguments, environment, opened::add);
+      DebugLog.log("exit status %d", status);
+      return status;
+    } catch (Error e) {
+      DebugLog.failure("the command", e);
+      throw e;
+    } finally {
+      opened.forEach(DebugLogFile::close);
+    }
+  }
+
+  private static int run(
+      Callable<Integer> command,
+      String[] arguments,
+      Environment environment,
+      Consumer<DebugLogFile> opened) {
     boolean verbose = Arrays.asList(arguments).contains(VERBOSE);
     PrintWriter out =
         new PrintWriter(environment.out(), /* autoFlush= */ true, StandardCharsets.US_ASCII);
@@ -152,12 +176,23 @@ public final class Commands {
                         + " (--help shows the options)");
                 return ExitStatus.USAGE;
               })
+          .setExecutionStrategy(
+              parsed -> {
+                try {
+                  DebugLogOption.open(parsed).ifPresent(opened);
+                } catch (FileException | UsageException unusable) {
+                  return failed(unusable, Optional.empty(), verbose, environment);
+                }
+                config.ifPresent(file -> DebugLog.log("from %s: %s", file.file(), file.usedKeys()));
+                return new CommandLine.RunLast().execute(parsed);
+              })
           .setExecutionExceptionHandler(
               (failure, any, parsed) -> failed(failure, config, verbose, environment))
           .execute(arguments);
     } catch (FileException | UsageException unusable) {
       return failed(unusable, Optional.empty(), verbose, environment);
     } catch (OutOfMemoryError outOfMemory) {
+      DebugLog.failure("the command", outOfMemory);
       return failed(
           "out of memory: increase the heap with KAFKA_RECOVERY_OPTS=-Xmx2g", environment);
     }
@@ -237,6 +272,7 @@ public final class Commands {
   private static int failed(
       Exception failure, Optional<ConfigFile> config, boolean verbose, Environment environment) {
     environment.out().flush();
+    DebugLog.failure("the command", failure);
     if (verbose) {
       failure.printStackTrace(environment.err());
     }
@@ -284,7 +320,7 @@ public final class Commands {
   /** Version and commit out of the build, and what it runs on. */
   public static final class Version implements IVersionProvider {
     @Override
-    public String[] getVersion() throws IOException {
+    public String[] getVersion() {
       String version = Commands.class.getPackage().getImplementationVersion();
       Properties git = resource("/git.properties");
       String commit = git.getProperty("git.commit.id.abbrev", "");
@@ -302,12 +338,14 @@ public final class Commands {
     }
 
     /** Empty if there is none: a build without git knows no commit. */
-    private static Properties resource(String name) throws IOException {
+    private static Properties resource(String name) {
       Properties properties = new Properties();
       try (InputStream stream = Commands.class.getResourceAsStream(name)) {
         if (stream != null) {
           properties.load(stream);
         }
+      } catch (IOException e) {
+        throw new UncheckedIOException(e);
       }
       return properties;
     }

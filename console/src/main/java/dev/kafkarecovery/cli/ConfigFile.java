@@ -268,6 +268,11 @@ final class ConfigFile implements IDefaultValueProvider {
         file, PREFIX + (cluster.isEmpty() ? clusterId : cluster) + "." + setting, value, special);
   }
 
+  /** The keys whose values the running command has taken so far. */
+  List<String> usedKeys() {
+    return List.copyOf(used);
+  }
+
   Path file() {
     return file;
   }

@@ -93,6 +93,10 @@ final class ConnectionOptions {
   @SuppressWarnings("unused") // Needed before the options are parsed: see Commands.logMore.
   private boolean verbose;
 
+  @Mixin
+  @SuppressWarnings("unused") // See DebugLogOption.open.
+  private final DebugLogOption debugLog = new DebugLogOption();
+
   @Mixin private final LegacyOptions.Connection legacy = new LegacyOptions.Connection();
 
   /** The files that were read: a second time a pipe would be empty. */

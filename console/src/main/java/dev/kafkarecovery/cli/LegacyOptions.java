@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** Hidden options of the first release, as picocli mixins (docs/upgrading.md). */
@@ -145,6 +146,10 @@ final class LegacyOptions {
 
   /** Of kafka-salvage list and print. */
   static final class Verbose {
+    @Mixin
+    @SuppressWarnings("unused") // See DebugLogOption.open.
+    private final DebugLogOption debugLog = new DebugLogOption();
+
     @Option(names = "--verbose", hidden = true)
     @SuppressWarnings("unused") // Needed before the options are parsed: see Commands.logMore.
     private boolean verbose;

@@ -138,7 +138,7 @@ final class OperationRunner {
               FIRST_GAUGE_SECONDS,
               GAUGE_SECONDS,
               TimeUnit.SECONDS);
-      return operation.apply(
+      return operation.applyAndLog(
           progress -> {
             latest.set(Optional.of(progress));
             presenter.progress(progress);

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.presenter.Run.Ending;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.text.RunText;
@@ -182,7 +183,7 @@ public final class Operations {
       Run<P> run, Operation<P, R> operation, Presenter<P, R> presenter) {
     try {
       return presenter.ending(
-          operation.apply(
+          operation.applyAndLog(
               progress ->
                   desk.jobs()
                       .post(
@@ -195,6 +196,7 @@ public final class Operations {
       Thread.currentThread().interrupt();
       return Ending.failed(RunText.INTERRUPTED);
     } catch (RuntimeException e) {
+      DebugLog.failure("the operation", e);
       return Ending.failed(RunText.brokenOff(e));
     } catch (Error e) {
       // The console ends, and must not wait for this run.

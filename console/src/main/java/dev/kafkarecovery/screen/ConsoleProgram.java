@@ -2,6 +2,7 @@ package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.terminal.Depth;
 import dev.kafkarecovery.terminal.Display;
@@ -114,11 +115,13 @@ public final class ConsoleProgram {
         new PrintStream(java.io.OutputStream.nullOutputStream(), false, StandardCharsets.UTF_8);
     System.setErr(nowhere);
     Thread.setDefaultUncaughtExceptionHandler(
-        (thread, failure) ->
-            app.post(
-                () -> {
-                  throw new IllegalStateException("a thread of the console died", failure);
-                }));
+        (thread, failure) -> {
+          DebugLog.failure("the thread", failure);
+          app.post(
+              () -> {
+                throw new IllegalStateException("a thread of the console died", failure);
+              });
+        });
     setup.job().onContinue(app::resume);
     setup.job().onStop(() -> app.post(app::suspend));
     InputStream keyboard = new FileInputStream(FileDescriptor.in);
@@ -259,6 +262,7 @@ public final class ConsoleProgram {
               try {
                 step.run();
               } catch (RuntimeException e) {
+                DebugLog.failure("restoring the terminal", e);
                 // There is nobody left to tell. The journal has it all.
                 return;
               }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.ui;
 
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.time.Backoff;
 import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
@@ -50,6 +51,7 @@ public final class Jobs {
             T result = task.run();
             post(() -> done.accept(result));
           } catch (RuntimeException e) {
+            DebugLog.failure("a background job", e);
             post(() -> failed.accept(e));
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -71,6 +73,7 @@ public final class Jobs {
       try {
         next.run();
       } catch (RuntimeException e) {
+        DebugLog.failure("taking in a job's result", e);
         unhandled.accept(e);
       }
     }

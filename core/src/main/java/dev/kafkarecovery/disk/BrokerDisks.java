@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.host.HostException;
@@ -271,7 +272,9 @@ public final class BrokerDisks {
     for (CompletableFuture<BrokerSite> search : searches) {
       try {
         var unused = search.get(end.remainingMs(), TimeUnit.MILLISECONDS);
-      } catch (ExecutionException | TimeoutException e) {
+      } catch (ExecutionException e) {
+        DebugLog.failure("locating a broker's disks", e);
+      } catch (TimeoutException e) {
         // The broker's row tells of it, and the others must not wait.
       }
     }
@@ -524,6 +527,7 @@ public final class BrokerDisks {
         // What was read of it counts.
         gaps.add(gap(broker, "it is not responding"));
       } catch (ExecutionException e) {
+        DebugLog.failure("reading a broker's disks", e);
         gaps.add(
             gap(broker, Optional.ofNullable(e.getCause()).map(Throwable::getMessage).orElse("")));
         stopped.remove(broker);
@@ -598,6 +602,7 @@ public final class BrokerDisks {
     } catch (TimeoutException e) {
       return Observed.unknown(Reason.NOT_RESPONDING, "its disk is not responding");
     } catch (ExecutionException e) {
+      DebugLog.failure("reading a log on disk", e);
       if (e.getCause() instanceof HostException lost) {
         return Observed.unknown(Reason.NOT_RESPONDING, String.valueOf(lost.getMessage()));
       }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.disk;
 import dev.kafkarecovery.cluster.MetadataLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
@@ -82,6 +83,7 @@ final class MetadataLogs {
       return Observed.unknown(
           Reason.NOT_RESPONDING, "the scan did not finish within --recovery-duration-ms");
     } catch (ExecutionException e) {
+      DebugLog.failure("reading a metadata log", e);
       return Observed.unknown(Reason.FAILED, String.valueOf(e.getMessage()));
     }
   }

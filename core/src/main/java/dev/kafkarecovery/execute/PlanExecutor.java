@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.execute.ExecutionListener.Step;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.execute.RecordSaver.Saved;
@@ -112,6 +113,7 @@ public final class PlanExecutor {
     } catch (UncheckedIOException e) {
       fail(Note.Kind.JOURNAL, String.valueOf(e.getMessage()));
     } catch (RuntimeException e) {
+      DebugLog.failure("a run of elections", e);
       // What was sent must be reported, whatever broke.
       fail(Note.Kind.FAULT, e.toString());
     }

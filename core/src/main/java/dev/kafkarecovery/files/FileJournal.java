@@ -1,5 +1,6 @@
 package dev.kafkarecovery.files;
 
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.execute.Journal;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -113,6 +114,7 @@ public final class FileJournal implements Journal, AutoCloseable {
       line.put("user", System.getProperty("user.name", ""));
     }
     written = true;
+    DebugLog.log("journal %s: %s", file, event);
     String sealed = JournalSeal.sealed(Json.line(line), after);
     try {
       // Not a FileChannel: an interrupt, which is how a run is hurried along, would close it.

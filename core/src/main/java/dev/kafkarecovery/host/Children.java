@@ -1,5 +1,6 @@
 package dev.kafkarecovery.host;
 
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.time.Backoff;
 import dev.kafkarecovery.time.Deadline;
 import java.io.File;
@@ -45,11 +46,13 @@ final class Children {
     try {
       Process process = builder.start();
       RUNNING.add(process);
+      DebugLog.log("started %s as process %d", command, process.pid());
       if (ending) {
         process.destroyForcibly();
       }
       return process;
     } catch (IOException e) {
+      DebugLog.log("%s cannot be run", command);
       throw new HostException("%s cannot be run: check that it is installed".formatted(command));
     }
   }

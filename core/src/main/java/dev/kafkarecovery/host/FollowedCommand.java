@@ -1,5 +1,6 @@
 package dev.kafkarecovery.host;
 
+import dev.kafkarecovery.debug.DebugLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.ByteBuffer;
@@ -41,6 +42,7 @@ public final class FollowedCommand implements AutoCloseable {
     } catch (IOException e) {
       // It has ended.
     }
+    DebugLog.log("process %d: the output of %s ended", process.pid(), command);
   }
 
   /** Whether more output can come. */

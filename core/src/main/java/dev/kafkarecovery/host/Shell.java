@@ -1,5 +1,6 @@
 package dev.kafkarecovery.host;
 
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
 import java.io.InputStream;
@@ -224,6 +225,7 @@ final class Shell implements AutoCloseable {
   }
 
   private HostException failed(String clause) {
+    DebugLog.log("process %d: %s %s", process.pid(), command, clause);
     close();
     return new HostException(command + " " + clause);
   }

@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
@@ -84,6 +85,32 @@ final class AdminCalls implements AutoCloseable {
   }
 
   static <T> Observed<T> await(Future<T> future, Deadline deadline) throws InterruptedException {
+    long start = System.nanoTime();
+    Observed<T> result = get(future, deadline);
+    if (DebugLog.enabled()) {
+      String outcome = result.why().map(why -> why.reason().name()).orElse("answered");
+      if (result instanceof Observed.Known<T> known && known.value() instanceof Answer answer) {
+        outcome = answer.error();
+      }
+      DebugLog.log("admin call of %s: %d ms, %s", caller(), DebugLog.millisSince(start), outcome);
+    }
+    return result;
+  }
+
+  /** A future does not tell its request, so the log names the method that waits for it. */
+  private static String caller() {
+    return StackWalker.getInstance()
+        .walk(
+            frames ->
+                frames
+                    .filter(frame -> !frame.getClassName().equals(AdminCalls.class.getName()))
+                    .findFirst()
+                    .map(frame -> frame.getFileName() + " " + frame.getMethodName())
+                    .orElse(""));
+  }
+
+  private static <T> Observed<T> get(Future<T> future, Deadline deadline)
+      throws InterruptedException {
     try {
       // After the call's own timeout, so that partial results arrive.
       return Observed.known(future.get(deadline.remainingMs() + 500, TimeUnit.MILLISECONDS));
@@ -92,6 +119,7 @@ final class AdminCalls implements AutoCloseable {
           Observed.Reason.NOT_RESPONDING, "no response within " + deadline.allowedText());
     } catch (ExecutionException e) {
       Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
+      DebugLog.failure("an admin call", cause);
       return Observed.unknown(
           cause instanceof AuthorizationException
               ? Observed.Reason.NOT_AUTHORIZED

@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterException.Kind;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.host.Tunnel;
 import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
@@ -186,10 +187,12 @@ final class BrokerClient implements AutoCloseable {
       }
       return Observed.known(conversation.with(peer.connection));
     } catch (BrokerException e) {
+      DebugLog.log("%s: %s: %s", address(peer.node), e.reason(), e.clause());
       return e.unknown();
     } catch (InterruptedException e) {
       return Observed.unknown(Reason.FAILED, "the connection was closed");
     } catch (RuntimeException | OutOfMemoryError e) {
+      DebugLog.failure("an exchange with a broker", e);
       // An answer that breaks the protocol is this broker's fault.
       close(peer);
       return Observed.unknown(Reason.FAILED, "invalid response: " + e);

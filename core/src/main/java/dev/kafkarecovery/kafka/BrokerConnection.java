@@ -1,6 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -196,6 +197,26 @@ final class BrokerConnection implements AutoCloseable {
   <T extends AbstractResponse> T send(
       AbstractRequest.Builder<?> request, Class<T> type, Deadline deadline)
       throws BrokerException, InterruptedException {
+    long start = System.nanoTime();
+    try {
+      T response = exchange(request, type, deadline);
+      if (DebugLog.enabled()) {
+        DebugLog.log(
+            "%s to %s: %d ms, %s",
+            request.apiKey().name, address(), DebugLog.millisSince(start), response.errorCounts());
+      }
+      return response;
+    } catch (BrokerException e) {
+      DebugLog.log(
+          "%s to %s: %d ms, %s",
+          request.apiKey().name, address(), DebugLog.millisSince(start), e.reason());
+      throw e;
+    }
+  }
+
+  private <T extends AbstractResponse> T exchange(
+      AbstractRequest.Builder<?> request, Class<T> type, Deadline deadline)
+      throws BrokerException, InterruptedException {
     connect(deadline);
     int timeoutMs = (int) Math.min(Integer.MAX_VALUE, Math.max(1, deadline.remainingMs()));
     ClientRequest clientRequest =
@@ -248,6 +269,7 @@ final class BrokerConnection implements AutoCloseable {
 
   // Kafka's classes throw exceptions of many kinds at an answer that is none.
   private BrokerException unreadable(RuntimeException e) {
+    DebugLog.failure("parsing a response", e);
     return failed(
         Reason.FAILED,
         "the response from %s cannot be parsed (%s)%s"

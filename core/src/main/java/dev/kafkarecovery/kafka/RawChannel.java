@@ -1,6 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.time.Deadline;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
@@ -151,6 +152,7 @@ final class RawChannel implements AutoCloseable {
     try {
       return parse.now();
     } catch (RuntimeException e) {
+      DebugLog.failure("parsing an add-on's response", e);
       throw failed(
           Reason.FAILED,
           "sent a response that cannot be parsed (%s)".formatted(e.getClass().getSimpleName()));
@@ -199,6 +201,7 @@ final class RawChannel implements AutoCloseable {
     try {
       selector.poll(Math.min(SLICE_MS, limit.remainingMs()));
     } catch (IOException | RuntimeException e) {
+      DebugLog.failure("reading from an add-on", e);
       throw failed(
           Reason.FAILED,
           "sent data that cannot be parsed (%s)%s".formatted(e.getClass().getSimpleName(), hint()));

@@ -3,6 +3,7 @@ package dev.kafkarecovery.progress;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.progress.GaugeCollector.Gauge;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -83,11 +84,13 @@ public final class JmxSource implements RecoverySource {
     try {
       server = lookUp(address, timeLimit);
     } catch (IOException | NotBoundException | RuntimeException e) {
+      logIfUnexpected(e);
       return failure(address, e);
     }
     try (JMXConnector connector = connect(server)) {
       return Observed.known(gauges(connector.getMBeanServerConnection()));
     } catch (IOException | JMException | RuntimeException e) {
+      logIfUnexpected(e);
       return NetworkFailure.noConnection(e)
           ? Observed.unknown(
               Reason.FAILED,
@@ -194,5 +197,11 @@ public final class JmxSource implements RecoverySource {
               .formatted(port, sentOn.group(1)));
     }
     return NetworkFailure.unknown(port, failure, "does not speak JMX");
+  }
+
+  private static void logIfUnexpected(Exception failure) {
+    if (failure instanceof RuntimeException) {
+      DebugLog.failure("reading JMX", failure);
+    }
   }
 }

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Observed.Unknown;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.Collection;
@@ -165,6 +166,7 @@ public final class RecoveryWatch implements AutoCloseable {
       }
       listener.accept(known);
     } catch (RuntimeException e) {
+      DebugLog.failure("passing on log recovery", e);
       // A fault of the listener must not end the watch.
     }
   }
@@ -193,6 +195,7 @@ public final class RecoveryWatch implements AutoCloseable {
     } catch (InterruptedException e) {
       return; // This watch is closed.
     } catch (RuntimeException | LinkageError | VirtualMachineError e) {
+      DebugLog.failure("reading log recovery", e);
       // Broken answers can ask for endless memory. The exception's text could hold a secret.
       answer = Observed.unknown(Reason.FAILED, "unexpected " + e.getClass().getSimpleName());
     }

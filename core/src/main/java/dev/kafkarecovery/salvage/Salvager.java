@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.execute.RecordSaver;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.execute.RecordSaver.Saved;
@@ -265,6 +266,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
               saved.add(range);
               unsaved.remove(range);
             } catch (IOException | InterruptedException | RuntimeException e) {
+              DebugLog.failure("saving a range", e);
               unsaved.put(range, SalvageException.reason(e));
             }
           });

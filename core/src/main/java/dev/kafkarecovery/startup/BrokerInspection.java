@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.disk.BrokerSite;
 import dev.kafkarecovery.disk.DiskCheck;
@@ -88,6 +89,7 @@ final class BrokerInspection implements AutoCloseable {
     try {
       return disks.site(broker).get();
     } catch (ExecutionException e) {
+      DebugLog.failure("finding a broker's files", e);
       throw new HostException(
           String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
     }
@@ -127,6 +129,7 @@ final class BrokerInspection implements AutoCloseable {
     } catch (IOException | HostException | InvalidPathException e) {
       problem = String.valueOf(e.getMessage());
     } catch (RuntimeException e) {
+      DebugLog.failure("evaluating a broker's disk", e);
       problem = "it could not be evaluated (%s)".formatted(e.getClass().getSimpleName());
     }
     return Diagnosis.ofLog(
@@ -197,6 +200,7 @@ final class BrokerInspection implements AutoCloseable {
       return Optional.of(
           LogVerdict.unknown(broker.id(), Reason.FAILED, String.valueOf(e.getMessage())));
     } catch (RuntimeException e) {
+      DebugLog.failure("evaluating a broker's log", e);
       // Else the thread would end, and its last reading would stand for good. The message may quote
       // the log.
       return Optional.of(

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.startup;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
@@ -48,6 +49,7 @@ public record StoppedCluster(
               name + " has no log directory in the usual places: name it with --log-dirs.");
         }
       } catch (ExecutionException e) {
+        DebugLog.failure("reading a stopped broker's host", e);
         problems.add(
             "%s cannot be read: %s."
                 .formatted(name, Objects.requireNonNullElse(e.getCause(), e).getMessage()));

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.workflow;
 
+import dev.kafkarecovery.debug.DebugLog;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 
@@ -28,4 +29,13 @@ public interface Operation<P, R extends Outcome> {
    * @throws NotStartedException if it failed before its first request
    */
   R apply(Consumer<P> progress, BooleanSupplier stop) throws InterruptedException;
+
+  /** The same, with its start and its end in the debug log. */
+  default R applyAndLog(Consumer<P> progress, BooleanSupplier stop) throws InterruptedException {
+    String name = getClass().getSimpleName();
+    DebugLog.log("%s started", name);
+    R outcome = apply(progress, stop);
+    DebugLog.log("%s ended %s", name, outcome.complete() ? "complete" : "incomplete");
+    return outcome;
+  }
 }

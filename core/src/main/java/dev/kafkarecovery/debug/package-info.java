@@ -1,0 +1,2 @@
+/** The debug log, which every package may write to. */
+package dev.kafkarecovery.debug;
