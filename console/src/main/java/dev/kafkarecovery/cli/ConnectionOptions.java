@@ -325,6 +325,14 @@ final class ConnectionOptions {
     }
   }
 
+  /** Refuses {@code --wait} if nothing would show that a broker is starting. */
+  void checkCanWait() {
+    if (!tellsOfRecovery()) {
+      throw new UsageException(
+          "--wait needs --jmx, --metrics-url or --addon, or --broker-log, to detect that a broker is starting");
+    }
+  }
+
   /** Whether anybody is named who tells of the log recovery of starting brokers. */
   boolean tellsOfRecovery() {
     return (addOn != null && !addOn.equals("none"))

@@ -18,6 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 record RecoveryFiles(
     @Nullable Path plan, @Nullable Path snapshot, boolean overwrite, boolean dryRun) {
+  boolean writesPlan() {
+    return plan != null;
+  }
+
   boolean planToStandardOutput() {
     return plan != null && plan.toString().equals("-");
   }
