@@ -160,7 +160,7 @@ public final class ConsoleCommand implements Callable<Integer> {
               cluster,
               saved,
               saved.isPresent() ? "" + snapshotFile : connection.address(),
-              connection.asTyped(journal),
+              () -> connection.asTyped(journal),
               connection.clusterName(),
               refusal,
               lostBrokers.ids(),

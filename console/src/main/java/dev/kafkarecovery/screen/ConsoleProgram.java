@@ -31,6 +31,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiFunction;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Runs the console on the terminal of this process, and gives it back whatever happens. */
@@ -46,7 +47,8 @@ public final class ConsoleProgram {
    *
    * @param cluster empty for a saved snapshot, and if only single brokers are named
    * @param address what is connected to, or the snapshot's file, for people
-   * @param options that reach the cluster from a command
+   * @param options that reach the cluster from a command; a shell may be added while the console
+   *     runs
    * @param name of the cluster as its people call it; empty for its id
    * @param readOnly why nothing can be elected; empty if it can
    * @param lostBrokers who will not come back with their data, as far as that is known at the start
@@ -58,7 +60,7 @@ public final class ConsoleProgram {
       Optional<Cluster> cluster,
       Optional<ClusterSnapshot> snapshot,
       String address,
-      String options,
+      Supplier<String> options,
       String name,
       Optional<String> readOnly,
       Set<Integer> lostBrokers,

@@ -50,7 +50,7 @@ record DownBrokersPane(App app, Session session) {
           text().advice().values().stream().filter(one -> one.remedy().isPresent()).toList();
       bindings.addAll(
           fixes.isEmpty()
-              ? Copying.bindings(app, "this text", () -> AdviceLine.plain(lines(text())))
+              ? Copying.bindings(app, "this text", () -> paragraphs(lines(text())))
               : copyKeys(fixes.get(copied % fixes.size())));
       return bindings;
     }
@@ -83,6 +83,16 @@ record DownBrokersPane(App app, Session session) {
     return session.incident().starts(session.options());
   }
 
+  private static boolean hasCommand(AdviceLine line) {
+    return line.kind() == AdviceLine.Kind.COMMAND || line.kind() == AdviceLine.Kind.NEXT;
+  }
+
+  private static List<Copying.Paragraph> paragraphs(List<AdviceLine> lines) {
+    return lines.stream()
+        .map(line -> new Copying.Paragraph(line.kind().indent() + line.text(), hasCommand(line)))
+        .toList();
+  }
+
   private static List<TextScreen.Line> wrap(List<AdviceLine> lines, int width) {
     List<TextScreen.Line> wrapped = new ArrayList<>();
     for (AdviceLine line : lines) {
@@ -93,7 +103,7 @@ record DownBrokersPane(App app, Session session) {
             case WARNING -> Role.LOSS;
             case TEXT, DETAIL -> Role.TEXT;
           };
-      if (line.kind() == AdviceLine.Kind.COMMAND || line.kind() == AdviceLine.Kind.NEXT) {
+      if (hasCommand(line)) {
         ShellWord.fold(indent + Sanitizer.clean(line.text()), Math.max(20, width))
             .forEach(part -> wrapped.add(new TextScreen.Line(part, role)));
       } else {

@@ -210,26 +210,25 @@ final class MainScreen extends Screen {
     return table.targets().map(Decision::id).toList();
   }
 
-  private List<String> copied() {
-    return whole
-        .step()
-        .map(
-            step ->
-                session
-                    .checks()
-                    .command(step.key(), session.options())
-                    .orElseGet(
-                        () ->
-                            Stream.concat(
-                                    Stream.of(
-                                        "%s: %s; %s"
-                                            .formatted(step.problem(), step.effect(), step.next())),
-                                    step.details().stream())
-                                .toList()))
-        .orElseGet(
-            () ->
-                new TableCells(incident, table, app.clock().instant())
-                    .text(table.cursor().orElseThrow()));
+  private List<Copying.Paragraph> copied() {
+    if (whole.step().isEmpty()) {
+      return prose(
+          new TableCells(incident, table, app.clock().instant())
+              .text(table.cursor().orElseThrow()));
+    }
+    var step = whole.step().get();
+    Optional<List<String>> advice = session.checks().command(step.key(), session.options());
+    if (advice.isEmpty()) {
+      String summary = "%s: %s; %s".formatted(step.problem(), step.effect(), step.next());
+      return prose(Stream.concat(Stream.of(summary), step.details().stream()).toList());
+    }
+    // A step without a command is one sentence; a command comes below its comment.
+    boolean hasCommand = advice.get().size() > 1;
+    return advice.get().stream().map(line -> new Copying.Paragraph(line, hasCommand)).toList();
+  }
+
+  private static List<Copying.Paragraph> prose(List<String> lines) {
+    return lines.stream().map(Copying.Paragraph::prose).toList();
   }
 
   private void select() {

@@ -251,7 +251,7 @@ final class Session {
 
   /** The options that reach this cluster, for printed commands. */
   String options() {
-    return setup.options();
+    return setup.options().get();
   }
 
   /** Leaves, after a question if something would be lost by it. */

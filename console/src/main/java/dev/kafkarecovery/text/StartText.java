@@ -142,7 +142,7 @@ public record StartText(
       }
       if (warns || one.faulty() || (hasDisk && !starting(one.node()))) {
         lines.add(AdviceLine.of(""));
-        lines.addAll(VerdictText.lines(one, unsaved, connection));
+        lines.addAll(VerdictText.lines(one, unsaved, hasDisk, connection));
         if (one.remedy().isEmpty()) {
           faults(one.node(), start, lines);
         }

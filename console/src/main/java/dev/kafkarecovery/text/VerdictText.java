@@ -39,10 +39,11 @@ public final class VerdictText {
   /**
    * The verdict, its reasons, and the commands that lead on.
    *
+   * @param hasDisk the options lead to this broker's disk
    * @param connection the options that reach this cluster
    */
   public static List<AdviceLine> lines(
-      StartAdvice advice, UnsavedRecords unsaved, String connection) {
+      StartAdvice advice, UnsavedRecords unsaved, boolean hasDisk, String connection) {
     StartVerdict verdict = advice.outcome();
     List<String> reasons = reasons(advice);
     List<AdviceLine> lines = new ArrayList<>();
@@ -56,9 +57,8 @@ public final class VerdictText {
         .skip(1)
         .forEach(reason -> lines.add(AdviceLine.detail(DecisionText.capital(reason))));
     if (!verdict.unsaved().isEmpty() && unsaved.directory().isPresent()) {
-      boolean namesDisk =
-          connection.contains("--log-dirs") || connection.contains("--broker-shell");
-      String next = namesDisk ? "Next: " : "Next, with its disk in --log-dirs: ";
+
+      String next = hasDisk ? "Next: " : "Next, with its disk in --log-dirs: ";
       lines.add(
           new AdviceLine(
               AdviceLine.Kind.NEXT, next + collect(unsaved.directory().get()) + " " + connection));

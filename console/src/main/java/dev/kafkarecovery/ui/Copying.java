@@ -3,15 +3,12 @@ package dev.kafkarecovery.ui;
 import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Text;
-import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.ShellWord;
-import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Words;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiFunction;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
@@ -20,6 +17,26 @@ public final class Copying {
   /** Terminals drop a longer OSC 52 sequence, or a part of it. */
   private static final int MOST_BYTES = 74_000;
 
+  /**
+   * A line to be copied, before it is broken to fit the screen.
+   *
+   * @param forShell it is continued with backslashes, so that it can be selected and run
+   */
+  public record Paragraph(String text, boolean forShell) {
+    public static Paragraph prose(String text) {
+      return new Paragraph(text, /* forShell= */ false);
+    }
+
+    /** A command, or a comment in a script. */
+    public static Paragraph shell(String text) {
+      return new Paragraph(text, /* forShell= */ true);
+    }
+
+    List<String> wrap(int width) {
+      return forShell ? ShellWord.fold(text, width) : Text.wrap(text, width);
+    }
+  }
+
   private Copying() {}
 
   /**
@@ -27,19 +44,19 @@ public final class Copying {
    *
    * @param what for the help, such as {@code the report}
    */
-  public static List<Binding> bindings(App app, String what, Supplier<List<String>> text) {
+  public static List<Binding> bindings(App app, String what, Supplier<List<Paragraph>> text) {
     return List.of(
         Binding.of(
                 'y',
                 "copy",
                 "copy %s to the clipboard (OSC 52)".formatted(what),
-                () -> copy(app, text.get()))
+                () -> copy(app, text.get().stream().map(Paragraph::text).toList()))
             .ifRoom(),
         Binding.of(
             'Y',
             "",
             "show it as plain text, to select with the mouse or write to a file",
-            () -> app.open(new PlainScreen(app, text.get(), Copying::wrap))));
+            () -> app.open(new PlainScreen(app, text.get()))));
   }
 
   private static String joined(List<String> lines) {
@@ -63,19 +80,7 @@ public final class Copying {
 
   /** Shows a script without a frame. Its lines are broken so that a shell reads them the same. */
   public static void showScript(App app, List<String> script) {
-    app.open(new PlainScreen(app, script, ShellWord::fold));
-  }
-
-  /** A command goes on with a backslash, so that it can be selected and run. */
-  static List<String> wrap(String line, int width) {
-    if (line.startsWith("# ")) {
-      return Text.wrap(line.substring(2), width - 2).stream().map("# "::concat).toList();
-    }
-    return line.startsWith(StartText.COMMAND)
-            || line.startsWith(Program.prefix() + "kafka-")
-            || line.stripLeading().startsWith("Next")
-        ? ShellWord.fold(line, width)
-        : Text.wrap(line, width);
+    app.open(new PlainScreen(app, script.stream().map(Paragraph::shell).toList()));
   }
 
   /** Text without a frame, which a selection would include. */
@@ -84,18 +89,15 @@ public final class Copying {
     private final List<String> text;
     private String shown = "";
 
-    PlainScreen(App app, List<String> text, BiFunction<String, Integer, List<String>> wrap) {
+    PlainScreen(App app, List<Paragraph> text) {
       super(
           app,
           () -> "",
           once(
               width ->
-                  text.stream()
-                      .flatMap(line -> wrap.apply(line, width).stream())
-                      .map(Line::of)
-                      .toList()));
+                  text.stream().flatMap(line -> line.wrap(width).stream()).map(Line::of).toList()));
       this.app = app;
-      this.text = text;
+      this.text = text.stream().map(Paragraph::text).toList();
     }
 
     @Override

@@ -64,7 +64,10 @@ public class TextScreen extends Screen {
             Copying.bindings(
                 app,
                 "this text",
-                () -> lines.apply(Integer.MAX_VALUE / 2).stream().map(Line::text).toList())
+                () ->
+                    lines.apply(Integer.MAX_VALUE / 2).stream()
+                        .map(line -> Copying.Paragraph.prose(line.text()))
+                        .toList())
                 .stream())
         .toList();
   }

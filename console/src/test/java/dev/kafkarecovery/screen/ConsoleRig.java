@@ -120,7 +120,7 @@ class ConsoleRig implements Display {
             live ? Optional.of(cluster) : Optional.empty(),
             Optional.empty(),
             "b1:9092",
-            "--bootstrap-server b1:9092",
+            () -> "--bootstrap-server b1:9092",
             "prod-eu-1",
             Optional.of(readOnly).filter(why -> !why.isEmpty()),
             Set.of(),

@@ -16,10 +16,10 @@ final class CopyingTest {
   void a_wrapped_command_has_the_same_words_for_a_shell(int width)
       throws IOException, InterruptedException {
     String command =
-        "bin/kafka-repair --group "
+        "/opt/x --group "
             + Words.shell("it's a rather long name, $(with) \\\\ signs")
             + " --bootstrap-server b1.example.com:9092,b2.example.com:9092";
-    List<String> lines = Copying.wrap(command, width);
+    List<String> lines = Copying.Paragraph.shell(command).wrap(width);
     assertThat(lines).allMatch(line -> line.length() <= width);
     assertThat(words(String.join("\n", lines))).isEqualTo(words(command)).hasLineCount(5);
   }

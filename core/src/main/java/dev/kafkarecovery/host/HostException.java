@@ -7,10 +7,22 @@ package dev.kafkarecovery.host;
 public final class HostException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private final boolean portClosed;
+
   /**
    * @param clause the cause, and what to do about it
    */
   public HostException(String clause) {
+    this(clause, /* portClosed= */ false);
+  }
+
+  HostException(String clause, boolean portClosed) {
     super(clause);
+    this.portClosed = portClosed;
+  }
+
+  /** Whether a shell was obtained, and the port that it was to connect to refused. */
+  boolean portClosed() {
+    return portClosed;
   }
 }

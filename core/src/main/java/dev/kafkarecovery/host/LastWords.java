@@ -3,6 +3,7 @@ package dev.kafkarecovery.host;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
+import java.util.Locale;
 import java.util.regex.Pattern;
 
 /** Keeps the end of what a command prints on standard error. */
@@ -43,6 +44,13 @@ final class LastWords {
       Thread.currentThread().interrupt();
     }
     return lineOf(command.hideArguments(text));
+  }
+
+  /**
+   * Whether it ended with the system's text for ECONNREFUSED, which is all that bash and nc tell.
+   */
+  boolean connectionRefused() {
+    return text.toLowerCase(Locale.ROOT).contains("connection refused");
   }
 
   static String lineOf(String text) {

@@ -134,14 +134,18 @@ final class Shell implements AutoCloseable {
         "exec 5<&0 4<>\"/dev/tcp/$0/$1\" || exit; "
             + echoMark()
             + "; cat <&4 & a=$!; { cat <&5 >&4; kill $a; } >/dev/null 2>&1 & wait $a";
-    var unused =
-        exchange(
-            ("exec 3>&-; if command -v bash >/dev/null; then exec bash -c %s %s %d;"
-                    + " elif command -v nc >/dev/null; then %s; exec nc %s %d;"
-                    + " else echo 'the far side has neither bash nor nc' >&2; exit 1; fi")
-                .formatted(ShellCommand.quote(relay), host, port, echoMark(), host, port),
-            0,
-            MAX_BANNER);
+    try {
+      var unused =
+          exchange(
+              ("exec 3>&-; if command -v bash >/dev/null; then exec bash -c %s %s %d;"
+                      + " elif command -v nc >/dev/null; then %s; exec nc %s %d;"
+                      + " else echo 'the far side has neither bash nor nc' >&2; exit 1; fi")
+                  .formatted(ShellCommand.quote(relay), host, port, echoMark(), host, port),
+              0,
+              MAX_BANNER);
+    } catch (HostException e) {
+      throw new HostException(String.valueOf(e.getMessage()), lastWords.connectionRefused());
+    }
   }
 
   InputStream input() {

@@ -82,11 +82,23 @@ public final class Tunnel implements AutoCloseable {
     return Optional.ofNullable(failures.get(host + ":" + port));
   }
 
-  /** Whether something there accepts a connection. */
-  public boolean accepts(String host, int port) {
-    Optional<Shell> shell = connect(host, port);
-    shell.ifPresent(Shell::close);
-    return shell.isPresent();
+  /** What became of an attempt to connect. */
+  public enum Attempt {
+    ACCEPTED,
+    /** The host answered that nothing listens on the port. */
+    REFUSED,
+    /** Anything else, including a failed login. */
+    FAILED
+  }
+
+  /** Connects and disconnects at once. */
+  public Attempt probe(String host, int port) {
+    try {
+      open(host, port).close();
+      return Attempt.ACCEPTED;
+    } catch (HostException e) {
+      return e.portClosed() ? Attempt.REFUSED : Attempt.FAILED;
+    }
   }
 
   private SocketAddress listen(String host, int port, Greeting greeting) throws IOException {
@@ -113,15 +125,23 @@ public final class Tunnel implements AutoCloseable {
 
   private Optional<Shell> connect(String host, int port) {
     try {
+      return Optional.of(open(host, port));
+    } catch (HostException e) {
+      return Optional.empty();
+    }
+  }
+
+  private Shell open(String host, int port) {
+    try {
       ShellCommand.requireHostName(host);
       logInAhead();
       Shell shell = shells.take();
       shell.connect(host, port);
       failures.remove(host + ":" + port);
-      return Optional.of(shell);
+      return shell;
     } catch (HostException e) {
       failures.put(host + ":" + port, String.valueOf(e.getMessage()));
-      return Optional.empty();
+      throw e;
     }
   }
 

@@ -111,10 +111,10 @@ record VoterProbe(Contact contact, List<Node> registered) {
   }
 
   private static Contact connect(Node voter, Tunnel tunnel) {
-    return tunnel.accepts(voter.host(), voter.port())
-        ? Contact.ACCEPTS_CONNECTIONS
-        : tunnel.failure(voter.host(), voter.port()).orElse("").contains("refused")
-            ? Contact.REFUSES_CONNECTIONS
-            : Contact.NO_RESPONSE;
+    return switch (tunnel.probe(voter.host(), voter.port())) {
+      case ACCEPTED -> Contact.ACCEPTS_CONNECTIONS;
+      case REFUSED -> Contact.REFUSES_CONNECTIONS;
+      case FAILED -> Contact.NO_RESPONSE;
+    };
   }
 }

@@ -212,7 +212,8 @@ final class ShellHostTest {
     try (Socket reserved = new Socket();
         Tunnel tunnel = new Tunnel(ShellCommand.parse(Shells.PLAIN), 0)) {
       reserved.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-      assertThat(tunnel.accepts("127.0.0.1", reserved.getLocalPort())).isFalse();
+      assertThat(tunnel.probe("127.0.0.1", reserved.getLocalPort()))
+          .isEqualTo(Tunnel.Attempt.REFUSED);
       assertThat(tunnel.failure("127.0.0.1", reserved.getLocalPort()).orElseThrow())
           .contains("refused");
     }
@@ -240,6 +241,14 @@ final class ShellHostTest {
     try (ShellHost shell = host("env 'PATH=%s:%s'".formatted(bin, System.getenv("PATH")))) {
       assertThatThrownBy(() -> shell.tree(folder).list(folder.resolve("a-0")))
           .isInstanceOf(IOException.class);
+    }
+  }
+
+  @Test
+  void refused_login_says_nothing_about_the_port_behind_it() {
+    ShellCommand login = ShellCommand.parse("sh -c 'echo bastion: Connection refused >&2'");
+    try (Tunnel tunnel = new Tunnel(login, 0)) {
+      assertThat(tunnel.probe("127.0.0.1", 1)).isEqualTo(Tunnel.Attempt.FAILED);
     }
   }
 }
