@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.kafka.AddOnClient;
@@ -14,6 +15,7 @@ import dev.kafkarecovery.progress.RecoverySource;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.progress.SourceAddresses;
 import dev.kafkarecovery.progress.SourceTrial;
+import dev.kafkarecovery.startup.LiveBrokerLogs;
 import dev.kafkarecovery.startup.StartInspector;
 import dev.kafkarecovery.startup.StoppedCluster;
 import dev.kafkarecovery.text.Words;
@@ -214,6 +216,11 @@ final class ConnectionOptions {
     } catch (InvalidOptionException e) {
       throw new UsageException(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /** The logs of live brokers, from the same sources as those of stopped ones. */
+  ErrorLog errorLog(BrokerDisks disks) {
+    return new LiveBrokerLogs(hosts.logs(), disks);
   }
 
   HostOptions hosts() {

@@ -165,6 +165,7 @@ public final class ConsoleCommand implements Callable<Integer> {
               refusal,
               lostBrokers.ids(),
               disks,
+              connection.errorLog(disks),
               contexts::open,
               saved.isPresent()
                   ? listener -> Optional.empty()

@@ -160,7 +160,10 @@ record FindingsOutput(Findings findings, String connection) {
   }
 
   private List<String> next() {
-    return findings.next().stream().map(finding -> step(finding).line(connection)).toList();
+    return findings.next().stream()
+        .map(finding -> step(finding).line(connection))
+        .distinct()
+        .toList();
   }
 
   private StepText step(Finding<?> finding) {

@@ -106,7 +106,8 @@ final class RepairTool {
         warnings.addAll(down.alone().sentences());
         throw e;
       }
-      Findings found = new RepairCheck(context, () -> recovery).watched();
+      Findings found =
+          new RepairCheck(context, () -> recovery, connection.errorLog(disks)).watched();
       recall(context, found, found.health().downBrokers(), output);
       output.title(
           "%s on %s"

@@ -2,6 +2,7 @@ package dev.kafkarecovery.presenter;
 
 import dev.kafkarecovery.check.RepairCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Kind;
@@ -45,6 +46,7 @@ public final class Checks {
   }
 
   private final Desk desk;
+  private final ErrorLog errorLog;
   private final List<Runnable> listeners = new ArrayList<>();
   private Optional<RepairCheck> check = Optional.empty();
   private Optional<Checked> last = Optional.empty();
@@ -52,7 +54,8 @@ public final class Checks {
   private Deadline rest = Deadline.after(Duration.ZERO);
   private boolean checking;
 
-  public Checks(Desk desk) {
+  public Checks(Desk desk, ErrorLog errorLog) {
+    this.errorLog = errorLog;
     this.desk = desk;
   }
 
@@ -63,7 +66,7 @@ public final class Checks {
 
   /** Begins anew on the present cluster. */
   public void connect() {
-    check = Optional.of(new RepairCheck(desk.context(), desk.incident()::recovery));
+    check = Optional.of(new RepairCheck(desk.context(), desk.incident()::recovery, errorLog));
     last = Optional.empty();
   }
 

@@ -2,6 +2,7 @@ package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.terminal.Depth;
@@ -65,6 +66,7 @@ public final class ConsoleProgram {
       Optional<String> readOnly,
       Set<Integer> lostBrokers,
       BrokerDisks disks,
+      ErrorLog errorLog,
       BiFunction<Cluster, String, RecoveryContext> contexts,
       ProgressSources progress,
       Traits traits,

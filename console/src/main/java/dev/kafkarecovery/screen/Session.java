@@ -75,7 +75,7 @@ final class Session {
                     : setup.name(),
             setup.readOnly());
     Desk desk = new Desk(app, jobs, incident, connection);
-    checks = new Checks(desk);
+    checks = new Checks(desk, setup.errorLog());
     reports = new ReportKeeper(desk, checks);
     memory = new Memory(desk, setup.disks());
     disks = new DiskPrompt(desk, setup.disks(), memory);

@@ -1,9 +1,12 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.brokers.BrokerCheck;
+import dev.kafkarecovery.check.brokers.BrokerCheck.FailedLeader;
+import dev.kafkarecovery.check.brokers.UnavailableCoordinator;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -11,9 +14,12 @@ import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.NextStep;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 
 /** The words for faults of controllers and live brokers. */
@@ -27,6 +33,12 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
             "no controller responds",
             "No controller responds, so the metadata may be stale. See [lost quorum](lost-quorum.md).",
             BrokerFindingText::noController),
+        new Entry<>(
+            BrokerCheck.SAME_ADDRESS,
+            "broker",
+            "with the same address",
+            "Live brokers advertise one address, so clients and followers reach only one of them.",
+            BrokerFindingText::sameAddress),
         new Entry<>(
             BrokerCheck.LEADERS_NOT_SERVING,
             "leader",
@@ -43,7 +55,7 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
             BrokerCheck.COORDINATOR_UNAVAILABLE,
             "coordinator",
             "unavailable",
-            "A group or transaction coordinator is loading or does not respond.",
+            "A group or transaction coordinator is loading, has failed to load, or does not respond. See [live brokers that fail](repair.md#live-brokers-that-fail).",
             BrokerFindingText::coordinators),
         new Entry<>(
             BrokerCheck.TRANSACTIONS_CANNOT_START,
@@ -69,6 +81,17 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
       case FIX_LEADERS ->
           new StepWords(
               "see the probable cause", "Next, once you have repaired or stopped those leaders");
+      case FIX_ADDRESSES ->
+          new StepWords(
+              "correct the listeners", "Next, once each broker advertises an address of its own");
+      case FIX_COORDINATORS ->
+          new StepWords(
+              "see the probable cause",
+              "Next, once you have repaired those coordinators or moved their leadership (check names the causes)");
+      case WRITE_TO_COORDINATORS ->
+          new StepWords(
+              "write to them",
+              "Next, once you have run the command that check prints for each of those coordinators");
       case ADD_BROKERS ->
           new StepWords("add brokers", "Next, once you have added brokers or lowered the setting");
       case AWAIT_COORDINATORS ->
@@ -90,30 +113,52 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
         GapText.sentences(all.health().cluster()));
   }
 
-  private static Description leaders(Finding<PartitionHealth> finding, Findings all) {
-    Map<String, List<PartitionHealth>> byCause = new TreeMap<>();
-    for (PartitionHealth one : finding.evidence()) {
-      String cause =
-          "Broker %d answers %s, %s".formatted(one.leader(), one.error(), refusal(one.error()));
-      byCause.computeIfAbsent(cause, any -> new ArrayList<>()).add(one);
+  private static Description sameAddress(Finding<Broker> finding, Findings all) {
+    Map<String, List<Integer>> byAddress = new TreeMap<>();
+    for (Broker broker : finding.evidence()) {
+      byAddress.computeIfAbsent(broker.address(), any -> new ArrayList<>()).add(broker.id());
     }
     List<String> lines = new ArrayList<>();
-    byCause.forEach(
-        (cause, partitions) -> {
-          List<String> names = partitions.stream().map(one -> one.id().toString()).toList();
-          boolean replaceable = partitions.stream().allMatch(one -> one.isr().size() > 1);
-          lines.add(
-              "%s: %s; %s"
+    byAddress.forEach((address, ids) -> lines.add(address + ": " + Words.brokers(ids)));
+    return new Description(
+        "clients reach only one",
+        "These brokers advertise the same address, so requests for one reach another. Correct advertised.listeners where it is wrong, and restart that broker. Its data is not at fault. A broker that was just replaced stays listed until its session has expired.",
+        lines);
+  }
+
+  private static Description leaders(Finding<FailedLeader> finding, Findings all) {
+    Set<Integer> sharing = new HashSet<>();
+    all.evidence(BrokerCheck.SAME_ADDRESS).forEach(broker -> sharing.add(broker.id()));
+    Map<String, List<String>> byCause = new TreeMap<>();
+    FaultText logs = new FaultText();
+    for (FailedLeader one : finding.evidence()) {
+      PartitionHealth partition = one.partition();
+      String cause =
+          sharing.contains(partition.leader())
+              ? "Broker %d shares its address, so the refusal probably comes from another broker"
+                  .formatted(partition.leader())
+              : "Broker %d answers %s, %s; %s"
                   .formatted(
-                      cause,
-                      Words.few(names),
-                      replaceable
+                      partition.leader(),
+                      partition.error(),
+                      refusal(partition.error()),
+                      partition.isr().size() > 1
                           ? "other replicas are in sync"
-                          : "it is the last in-sync replica, so repair it"));
-        });
+                          : "it is the last in-sync replica, so repair it");
+      byCause.computeIfAbsent(cause, any -> new ArrayList<>()).add(partition.id().toString());
+      logs.logged(partition.leader(), one.logged());
+    }
+    List<String> lines = new ArrayList<>();
+    byCause.forEach((cause, names) -> lines.add(cause + ": " + Words.few(names)));
+    lines.addAll(logs.lines());
+    String stopping =
+        finding.step().action() == BrokerCheck.Step.FIX_LEADERS
+            ? " Stopping such a broker hands its partitions to other in-sync replicas."
+            : "";
     return new Description(
         "reads and writes fail",
-        "The metadata names these leaders, and they refuse every client. Waiting does not help. Stopping such a broker hands its partitions to other in-sync replicas.",
+        "The metadata names these leaders, and they refuse every client. Waiting does not help."
+            + stopping,
         lines);
   }
 
@@ -145,18 +190,44 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
         lines);
   }
 
-  private static Description coordinators(Finding<PartitionHealth> finding, Findings all) {
-    List<TopicPartition> ids = finding.evidence().stream().map(PartitionHealth::id).toList();
-    String explanation =
-        "These partitions have leaders, but their coordinators are loading or not responding. If it lasts, read those brokers' logs.";
-    if (ids.stream().anyMatch(id -> id.topic().equals(ClusterHealth.OFFSETS))) {
-      explanation +=
-          " From Kafka 4.0 a group coordinator can also stand still after an election until its next write; its log then says \"timed out after 5000ms\". Keep its groups stopped, and run its command below, which commits for an unused group. Add --command-config if the cluster needs it.";
+  private static Description coordinators(Finding<UnavailableCoordinator> finding, Findings all) {
+    Map<String, List<String>> byCause = new LinkedHashMap<>();
+    FaultText logs = new FaultText();
+    List<TopicPartition> ids = new ArrayList<>();
+    for (UnavailableCoordinator one : finding.evidence()) {
+      ids.add(one.partition().id());
+      byCause
+          .computeIfAbsent(cause(one, all.health()), any -> new ArrayList<>())
+          .add(one.partition().id().toString());
+      logs.logged(one.partition().leader(), one.logged());
     }
-    return new Description(
-        internalEffect(ids),
-        explanation,
-        finding.evidence().stream().map(one -> coordinator(one, all.health())).toList());
+    List<String> lines = new ArrayList<>();
+    byCause.forEach((cause, names) -> lines.add(Words.few(names) + ": " + cause));
+    lines.addAll(logs.lines());
+    String explanation = "These partitions have leaders, but no working coordinators.";
+    if (finding.evidence().stream().anyMatch(one -> one.fault() == CoordinatorFault.BEHIND)) {
+      explanation +=
+          " From Kafka 4.0 a group coordinator can show old commits after an election, until its next write. Keep its groups stopped, and run its command below, which commits for an unused group. Add --command-config if the cluster needs it.";
+    }
+    return new Description(internalEffect(ids), explanation, lines);
+  }
+
+  private static String cause(UnavailableCoordinator one, ClusterHealth health) {
+    int leader = one.partition().leader();
+    if (one.batch().isPresent()) {
+      return "its coordinator cannot load, because "
+          + FaultText.corrupt(one.batch().get(), one.partition());
+    }
+    return switch (one.fault()) {
+      case LOADING ->
+          "broker %d says that it is still loading. Kafka does not tell how far it is"
+              .formatted(leader);
+      case NOT_LOADED ->
+          "broker %d leads it and is not loading it, so the load has probably failed. Kafka tries again only after a restart or a change of leader"
+              .formatted(leader);
+      case NO_ANSWER -> "broker %d does not answer as its coordinator".formatted(leader);
+      case BEHIND -> writeCommand(one.partition(), health);
+    };
   }
 
   /** What fails while these partitions of internal topics do. */
@@ -170,27 +241,19 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
     return transactions ? "transactions fail" : "Kafka's own writes fail";
   }
 
-  /**
-   * A group coordinator comes with a command that writes to it. A stalled log has no latest offset.
-   */
-  private static String coordinator(PartitionHealth partition, ClusterHealth health) {
+  /** Commits to the earliest offset, because a log whose high watermark is stuck has no latest. */
+  private static String writeCommand(PartitionHealth partition, ClusterHealth health) {
     TopicPartition id = partition.id();
-    Optional<Broker> leader = health.cluster().broker(partition.leader());
-    if (!id.topic().equals(ClusterHealth.OFFSETS)
-        || leader.isEmpty()
-        || health.silent().contains(leader.get().id())) {
-      return id.toString();
-    }
+    Broker leader = health.cluster().broker(partition.leader()).orElseThrow();
     TopicPartition any =
         health.partitions().values().stream()
             .filter(one -> one.served() && !one.id().internal())
             .map(PartitionHealth::id)
             .findFirst()
             .orElse(id);
-    return "%s: kafka-consumer-groups.sh --bootstrap-server %s --reset-offsets --to-earliest --execute --topic=%s --group %s"
+    return "kafka-consumer-groups.sh --bootstrap-server %s --reset-offsets --to-earliest --execute --topic=%s --group %s"
         .formatted(
-            id,
-            Words.shell(leader.get().address()),
+            Words.shell(leader.address()),
             Words.shell(any.topic() + ":" + any.partition()),
             String.join("", health.probes(List.of(id)).keySet()));
   }

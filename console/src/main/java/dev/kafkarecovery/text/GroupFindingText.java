@@ -177,10 +177,10 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
               ? "from offset " + skip.to()
               : "offsets %d-%d".formatted(skip.commit().offset(), skip.to() - 1);
       String copy =
-          one.intactCopies().isEmpty()
+          one.batch().intactCopies().isEmpty()
               ? ""
               : "; the copy on %s is sound: move the leadership there instead, and nothing is lost"
-                  .formatted(Words.brokers(one.intactCopies()));
+                  .formatted(Words.brokers(one.batch().intactCopies()));
       lines.add(skip.planned().subject() + ": corrupt " + offsets + copy);
     }
     return new Description(

@@ -141,19 +141,19 @@ final class ReplicaFindingText implements FamilyText<Step> {
     return new Description(
         "reads and writes fail",
         "Groups and transactions that use these partitions can be checked once they have leaders.",
-        lines(finding));
+        lines(finding, all));
   }
 
   private static Description internalBelowMinIsr(Finding<Affected> finding, Findings all) {
     return new Description(
         BrokerFindingText.internalEffect(finding.evidence().stream().map(Affected::id).toList()),
         tooFewInSync(finding.step(), all) + GroupFindingText.hiddenCommits(all.health()),
-        lines(finding));
+        lines(finding, all));
   }
 
   private static Description belowMinIsr(Finding<Affected> finding, Findings all) {
     return new Description(
-        "acks=all writes fail", tooFewInSync(finding.step(), all), lines(finding));
+        "acks=all writes fail", tooFewInSync(finding.step(), all), lines(finding, all));
   }
 
   private static String tooFewInSync(NextStep step, Findings all) {
@@ -188,14 +188,14 @@ final class ReplicaFindingText implements FamilyText<Step> {
             + (hasFollowers
                 ? " A slow in-sync follower has the same effect while it lags, so check again first."
                 : ""),
-        lines(finding));
+        lines(finding, all));
   }
 
   private static Description swapped(Finding<Affected> finding, Findings all) {
     return new Description(
         "replica order differs",
         "A run that advanced their high watermarks ended before it had restored their replica order.",
-        lines(finding));
+        lines(finding, all));
   }
 
   private static Description offlineReplicas(Finding<Affected> finding, Findings all) {
@@ -205,7 +205,9 @@ final class ReplicaFindingText implements FamilyText<Step> {
             : new OfflineReplicaText(all).restart()
                 + ", or move the replicas if the data is lost for good.";
     return new Description(
-        "no copy on " + Words.brokers(all.health().downBrokers()), explanation, lines(finding));
+        "no copy on " + Words.brokers(all.health().downBrokers()),
+        explanation,
+        lines(finding, all));
   }
 
   private static Description outOfSync(Finding<Affected> finding, Findings all) {
@@ -214,18 +216,18 @@ final class ReplicaFindingText implements FamilyText<Step> {
         followersAreStalled(finding.step())
             ? STALLED
             : "These replicas are live, but not in the ISR yet.",
-        lines(finding));
+        lines(finding, all));
   }
 
   private static Description reassignments(Finding<StalledFollower> finding, Findings all) {
     return new Description(
         "the move does not end",
         "Their new replicas copied nothing while they were watched, or need more than a day at their throttle.",
-        causes(finding.evidence()));
+        causes(finding.evidence(), all));
   }
 
   /** The causes of stalled followers, then the partitions by topic. */
-  private static List<String> lines(Finding<Affected> finding) {
+  private static List<String> lines(Finding<Affected> finding, Findings all) {
     List<StalledFollower> stalled = new ArrayList<>();
     Map<String, List<String>> topics = new LinkedHashMap<>();
     for (Affected one : finding.evidence()) {
@@ -234,7 +236,7 @@ final class ReplicaFindingText implements FamilyText<Step> {
           .computeIfAbsent(one.id().topic(), any -> new ArrayList<>())
           .add("" + one.id().partition());
     }
-    List<String> lines = causes(stalled);
+    List<String> lines = causes(stalled, all);
     topics.forEach(
         (topic, numbers) ->
             lines.add(
@@ -247,20 +249,31 @@ final class ReplicaFindingText implements FamilyText<Step> {
   }
 
   /** A sentence for each probable cause, with its partitions. */
-  private static List<String> causes(List<StalledFollower> followers) {
+  private static List<String> causes(List<StalledFollower> followers, Findings all) {
+    FaultText logs = new FaultText();
     Map<String, List<String>> partitions = new LinkedHashMap<>();
     for (StalledFollower one : followers) {
-      partitions.computeIfAbsent(cause(one), any -> new ArrayList<>()).add(one.id().toString());
+      logs.logged(one.broker(), one.logged());
+      partitions
+          .computeIfAbsent(cause(one, all), any -> new ArrayList<>())
+          .add(one.id().toString());
     }
     List<String> lines = new ArrayList<>();
     partitions.forEach((cause, ids) -> lines.add(Words.few(ids) + ": " + cause));
+    lines.addAll(logs.lines());
     return lines;
   }
 
-  private static String cause(StalledFollower one) {
+  private static String cause(StalledFollower one, Findings all) {
     String link =
         "an expired certificate, wrong credentials or the network of the inter-broker listener";
     return switch (one.cause()) {
+      case CORRUPT_BATCH ->
+          "broker %d cannot copy it, because %s"
+              .formatted(
+                  one.broker(),
+                  FaultText.corrupt(
+                      one.batch().orElseThrow(), all.health().partition(one.id()).orElseThrow()));
       case THROTTLED ->
           "broker %d is throttled (%s). Raise the rate with kafka-configs.sh"
               .formatted(one.broker(), one.detail());

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -247,11 +248,11 @@ final class RepairCommandTest {
   }
 
   @Test
-  void a_group_coordinator_that_stands_still_gets_a_command_that_writes_to_it() {
+  void a_group_coordinator_that_is_behind_gets_a_command_that_writes_to_it() {
     TopicPartition offsets = new TopicPartition("__consumer_offsets", 0);
     rig.recover();
     rig.cluster.repairs().defaultMinIsr = OptionalInt.of(1);
-    rig.cluster.repairs().standing.add(offsets);
+    rig.cluster.repairs().coordinatorFaults.put(offsets, CoordinatorFault.BEHIND);
     String leader =
         rig.cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO).broker(2).orElseThrow().address();
     assertThat(repair("check").out())

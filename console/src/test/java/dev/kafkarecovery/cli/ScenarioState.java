@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.BatchCheck;
+import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.MissingTopic;
@@ -14,9 +15,7 @@ import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -67,13 +66,15 @@ final class ScenarioState {
       case "share" -> kafka.shares.add(name);
       case "unreadable-group" -> kafka.unchecked.put(name, "share");
       case "high-watermark-stuck" -> kafka.stalled.add(id(name));
-      case "coordinator-unavailable" -> kafka.standing.add(id(name));
+      case "coordinator-unavailable" ->
+          kafka.coordinatorFaults.put(id(name), CoordinatorFault.valueOf(words.get(2)));
+      case "advertise" -> kafka.hosts.put(Integer.valueOf(name), words.get(2));
       case "leader-error" -> kafka.errors.put(id(name), words.get(2));
       case "cannot-create" -> kafka.missing.add(new MissingTopic(name, "factor", 3, 1));
       case "no-controller" -> kafka.gaps.add(new Gap(Gap.Kind.CONTROLLER, "", "timed out"));
       case "corrupt" -> corrupt(id(name), options);
       case "disk" -> disk(id(name), options);
-      case "file" -> append(name, String.join(" ", words.subList(2, words.size())));
+
       case "kill-after-reassignment" -> kafka.step = this::killAfterReassignment;
       default -> throw new IllegalArgumentException("unknown line: " + line);
     }
@@ -177,11 +178,6 @@ final class ScenarioState {
           disks.check(FakeCluster.ID);
           return cluster;
         };
-  }
-
-  private void append(String file, String line) throws IOException {
-    Files.writeString(
-        folder.resolve(file), line + "\n", StandardOpenOption.CREATE, StandardOpenOption.APPEND);
   }
 
   private void killAfterReassignment() {

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerRecovery.State;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Targets;
@@ -125,6 +126,7 @@ class ConsoleRig implements Display {
             Optional.of(readOnly).filter(why -> !why.isEmpty()),
             Set.of(),
             new BrokerDisks(List.of()),
+            ErrorLog.NONE,
             (opened, id) ->
                 new RecoveryContext(
                     opened,

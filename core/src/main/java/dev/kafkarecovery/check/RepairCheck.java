@@ -6,12 +6,14 @@ import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.finding.Check;
 import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.finding.FaultSearch;
 import dev.kafkarecovery.finding.FindingList;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Repair;
@@ -48,23 +50,26 @@ public final class RepairCheck implements RepairInput.Recheck {
 
   /** Without the disks of stopped brokers. What was seen on them earlier still counts. */
   public RepairCheck(RecoveryContext context) {
-    this(context, Map::of);
+    this(context, Map::of, ErrorLog.NONE);
   }
 
   /**
    * With them.
    *
    * @param recovery the latest that the logs and disks of stopped brokers show
+   * @param logs read only for a live broker that is seen to fail
    */
-  public RepairCheck(RecoveryContext context, Supplier<Map<Integer, BrokerRecovery>> recovery) {
+  public RepairCheck(
+      RecoveryContext context, Supplier<Map<Integer, BrokerRecovery>> recovery, ErrorLog logs) {
     this.context = context;
     reader = new EvidenceReader(context, recovery);
-    replicas = new ReplicaCheck(context);
+    FaultSearch search = new FaultSearch(context, logs);
+    replicas = new ReplicaCheck(context, search);
     checks =
         List.of(
-            new GroupCheck(context),
+            new GroupCheck(context, search),
             new TransactionCheck(),
-            new BrokerCheck(context),
+            new BrokerCheck(context, search),
             replicas,
             new UnfinishedCheck(context));
   }

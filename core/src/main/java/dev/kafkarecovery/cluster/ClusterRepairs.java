@@ -9,6 +9,9 @@ import java.util.function.BooleanSupplier;
 
 /** What is read and changed after the elections. The rules of {@link Cluster} apply. */
 public interface ClusterRepairs {
+  /** In place of a broker: the leader of each partition. */
+  int LEADERS = -1;
+
   /** Every partition, as the metadata and its leader describe it. */
   ClusterHealth health(Duration timeLimit) throws InterruptedException;
 
@@ -46,10 +49,18 @@ public interface ClusterRepairs {
   /**
    * Verifies the batches that hold these offsets. One that could not be read is missing.
    *
-   * @param replica the broker to ask; negative for the leaders
+   * @param replica the broker to ask, or {@link #LEADERS}
    */
   List<BatchCheck> batches(
       ClusterHealth health, int replica, Map<TopicPartition, Set<Long>> offsets, Duration timeLimit)
+      throws InterruptedException;
+
+  /**
+   * Reads the leaders' logs from their start, as far as the time allows. Gives the offset of the
+   * first corrupt batch of each log in which it finds one.
+   */
+  Map<TopicPartition, Long> firstCorruptBatches(
+      ClusterHealth health, Map<TopicPartition, LeaderLog> logs, Duration timeLimit)
       throws InterruptedException;
 
   /** Those of these internal topics that do not exist, and that Kafka cannot create now. */

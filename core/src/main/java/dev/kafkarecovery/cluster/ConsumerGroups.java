@@ -15,10 +15,10 @@ import java.util.Set;
 public record ConsumerGroups(
     List<Group> groups,
     Map<String, String> unchecked,
-    Set<TopicPartition> unavailable,
+    Map<TopicPartition, CoordinatorFault> unavailable,
     List<String> unknown) {
   public static final ConsumerGroups NONE =
-      new ConsumerGroups(List.of(), Map.of(), Set.of(), List.of());
+      new ConsumerGroups(List.of(), Map.of(), Map.of(), List.of());
 
   /** The type of a share group. */
   public static final String SHARE = "share";

@@ -16,7 +16,7 @@ import java.util.Set;
  */
 public record OpenTransactions(
     List<OpenTransaction> open,
-    Set<TopicPartition> unavailable,
+    Map<TopicPartition, CoordinatorFault> unavailable,
     Map<TopicPartition, String> unread,
     Set<String> stuck,
     List<ProducerEpochs> epochs,

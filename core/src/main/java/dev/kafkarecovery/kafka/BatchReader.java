@@ -2,6 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.time.Deadline;
 import java.util.ArrayDeque;
@@ -12,6 +13,7 @@ import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -20,6 +22,7 @@ import org.apache.kafka.common.Uuid;
 import org.apache.kafka.common.message.FetchRequestData;
 import org.apache.kafka.common.message.FetchRequestData.FetchPartition;
 import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
+import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.requests.FetchResponse;
@@ -55,17 +58,58 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
           return checked;
         }
         before = round.size();
-        fetch(round, PARTITION_BYTES.get(Math.min(attempt, 1)), checked);
+        verify(round, PARTITION_BYTES.get(Math.min(attempt, 1)), checked);
       }
     }
     return checked;
   }
 
-  /** Removes from the round what is answered for. */
-  private void fetch(Map<TopicPartition, Long> round, int bytes, List<BatchCheck> checked)
+  /** Reads these logs one after the other until the time is up. */
+  Map<TopicPartition, Long> firstCorrupt(
+      List<TopicPartition> ids, Map<TopicPartition, LeaderLog> logs)
+      throws BrokerException, InterruptedException {
+    Map<TopicPartition, Long> corrupt = new HashMap<>();
+    for (TopicPartition id : ids) {
+      firstCorrupt(id, Objects.requireNonNull(logs.get(id)))
+          .ifPresent(offset -> corrupt.put(id, offset));
+    }
+    return corrupt;
+  }
+
+  private OptionalLong firstCorrupt(TopicPartition id, LeaderLog log)
+      throws BrokerException, InterruptedException {
+    long offset = log.startOffset();
+    while (offset < log.endOffset() && deadline.remainingMs() >= LAST_REQUEST_MS) {
+      PartitionData data = fetch(Map.of(id, offset), RESPONSE_BYTES).get(id);
+      if (data == null) {
+        break;
+      }
+      if (data.errorCode() == Errors.CORRUPT_MESSAGE.code()) {
+        return OptionalLong.of(offset);
+      }
+      long from = offset;
+      try {
+        for (RecordBatch batch : FetchResponse.recordsOrFail(data).batches()) {
+          if (!batch.isValid()) {
+            // In a compacted log, the next batch can begin after the offset that was expected.
+            return OptionalLong.of(Math.max(offset, batch.baseOffset()));
+          }
+          offset = batch.nextOffset();
+        }
+      } catch (KafkaException | IllegalArgumentException damaged) {
+        return OptionalLong.of(offset);
+      }
+      if (offset <= from) {
+        break;
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  private Map<TopicPartition, PartitionData> fetch(Map<TopicPartition, Long> offsets, int bytes)
       throws BrokerException, InterruptedException {
     Map<String, FetchTopic> topics = new LinkedHashMap<>();
-    round.forEach(
+    offsets.forEach(
         (id, offset) ->
             topics
                 .computeIfAbsent(
@@ -88,6 +132,7 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
             .setMaxBytes(RESPONSE_BYTES)
             .setSessionEpoch(-1)
             .setTopics(List.copyOf(topics.values()));
+    Map<TopicPartition, PartitionData> answers = new LinkedHashMap<>();
     for (var topic :
         broker.send(Requests.of(request), FetchResponse.class, deadline).data().responses()) {
       for (var data : topic.partitions()) {
@@ -95,25 +140,32 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
             new TopicPartition(
                 topic.topic().isEmpty() ? names.getOrDefault(topic.topicId(), "") : topic.topic(),
                 data.partitionIndex());
-        Long offset = round.get(id);
-        Errors error = Errors.forCode(data.errorCode());
-        if (offset == null) {
-          continue;
-        }
-        Optional<BatchCheck> result =
-            error == Errors.CORRUPT_MESSAGE
-                ? Optional.of(new BatchCheck(id, offset, /* corrupt= */ true, OptionalLong.empty()))
-                : error == Errors.NONE
-                    ? verify(
-                        id,
-                        offset,
-                        FetchResponse.recordsOrFail(data).batches().iterator(),
-                        bytes > PARTITION_BYTES.get(0))
-                    : Optional.empty();
-        result.ifPresent(checked::add);
-        if (result.isPresent() || error != Errors.NONE) {
-          round.remove(id);
-        }
+        answers.put(id, data);
+      }
+    }
+    return answers;
+  }
+
+  /** Removes from the round what is answered for. */
+  private void verify(Map<TopicPartition, Long> round, int bytes, List<BatchCheck> checked)
+      throws BrokerException, InterruptedException {
+    for (Map.Entry<TopicPartition, PartitionData> answer : fetch(round, bytes).entrySet()) {
+      TopicPartition id = answer.getKey();
+      Long offset = round.get(id);
+      if (offset == null) {
+        continue;
+      }
+      Errors error = Errors.forCode(answer.getValue().errorCode());
+      Optional<BatchCheck> result = Optional.empty();
+      if (error == Errors.CORRUPT_MESSAGE) {
+        result = Optional.of(new BatchCheck(id, offset, /* corrupt= */ true, OptionalLong.empty()));
+      } else if (error == Errors.NONE) {
+        var batches = FetchResponse.recordsOrFail(answer.getValue()).batches().iterator();
+        result = verify(id, offset, batches, bytes > PARTITION_BYTES.get(0));
+      }
+      result.ifPresent(checked::add);
+      if (result.isPresent() || error != Errors.NONE) {
+        round.remove(id);
       }
     }
   }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.Answer.Status;
+import dev.kafkarecovery.cluster.CoordinatorFault;
 import java.util.Optional;
 import org.apache.kafka.common.errors.RetriableException;
 import org.apache.kafka.common.protocol.Errors;
@@ -39,5 +40,14 @@ final class ErrorCodes {
               error.exception() instanceof RetriableException ? Status.UNKNOWN : Status.REFUSED;
         };
     return new Answer(status, error.name(), message);
+  }
+
+  /** What this error of a coordinator says about it. */
+  static CoordinatorFault coordinatorFault(short errorCode) {
+    return switch (Errors.forCode(errorCode)) {
+      case COORDINATOR_LOAD_IN_PROGRESS -> CoordinatorFault.LOADING;
+      case NOT_COORDINATOR -> CoordinatorFault.NOT_LOADED;
+      default -> CoordinatorFault.NO_ANSWER;
+    };
   }
 }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -18,7 +19,6 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.apache.kafka.clients.admin.GroupListing;
@@ -81,7 +81,7 @@ record GroupReader(Leaders leaders, Duration timeLimit) {
         group ->
             !found
                 .unavailable()
-                .contains(
+                .containsKey(
                     coordinators.get(ClusterHealth.coordinatorIndex(group, coordinators.size())));
     Deadline deadline = Deadline.after(timeLimit);
     Progress progress = new Progress();
@@ -283,44 +283,48 @@ record GroupReader(Leaders leaders, Duration timeLimit) {
         .isEmpty();
   }
 
-  private Set<TopicPartition> unavailable(List<TopicPartition> coordinators)
+  private Map<TopicPartition, CoordinatorFault> unavailable(List<TopicPartition> coordinators)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
-    Set<TopicPartition> unavailable = new TreeSet<>();
-    leaders
-        .ask(coordinators, (broker, led) -> notLoaded(broker, led, deadline), deadline)
-        .forEach(reply -> unavailable.addAll(reply.value().asOptional().orElse(reply.led())));
-    return unavailable;
+    Map<TopicPartition, CoordinatorFault> faults = new TreeMap<>();
+    for (var reply :
+        leaders.ask(coordinators, (broker, led) -> faults(broker, led, deadline), deadline)) {
+      reply.value().asOptional().ifPresent(faults::putAll);
+      if (!reply.value().isKnown()) {
+        reply.led().forEach(id -> faults.put(id, CoordinatorFault.NO_ANSWER));
+      }
+    }
+    return faults;
   }
 
-  private List<TopicPartition> notLoaded(
+  private Map<TopicPartition, CoordinatorFault> faults(
       BrokerConnection broker, List<TopicPartition> led, Deadline deadline)
       throws BrokerException, InterruptedException {
     Map<String, TopicPartition> probes = leaders.health().probes(led);
     var request =
         new DescribeGroupsRequest.Builder(
             new DescribeGroupsRequestData().setGroups(List.copyOf(probes.keySet())));
+    Map<TopicPartition, CoordinatorFault> faults = new HashMap<>();
     for (var group : broker.send(request, DescribeGroupsResponse.class, deadline).data().groups()) {
+      TopicPartition id = probes.remove(group.groupId());
       Errors error = Errors.forCode(group.errorCode());
       // Without permission for the probe, the listing has to show a loading coordinator.
-      if (error == Errors.NONE
-          || error == Errors.GROUP_ID_NOT_FOUND
-          || error == Errors.GROUP_AUTHORIZATION_FAILED) {
-        probes.remove(group.groupId());
+      boolean loaded =
+          error == Errors.NONE
+              || error == Errors.GROUP_ID_NOT_FOUND
+              || error == Errors.GROUP_AUTHORIZATION_FAILED;
+      if (id != null && !loaded) {
+        faults.put(id, ErrorCodes.coordinatorFault(group.errorCode()));
       }
     }
-    Set<TopicPartition> unavailable = new TreeSet<>(probes.values());
-    unavailable.addAll(
-        behind(
-            broker,
-            led.stream()
-                .filter(
-                    id ->
-                        !unavailable.contains(id)
-                            && !leaders.health().partition(id).orElseThrow().mayHideRecords())
-                .toList(),
-            deadline));
-    return List.copyOf(unavailable);
+    probes.values().forEach(id -> faults.put(id, CoordinatorFault.NO_ANSWER));
+    List<TopicPartition> loaded = new ArrayList<>(led);
+    loaded.removeIf(
+        id ->
+            faults.containsKey(id)
+                || leaders.health().partition(id).orElseThrow().mayHideRecords());
+    behind(broker, loaded, deadline).forEach(id -> faults.put(id, CoordinatorFault.BEHIND));
+    return faults;
   }
 
   /**

@@ -213,6 +213,20 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
   }
 
   @Override
+  public Map<TopicPartition, Long> firstCorruptBatches(
+      ClusterHealth health, Map<TopicPartition, LeaderLog> logs, Duration timeLimit)
+      throws InterruptedException {
+    Deadline deadline = Deadline.after(timeLimit);
+    Leaders.Question<Map<TopicPartition, Long>> question =
+        (broker, ids) -> new BatchReader(broker, health, deadline).firstCorrupt(ids, logs);
+    Map<TopicPartition, Long> corrupt = new HashMap<>();
+    for (var reply : new Leaders(brokers, health).ask(logs.keySet(), question, deadline)) {
+      reply.value().asOptional().ifPresent(corrupt::putAll);
+    }
+    return corrupt;
+  }
+
+  @Override
   public Observed<List<MissingTopic>> uncreatable(
       ClusterHealth health, Set<String> topics, Duration timeLimit) throws InterruptedException {
     return new InternalTopics(new Leaders(brokers, health), calls, Deadline.after(timeLimit))

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.OpenTransaction;
@@ -12,7 +13,6 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -51,7 +52,7 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
   /** One broker's coordinators; {@code restricted} if they may hide IDs from this user. */
   private record Coordinators(
       Map<Long, Coordinated> byProducer,
-      Collection<TopicPartition> unavailable,
+      Map<TopicPartition, CoordinatorFault> unavailable,
       boolean restricted) {}
 
   OpenTransactions read(Set<TopicPartition> partitions) throws InterruptedException {
@@ -65,7 +66,7 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
         leaders.health().topic(ClusterHealth.TRANSACTIONS).stream()
             .map(PartitionHealth::id)
             .toList();
-    Set<TopicPartition> unavailable = new TreeSet<>();
+    Map<TopicPartition, CoordinatorFault> unavailable = new TreeMap<>();
     Map<Long, Coordinated> known = new HashMap<>();
     Observed<Optional<Coordinated>> otherwise =
         states.isEmpty()
@@ -77,7 +78,7 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
             states, (broker, led) -> coordinators(broker, led, producers, deadline), deadline)) {
       if (reply.value() instanceof Observed.Known<Coordinators> answer) {
         known.putAll(answer.value().byProducer());
-        unavailable.addAll(answer.value().unavailable());
+        unavailable.putAll(answer.value().unavailable());
         if (answer.value().restricted()) {
           otherwise =
               Observed.unknown(
@@ -88,7 +89,7 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
             Observed.unknown(
                 Reason.UNSUPPORTED, "brokers before Kafka 3.0 do not list transactions");
       } else {
-        unavailable.addAll(reply.led());
+        reply.led().forEach(id -> unavailable.put(id, CoordinatorFault.NO_ANSWER));
       }
     }
     if (!unavailable.isEmpty()) {
@@ -233,14 +234,17 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
       BrokerConnection broker, List<TopicPartition> led, Set<Long> producers, Deadline deadline)
       throws BrokerException, InterruptedException {
     Map<String, TopicPartition> probes = leaders.health().probes(led);
+    Map<TopicPartition, CoordinatorFault> faults = new HashMap<>();
     boolean restricted = false;
     for (var one : describe(broker, List.copyOf(probes.keySet()), deadline)) {
+      TopicPartition id = probes.remove(one.transactionalId());
       boolean denied = one.errorCode() == Errors.TRANSACTIONAL_ID_AUTHORIZATION_FAILED.code();
       restricted |= denied;
-      if (denied || one.errorCode() == Errors.TRANSACTIONAL_ID_NOT_FOUND.code()) {
-        probes.remove(one.transactionalId());
+      if (id != null && !denied && one.errorCode() != Errors.TRANSACTIONAL_ID_NOT_FOUND.code()) {
+        faults.put(id, ErrorCodes.coordinatorFault(one.errorCode()));
       }
     }
+    probes.values().forEach(id -> faults.put(id, CoordinatorFault.NO_ANSWER));
     List<ListTransactionsRequestData> requests =
         new ArrayList<>(
             List.of(
@@ -293,7 +297,15 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
               partitions,
               /* stuck= */ false));
     }
-    return new Coordinators(byProducer, complete ? probes.values() : led, restricted);
+    if (!complete) {
+      // A broker lists no transactions while it loads any of its partitions.
+      CoordinatorFault cause =
+          faults.containsValue(CoordinatorFault.LOADING)
+              ? CoordinatorFault.LOADING
+              : CoordinatorFault.NO_ANSWER;
+      led.forEach(id -> faults.putIfAbsent(id, cause));
+    }
+    return new Coordinators(byProducer, faults, restricted);
   }
 
   private static List<DescribeTransactionsResponseData.TransactionState> describe(

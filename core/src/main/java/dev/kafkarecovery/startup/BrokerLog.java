@@ -1,5 +1,6 @@
 package dev.kafkarecovery.startup;
 
+import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.startup.BrokerRun.Stage;
 import dev.kafkarecovery.startup.causes.Causes;
@@ -83,6 +84,7 @@ final class BrokerLog {
 
   private final List<BrokerRun> runs = new ArrayList<>();
   private final Set<Integer> nodes = new TreeSet<>();
+  private final LoggedErrors errors = new LoggedErrors();
   private final byte[] pending = new byte[LONGEST_LINE];
   private int length;
   private boolean whole;
@@ -153,6 +155,11 @@ final class BrokerLog {
     return nodes;
   }
 
+  /** Since the logs were last loaded. */
+  List<ErrorLog.Entry> errors() {
+    return errors.entries();
+  }
+
   Optional<LogTime> lastTime() {
     return time;
   }
@@ -220,6 +227,7 @@ final class BrokerLog {
       }
     }
     if (stage == Stage.LOADING) {
+      errors.clear();
       runs.forEach(earlier -> earlier.ends().clear());
     }
     untimed = text;
@@ -263,6 +271,7 @@ final class BrokerLog {
       if (!progress(line)) {
         stage(line);
         trouble(line);
+        errors.take(line);
       }
     }
   }

@@ -102,7 +102,7 @@ final class OutageFindingsTest {
             next < 0 ? OptionalLong.empty() : OptionalLong.of(next)));
     Findings found = rig.check();
     assertThat(found.applicationsWork()).isFalse();
-    assertThat(found.evidence(GroupCheck.AT_CORRUPT_BATCH).get(0).intactCopies())
+    assertThat(found.evidence(GroupCheck.AT_CORRUPT_BATCH).get(0).batch().intactCopies())
         .containsExactly(2);
     assertThat(RepairRig.step(found, GroupCheck.AT_CORRUPT_BATCH).unattended()).isEmpty();
     apply(rig.step(GroupCheck.AT_CORRUPT_BATCH));

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.Gap;
@@ -68,8 +69,11 @@ public final class FakeRepairs implements ClusterRepairs {
 
   public final Set<String> shares = new TreeSet<>();
 
-  /** Group coordinators that have a leader and do not answer. */
-  public final Set<TopicPartition> standing = new TreeSet<>();
+  /** Group coordinators that have a leader and do not work. */
+  public final Map<TopicPartition, CoordinatorFault> coordinatorFaults = new TreeMap<>();
+
+  /** The hosts that brokers advertise instead of their own. */
+  public final Map<Integer, String> hosts = new HashMap<>();
 
   /** Transactional IDs whose commit markers do not arrive. */
   public final Set<String> lateCommits = new TreeSet<>();
@@ -203,7 +207,7 @@ public final class FakeRepairs implements ClusterRepairs {
                 one ->
                     new Broker(
                         one.id(),
-                        one.host(),
+                        hosts.getOrDefault(one.id(), one.host()),
                         one.port(),
                         racks.getOrDefault(one.id(), ""),
                         one.state(),
@@ -280,9 +284,12 @@ public final class FakeRepairs implements ClusterRepairs {
             .toList(),
         unchecked,
         health.topic(ClusterHealth.OFFSETS).stream()
-            .filter(one -> one.offline() || standing.contains(one.id()))
+            .filter(one -> one.offline() || coordinatorFaults.containsKey(one.id()))
             .map(PartitionHealth::id)
-            .collect(Collectors.toSet()),
+            .collect(
+                Collectors.toMap(
+                    id -> id,
+                    id -> coordinatorFaults.getOrDefault(id, CoordinatorFault.NO_ANSWER))),
         List.of());
   }
 
@@ -347,7 +354,7 @@ public final class FakeRepairs implements ClusterRepairs {
     step.run();
     return new OpenTransactions(
         open.stream().filter(one -> partitions.contains(one.id())).toList(),
-        Set.of(),
+        Map.of(),
         Map.of(),
         open.stream()
             .flatMap(one -> one.coordinated().stream())
@@ -531,5 +538,18 @@ public final class FakeRepairs implements ClusterRepairs {
     }
     step.run();
     return answer;
+  }
+
+  @Override
+  public Map<TopicPartition, Long> firstCorruptBatches(
+      ClusterHealth health, Map<TopicPartition, LeaderLog> logs, Duration timeLimit) {
+    Map<TopicPartition, Long> offsets = new HashMap<>();
+    for (TopicPartition id : logs.keySet()) {
+      BatchCheck batch = corrupt.get(health.partition(id).orElseThrow().leader());
+      if (batch != null && batch.id().equals(id)) {
+        offsets.put(id, batch.offset());
+      }
+    }
+    return offsets;
   }
 }

@@ -368,7 +368,7 @@ final class RandomRepair {
 
   private static List<dev.kafkarecovery.cluster.TopicPartition> coordinators(Findings found) {
     return found.evidence(BrokerCheck.COORDINATOR_UNAVAILABLE).stream()
-        .map(PartitionHealth::id)
+        .map(one -> one.partition().id())
         .toList();
   }
 }

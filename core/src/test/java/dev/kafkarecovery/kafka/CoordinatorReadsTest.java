@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.Reassignment;
@@ -110,7 +111,11 @@ final class CoordinatorReadsTest {
                     : new OffsetFetchResponseData());
     ClusterHealth health = start(ClusterHealth.OFFSETS);
     ConsumerGroups groups = cluster.repairs().groups(health, LIMIT);
-    assertThat(groups.unavailable()).isEqualTo(behind ? health.partitions().keySet() : Set.of());
+    assertThat(groups.unavailable())
+        .isEqualTo(
+            behind
+                ? Map.of(new TopicPartition(ClusterHealth.OFFSETS, 0), CoordinatorFault.BEHIND)
+                : Map.of());
     assertThat(groups.unchecked()).as("the group that got it going").isEmpty();
   }
 

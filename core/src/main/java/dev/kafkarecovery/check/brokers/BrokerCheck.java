@@ -1,15 +1,17 @@
 package dev.kafkarecovery.check.brokers;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Check;
 import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.finding.FaultSearch;
 import dev.kafkarecovery.finding.FindingList;
 import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.finding.NextStep;
@@ -18,21 +20,31 @@ import dev.kafkarecovery.finding.Severity;
 import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 
 /** Finds the faults of controllers and of live brokers. */
-public record BrokerCheck(RecoveryContext context) implements Check {
+public final class BrokerCheck implements Check {
   public static final Kind<ClusterSnapshot> NO_CONTROLLER =
       new Kind<>("NO_CONTROLLER", Severity.UNKNOWN, Stage.CONTROLLER, ClusterSnapshot::clusterId);
-  public static final Kind<PartitionHealth> LEADERS_NOT_SERVING =
-      new Kind<>("LEADERS_NOT_SERVING", Severity.BLOCKING, Stage.BROKERS, PartitionHealth::id);
+  public static final Kind<Broker> SAME_ADDRESS =
+      new Kind<>("SAME_ADVERTISED_ADDRESS", Severity.BLOCKING, Stage.BROKERS, Broker::id);
+  public static final Kind<FailedLeader> LEADERS_NOT_SERVING =
+      new Kind<>(
+          "LEADERS_NOT_SERVING", Severity.BLOCKING, Stage.BROKERS, one -> one.partition().id());
   public static final Kind<MissingTopic> INTERNAL_TOPIC_MISSING =
       new Kind<>("INTERNAL_TOPIC_MISSING", Severity.BLOCKING, Stage.BROKERS, MissingTopic::name);
-  public static final Kind<PartitionHealth> COORDINATOR_UNAVAILABLE =
+  public static final Kind<UnavailableCoordinator> COORDINATOR_UNAVAILABLE =
       new Kind<>(
-          "COORDINATOR_UNAVAILABLE", Severity.BLOCKING, Stage.COORDINATORS, PartitionHealth::id);
+          "COORDINATOR_UNAVAILABLE",
+          Severity.BLOCKING,
+          Stage.COORDINATORS,
+          one -> one.partition().id());
   public static final Kind<MissingTopic> TRANSACTIONS_CANNOT_START =
       new Kind<>("TRANSACTIONS_CANNOT_START", Severity.NOTICE, Stage.NOTICES, MissingTopic::name);
 
@@ -41,7 +53,13 @@ public record BrokerCheck(RecoveryContext context) implements Check {
     RESTORE_CONTROLLER(Mode.IN_ORDER),
     /** Leaders that refuse clients have to be repaired or stopped. */
     FIX_LEADERS(Mode.IF_POSSIBLE),
+    FIX_ADDRESSES(Mode.IF_POSSIBLE),
     ADD_BROKERS(Mode.IF_POSSIBLE),
+    /** They have failed or do not answer. */
+    FIX_COORDINATORS(Mode.IF_POSSIBLE),
+    /** They go on after their next write. */
+    WRITE_TO_COORDINATORS(Mode.IF_POSSIBLE),
+    /** Only while their brokers say that they are loading. */
     AWAIT_COORDINATORS(Mode.WAIT);
 
     private final Mode mode;
@@ -56,6 +74,23 @@ public record BrokerCheck(RecoveryContext context) implements Check {
     }
   }
 
+  /**
+   * A partition whose leader refuses every client.
+   *
+   * @param logged the leader's last error about it
+   */
+  public record FailedLeader(PartitionHealth partition, Observed<Optional<String>> logged) {}
+
+  private final RecoveryContext context;
+  private final FaultSearch search;
+  private final CoordinatorSearch coordinators;
+
+  public BrokerCheck(RecoveryContext context, FaultSearch search) {
+    this.context = context;
+    this.search = search;
+    coordinators = new CoordinatorSearch(context, search);
+  }
+
   @Override
   public void run(Evidence evidence, FindingList found) throws InterruptedException {
     ClusterHealth health = evidence.health();
@@ -63,20 +98,50 @@ public record BrokerCheck(RecoveryContext context) implements Check {
     if (noController) {
       found.add(NO_CONTROLLER, List.of(health.cluster()), Step.RESTORE_CONTROLLER);
     }
-    found.add(LEADERS_NOT_SERVING, health.where(one -> !one.error().isEmpty()), Step.FIX_LEADERS);
-    found.add(COORDINATOR_UNAVAILABLE, unavailableCoordinators(evidence), Step.AWAIT_COORDINATORS);
+    List<Broker> sameAddress = sharingAnAddress(health);
+    found.add(SAME_ADDRESS, sameAddress, Step.FIX_ADDRESSES);
+    List<FailedLeader> leaders = new ArrayList<>();
+    for (PartitionHealth one : health.where(one -> !one.error().isEmpty())) {
+      leaders.add(new FailedLeader(one, search.lastError(health, one.leader(), one)));
+    }
+    // Such a leader may be healthy, and the refusal another broker's.
+    boolean unreached =
+        leaders.stream()
+            .allMatch(
+                one ->
+                    sameAddress.stream()
+                        .anyMatch(broker -> broker.id() == one.partition().leader()));
+    found.add(LEADERS_NOT_SERVING, leaders, unreached ? Step.FIX_ADDRESSES : Step.FIX_LEADERS);
+    found.add(COORDINATOR_UNAVAILABLE, coordinators.find(evidence), BrokerCheck::coordinatorStep);
     if (!noController) {
       addMissingTopics(evidence, found);
     }
   }
 
-  /** Without those that an election or a move has to repair first. */
-  private static List<PartitionHealth> unavailableCoordinators(Evidence evidence) {
-    Set<TopicPartition> ids = new HashSet<>(evidence.groups().unavailable());
-    ids.addAll(evidence.producers().unavailable());
-    return evidence
-        .health()
-        .where(one -> ids.contains(one.id()) && !one.offline() && !one.belowMinIsr());
+  private static List<Broker> sharingAnAddress(ClusterHealth health) {
+    Map<String, List<Broker>> byAddress = new TreeMap<>();
+    for (Broker broker : health.cluster().brokers()) {
+      if (broker.live() && !broker.host().isEmpty()) {
+        byAddress.computeIfAbsent(broker.address(), any -> new ArrayList<>()).add(broker);
+      }
+    }
+    return byAddress.values().stream()
+        .filter(same -> same.size() > 1)
+        .flatMap(List::stream)
+        .toList();
+  }
+
+  private static NextStep coordinatorStep(List<UnavailableCoordinator> unavailable) {
+    Set<CoordinatorFault> faults = EnumSet.noneOf(CoordinatorFault.class);
+    unavailable.forEach(one -> faults.add(one.fault()));
+    if (faults.contains(CoordinatorFault.NOT_LOADED)
+        || faults.contains(CoordinatorFault.NO_ANSWER)) {
+      return NextStep.manual(Step.FIX_COORDINATORS);
+    }
+    return NextStep.manual(
+        faults.contains(CoordinatorFault.BEHIND)
+            ? Step.WRITE_TO_COORDINATORS
+            : Step.AWAIT_COORDINATORS);
   }
 
   private void addMissingTopics(Evidence evidence, FindingList found) throws InterruptedException {

@@ -3,11 +3,13 @@ package dev.kafkarecovery.check.groups;
 import dev.kafkarecovery.check.groups.GroupCheck.CorruptCommit;
 import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.ConsumerGroups.Group;
 import dev.kafkarecovery.cluster.LeaderLog;
-import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.CorruptBatch;
+import dev.kafkarecovery.finding.FaultSearch;
 import dev.kafkarecovery.repair.Rewind;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.util.ArrayList;
@@ -26,8 +28,6 @@ final class CommitPositions {
   /** Each costs a read on a broker's disk. */
   private static final int MOST_BATCHES = 2_000;
 
-  private static final int LEADER = -1;
-
   private record Position(TopicPartition id, long offset) {}
 
   /**
@@ -39,12 +39,14 @@ final class CommitPositions {
       List<Rewind> beforeLogStart, List<CorruptCommit> corrupt, Optional<String> limit) {}
 
   private final RecoveryContext context;
+  private final FaultSearch search;
   private final Set<Position> intact = new HashSet<>();
 
   /** Those of the last check. A commit that has changed since is not stuck. */
   private @Nullable Set<Position> earlier;
 
-  CommitPositions(RecoveryContext context) {
+  CommitPositions(RecoveryContext context, FaultSearch search) {
+    this.search = search;
     this.context = context;
   }
 
@@ -73,8 +75,7 @@ final class CommitPositions {
     open.removeIf(one -> intact.contains(one) || (earlier != null && !earlier.contains(one)));
     earlier = behind.keySet();
 
-    List<BatchCheck> checked =
-        verify(health, LEADER, open.subList(0, Math.min(open.size(), MOST_BATCHES)));
+    List<BatchCheck> checked = verify(health, open.subList(0, Math.min(open.size(), MOST_BATCHES)));
     List<CorruptCommit> corrupt = new ArrayList<>();
     for (BatchCheck batch : checked) {
       Position position = new Position(batch.id(), batch.offset());
@@ -85,7 +86,8 @@ final class CommitPositions {
       LeaderLog log = Objects.requireNonNull(logs.get(batch.id()));
       long next = batch.next().orElse(batch.offset());
       long to = next > batch.offset() && next <= log.endOffset() ? next : batch.offset();
-      List<Integer> copies = intactCopies(health, position);
+      CorruptBatch copies =
+          search.copiesOf(health, health.partition(batch.id()).orElseThrow(), batch.offset());
       for (Group group : behind.getOrDefault(position, List.of())) {
         corrupt.add(
             new CorruptCommit(Rewind.of(Rewind.Cause.CORRUPT, group, batch.id(), to, log), copies));
@@ -101,20 +103,7 @@ final class CommitPositions {
     return new Unreadable(beforeLogStart, corrupt, limit);
   }
 
-  private List<Integer> intactCopies(ClusterHealth health, Position position)
-      throws InterruptedException {
-    PartitionHealth partition = health.partition(position.id()).orElseThrow();
-    List<Integer> brokers = new ArrayList<>();
-    for (int broker : partition.isr()) {
-      if (broker != partition.leader()
-          && verify(health, broker, List.of(position)).stream().anyMatch(copy -> !copy.corrupt())) {
-        brokers.add(broker);
-      }
-    }
-    return brokers;
-  }
-
-  private List<BatchCheck> verify(ClusterHealth health, int replica, List<Position> positions)
+  private List<BatchCheck> verify(ClusterHealth health, List<Position> positions)
       throws InterruptedException {
     if (positions.isEmpty()) {
       return List.of();
@@ -126,6 +115,6 @@ final class CommitPositions {
     return context
         .cluster()
         .repairs()
-        .batches(health, replica, offsets, context.settings().readTimeout());
+        .batches(health, ClusterRepairs.LEADERS, offsets, context.settings().readTimeout());
   }
 }

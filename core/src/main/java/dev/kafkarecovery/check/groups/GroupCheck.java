@@ -6,7 +6,9 @@ import dev.kafkarecovery.cluster.ConsumerGroups.Group;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Check;
+import dev.kafkarecovery.finding.CorruptBatch;
 import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.finding.FaultSearch;
 import dev.kafkarecovery.finding.FindingList;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Kind;
@@ -75,19 +77,15 @@ public final class GroupCheck implements Check {
   /** A group whose positions cannot be compared with the logs. */
   public record UncheckedGroup(String name, String type) {}
 
-  /**
-   * A commit at a batch that fails its checksum on the leader.
-   *
-   * @param intactCopies the in-sync brokers on which that batch is intact
-   */
-  public record CorruptCommit(Rewind skip, List<Integer> intactCopies) {}
+  /** A commit at a corrupt batch, with the change that would skip it. */
+  public record CorruptCommit(Rewind skip, CorruptBatch batch) {}
 
   private final RecoveryContext context;
   private final CommitPositions positions;
 
-  public GroupCheck(RecoveryContext context) {
+  public GroupCheck(RecoveryContext context, FaultSearch search) {
     this.context = context;
-    positions = new CommitPositions(context);
+    positions = new CommitPositions(context, search);
   }
 
   /** The certain and the uncertain rewinds. */

@@ -72,13 +72,13 @@ public final class OffsetsWorkflow implements Repair {
 
     @Override
     public boolean mayMissWork(Findings findings) {
-      List<PartitionHealth> unavailable = findings.evidence(BrokerCheck.COORDINATOR_UNAVAILABLE);
+      List<String> unavailable = findings.subjects(BrokerCheck.COORDINATOR_UNAVAILABLE);
       for (PartitionHealth one : findings.health().topic(ClusterHealth.OFFSETS)) {
         boolean hidesCommits =
             one.offline()
                 || one.belowMinIsr()
                 || one.service() == PartitionHealth.Service.STALLED
-                || unavailable.contains(one);
+                || unavailable.contains(one.id().toString());
         if (hidesCommits) {
           return true;
         }

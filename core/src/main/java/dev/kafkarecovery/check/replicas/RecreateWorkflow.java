@@ -91,7 +91,7 @@ public final class RecreateWorkflow implements Repair {
       DiskRoom room = rooms.get(one.broker());
       Optional<String> obstacle =
           !one.recreatable()
-              ? Optional.of("a new copy would stand still too: the check names the probable cause")
+              ? Optional.of("a new copy would stall too: the check names the probable cause")
               : room != null && !room.fits(size)
                   ? Optional.of("a new copy may not fit on its broker: free some space")
                   : obstacle(event, partition);

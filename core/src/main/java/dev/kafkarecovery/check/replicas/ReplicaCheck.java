@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Check;
 import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.finding.FaultSearch;
 import dev.kafkarecovery.finding.FindingList;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Kind;
@@ -85,8 +86,8 @@ public final class ReplicaCheck implements Check {
 
   private final FollowerWatch followers;
 
-  public ReplicaCheck(RecoveryContext context) {
-    followers = new FollowerWatch(context);
+  public ReplicaCheck(RecoveryContext context, FaultSearch search) {
+    followers = new FollowerWatch(context, search);
   }
 
   /** How long it takes until another run can tell which followers are stalled. */

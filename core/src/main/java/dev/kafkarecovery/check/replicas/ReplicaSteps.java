@@ -124,7 +124,8 @@ final class ReplicaSteps {
 
   private NextStep move(List<Affected> affected, boolean internalOnly) {
     if (all(affected, ReplicaSteps::leavesDownBrokers)) {
-      return NextStep.manual(Step.AWAIT_REASSIGNMENT);
+      boolean stalled = affected.stream().anyMatch(ReplicaSteps::moveIsStalled);
+      return NextStep.manual(stalled ? Step.FIX_FOLLOWERS : Step.AWAIT_REASSIGNMENT);
     }
     boolean tooFewBrokers = !all(affected, this::hasEnoughBrokers);
     return NextStep.repair(

@@ -1,17 +1,31 @@
 package dev.kafkarecovery.check.replicas;
 
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.CorruptBatch;
+import java.util.Optional;
 
 /**
  * A replica on a live broker that is outside the ISR and copies nothing.
  *
  * @param adding whether a reassignment adds it
  * @param detail the throttle, or the broker's error
+ * @param batch the leader's batch that it cannot pass
+ * @param logged its broker's last error about the partition or the leader
  */
 public record StalledFollower(
-    TopicPartition id, int broker, int leader, boolean adding, Cause cause, String detail) {
+    TopicPartition id,
+    int broker,
+    int leader,
+    boolean adding,
+    Cause cause,
+    String detail,
+    Optional<CorruptBatch> batch,
+    Observed<Optional<String>> logged) {
   /** The probable reason. */
   public enum Cause {
+    /** The next batch that it needs is corrupt on the leader. */
+    CORRUPT_BATCH,
     THROTTLED,
     /** Its broker does not tell its log end. */
     UNREADABLE,
@@ -34,6 +48,9 @@ public record StalledFollower(
 
   /** Whether deleting it and copying it again can help. */
   public boolean recreatable() {
-    return !adding && cause != Cause.THROTTLED && cause != Cause.NO_CONNECTION;
+    return !adding
+        && cause != Cause.CORRUPT_BATCH
+        && cause != Cause.THROTTLED
+        && cause != Cause.NO_CONNECTION;
   }
 }

@@ -1,0 +1,127 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cluster.BatchCheck;
+import dev.kafkarecovery.cluster.CoordinatorFault;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.FakeRepairs;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalLong;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** What a check adds to the fault of a live broker from its log, and from the batch concerned. */
+final class LiveBrokerFaultTest {
+  private static final TopicPartition OFFSETS = new TopicPartition("__consumer_offsets", 0);
+  private static final String FAILED_LOAD =
+      "[2026-11-29 12:00:02,000] ERROR [GroupCoordinator id=1] Failed to load metadata from __consumer_offsets-0 with epoch 2";
+
+  private WorkflowRig rig;
+  private FakeRepairs kafka;
+
+  @BeforeEach
+  void lead(@TempDir Path folder) throws IOException {
+    rig = new WorkflowRig(folder);
+    kafka = rig.cluster.repairs();
+    rig.cluster.put(
+        partition("orders", 0).alive(1, "0:100").alive(2, "0:100").leader(1).isr(1, 2),
+        partition(OFFSETS.topic(), 0).alive(1, "0:10").alive(2, "0:10").leader(1).isr(1, 2));
+  }
+
+  private String details(String kind, int broker, String... log) {
+    rig.tools.file("server.log", String.join("\n", log) + "\n");
+    JsonNode document =
+        rig.tools
+            .run(
+                RepairCommand::new,
+                "check",
+                "--output=json",
+                "--broker-log=" + broker + "=@server.log")
+            .tree();
+    for (JsonNode finding : document.get("findings")) {
+      if (finding.get("kind").asText().equals(kind)) {
+        return finding.get("details").toString();
+      }
+    }
+    throw new AssertionError(document.toString());
+  }
+
+  @Test
+  void a_failed_load_names_the_batch_the_replica_order_and_the_logged_root_cause() {
+    kafka.coordinatorFaults.put(OFFSETS, CoordinatorFault.NOT_LOADED);
+    kafka.corrupt.put(1, new BatchCheck(OFFSETS, 7, /* corrupt= */ true, OptionalLong.empty()));
+    assertThat(
+            details(
+                "COORDINATOR_UNAVAILABLE",
+                1,
+                FAILED_LOAD,
+                "java.lang.RuntimeException: outer",
+                "\tat a.B.c(B.java:1)",
+                "Caused by: org.apache.kafka.common.InvalidRecordException: root",
+                "[2026-11-29 12:00:03,000] ERROR about __consumer_offsets-01 and x__consumer_offsets-0"))
+        .contains("offset 7", "replicas 2,1 ", FAILED_LOAD, "InvalidRecordException: root")
+        .doesNotContain("outer", "12:00:03", "--execute");
+  }
+
+  @Test
+  void no_other_leader_is_advised_without_an_intact_copy() {
+    kafka.coordinatorFaults.put(OFFSETS, CoordinatorFault.NOT_LOADED);
+    for (int broker : List.of(1, 2)) {
+      kafka.corrupt.put(
+          broker, new BatchCheck(OFFSETS, 7, /* corrupt= */ true, OptionalLong.empty()));
+    }
+    assertThat(details("COORDINATOR_UNAVAILABLE", 1, FAILED_LOAD))
+        .contains("offset 7")
+        .doesNotContain("kafka-leader-election");
+  }
+
+  @Test
+  void a_loading_coordinator_gets_no_command_that_changes_anything() {
+    kafka.coordinatorFaults.put(OFFSETS, CoordinatorFault.LOADING);
+    assertThat(details("COORDINATOR_UNAVAILABLE", 1, "")).doesNotContain("--execute");
+  }
+
+  @Test
+  void errors_from_before_the_last_start_are_left_out() {
+    kafka.coordinatorFaults.put(OFFSETS, CoordinatorFault.NOT_LOADED);
+    assertThat(
+            details(
+                "COORDINATOR_UNAVAILABLE",
+                1,
+                FAILED_LOAD,
+                "[2026-11-29 12:01:00,000] INFO Loading logs from log dirs ArraySeq(/data)"))
+        .doesNotContain(FAILED_LOAD);
+  }
+
+  @Test
+  void a_leader_that_refuses_clients_is_quoted_without_secrets() {
+    kafka.errors.put(new TopicPartition("orders", 0), "KAFKA_STORAGE_ERROR");
+    assertThat(
+            details(
+                "LEADERS_NOT_SERVING",
+                1,
+                "[2026-11-29 12:00:02,000] ERROR Error while creating log for orders-0 in dir /data",
+                "java.io.IOException: password=hunter2"))
+        .contains("creating log for orders-0", "IOException")
+        .doesNotContain("hunter2");
+  }
+
+  @Test
+  void a_stalled_follower_gets_the_error_of_its_own_leaders_fetcher() {
+    rig.cluster.put(partition("orders", 0).alive(1, "0:100").alive(2, "0:10").leader(1).isr(1));
+    assertThat(
+            details(
+                "REPLICAS_OUT_OF_SYNC",
+                2,
+                "[2026-11-29 12:00:02,000] ERROR [ReplicaFetcher replicaId=2, leaderId=1, fetcherId=0] SSL handshake failed",
+                "[2026-11-29 12:00:03,000] WARN [ReplicaFetcher replicaId=2, leaderId=5, fetcherId=0] Connection refused"))
+        .contains("SSL handshake failed")
+        .doesNotContain("Connection refused");
+  }
+}

@@ -1,0 +1,126 @@
+package dev.kafkarecovery.check.brokers;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterRepairs;
+import dev.kafkarecovery.cluster.CoordinatorFault;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.CorruptBatch;
+import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.finding.FaultSearch;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+
+/**
+ * Finds the unavailable coordinators, and why. A new leader denies being the coordinator for a
+ * moment, so its log is searched for a corrupt batch only when two checks in a row have seen that.
+ */
+final class CoordinatorSearch {
+  /** A coordinator loads once in each leader epoch. */
+  private record Load(TopicPartition id, int leaderEpoch) {
+    Load(PartitionHealth partition) {
+      this(partition.id(), partition.leaderEpoch());
+    }
+  }
+
+  private final RecoveryContext context;
+  private final FaultSearch search;
+  private final Map<Load, OptionalLong> corruptOffsets = new HashMap<>();
+  private Set<Load> failedBefore = Set.of();
+
+  CoordinatorSearch(RecoveryContext context, FaultSearch search) {
+    this.context = context;
+    this.search = search;
+  }
+
+  List<UnavailableCoordinator> find(Evidence evidence) throws InterruptedException {
+    ClusterHealth health = evidence.health();
+    Map<PartitionHealth, CoordinatorFault> faults = faults(evidence);
+    Set<Load> failed = new HashSet<>();
+    faults.forEach(
+        (partition, fault) -> {
+          if (fault == CoordinatorFault.NOT_LOADED) {
+            failed.add(new Load(partition));
+          }
+        });
+    corruptOffsets.keySet().retainAll(failed);
+    scan(
+        health,
+        failed.stream()
+            .filter(one -> failedBefore.contains(one) && !corruptOffsets.containsKey(one))
+            .toList());
+    failedBefore = failed;
+
+    List<UnavailableCoordinator> found = new ArrayList<>();
+    for (Map.Entry<PartitionHealth, CoordinatorFault> one : faults.entrySet()) {
+      PartitionHealth partition = one.getKey();
+      OptionalLong corrupt = corruptOffsets.getOrDefault(new Load(partition), OptionalLong.empty());
+      Optional<CorruptBatch> batch =
+          corrupt.isPresent()
+              ? Optional.of(search.copiesOf(health, partition, corrupt.getAsLong()))
+              : Optional.empty();
+      found.add(
+          new UnavailableCoordinator(
+              partition,
+              one.getValue(),
+              batch,
+              search.lastError(health, partition.leader(), partition)));
+    }
+    return found;
+  }
+
+  /** Without the partitions that an election or a move has to repair first. */
+  private static Map<PartitionHealth, CoordinatorFault> faults(Evidence evidence) {
+    Map<TopicPartition, CoordinatorFault> reported = new TreeMap<>(evidence.groups().unavailable());
+    reported.putAll(evidence.producers().unavailable());
+    Set<Integer> loadingGroups = new HashSet<>();
+    evidence
+        .groups()
+        .unavailable()
+        .forEach(
+            (id, fault) -> {
+              if (fault == CoordinatorFault.LOADING) {
+                loadingGroups.add(evidence.health().partition(id).orElseThrow().leader());
+              }
+            });
+    Map<PartitionHealth, CoordinatorFault> faults = new LinkedHashMap<>();
+    for (Map.Entry<TopicPartition, CoordinatorFault> one : reported.entrySet()) {
+      PartitionHealth partition = evidence.health().partition(one.getKey()).orElseThrow();
+      // Before Kafka 4.0, a partition that waits for its turn to load answers as if it had failed.
+      boolean queued =
+          one.getValue() == CoordinatorFault.NOT_LOADED
+              && partition.id().topic().equals(ClusterHealth.OFFSETS)
+              && loadingGroups.contains(partition.leader());
+      if (!partition.offline() && !partition.belowMinIsr()) {
+        faults.put(partition, queued ? CoordinatorFault.LOADING : one.getValue());
+      }
+    }
+    return faults;
+  }
+
+  private void scan(ClusterHealth health, List<Load> loads) throws InterruptedException {
+    if (loads.isEmpty()) {
+      return;
+    }
+    ClusterRepairs cluster = context.cluster().repairs();
+    Duration limit = context.settings().checkTimeout();
+    Map<TopicPartition, Set<Integer>> noEpochs = new HashMap<>();
+    loads.forEach(one -> noEpochs.put(one.id(), Set.of()));
+    Map<TopicPartition, Long> corrupt =
+        cluster.firstCorruptBatches(health, cluster.logs(health, noEpochs, limit), limit);
+    for (Load load : loads) {
+      Long offset = corrupt.get(load.id());
+      corruptOffsets.put(load, offset == null ? OptionalLong.empty() : OptionalLong.of(offset));
+    }
+  }
+}

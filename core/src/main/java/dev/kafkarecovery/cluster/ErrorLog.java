@@ -1,0 +1,22 @@
+package dev.kafkarecovery.cluster;
+
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/** The errors that live brokers have logged since their last start. */
+public interface ErrorLog {
+  ErrorLog NONE = broker -> Observed.unknown(Observed.Reason.NOT_REQUESTED, "");
+
+  /**
+   * One entry of a log.
+   *
+   * @param text without secrets, and with the root cause of its exception
+   * @param partitions the names in it that may be partitions
+   * @param leader the broker that a replica fetcher failed to fetch from
+   */
+  record Entry(String text, Set<String> partitions, OptionalInt leader) {}
+
+  /** Oldest first. Blocks for a limited time. */
+  Observed<List<Entry>> of(Broker broker) throws InterruptedException;
+}

@@ -1,0 +1,108 @@
+package dev.kafkarecovery.startup;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ErrorLog;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.debug.DebugLog;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.host.HostException;
+import dev.kafkarecovery.time.Deadline;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Reads the errors of a live broker from the same sources as the log of a stopped one. */
+public final class LiveBrokerLogs implements ErrorLog {
+  private static final Duration TIME_LIMIT = Duration.ofSeconds(10);
+
+  /** The console checks every few seconds, and a reading can be megabytes over SSH. */
+  private static final Duration KEPT_FOR = Duration.ofSeconds(30);
+
+  private static final long POLL_MS = 100;
+
+  private record Reading(Observed<List<Entry>> errors, Deadline kept) {}
+
+  private final LogSources sources;
+  private final BrokerDisks disks;
+  private final Map<Integer, Reading> readings = new ConcurrentHashMap<>();
+
+  public LiveBrokerLogs(LogSources sources, BrokerDisks disks) {
+    this.sources = sources;
+    this.disks = disks;
+  }
+
+  @Override
+  public Observed<List<Entry>> of(Broker broker) throws InterruptedException {
+    Reading last = readings.get(broker.id());
+    if (last == null || last.kept().passed()) {
+      last = new Reading(readInTime(broker), Deadline.after(KEPT_FOR));
+      readings.put(broker.id(), last);
+    }
+    return last.errors();
+  }
+
+  /** On a thread of its own, since a file or a shell can hang. */
+  private Observed<List<Entry>> readInTime(Broker broker) throws InterruptedException {
+    FutureTask<Observed<List<Entry>>> task = new FutureTask<>(() -> read(broker));
+    Thread thread = new Thread(task, "live-broker-log");
+    thread.setDaemon(true);
+    thread.start();
+    try {
+      return task.get(TIME_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
+    } catch (TimeoutException e) {
+      return Observed.unknown(Reason.NOT_RESPONDING, "its log could not be read in time");
+    } catch (ExecutionException e) {
+      DebugLog.failure("reading a live broker's log", e);
+      return Observed.unknown(Reason.FAILED, "its log could not be evaluated");
+    } finally {
+      task.cancel(/* mayInterruptIfRunning= */ true);
+    }
+  }
+
+  private Observed<List<Entry>> read(Broker broker) throws InterruptedException {
+    try {
+      Optional<LogFeed> feed = sources.command(broker);
+      if (feed.isEmpty()) {
+        feed = sources.file(broker, disks.site(broker).get());
+      }
+      if (feed.isEmpty()) {
+        return Observed.unknown(Reason.NOT_REQUESTED, "");
+      }
+      try (LogFeed open = feed.get()) {
+        return errors(open, broker);
+      }
+    } catch (ExecutionException e) {
+      return Observed.unknown(
+          Reason.FAILED, String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+    } catch (IOException | HostException | InvalidPathException e) {
+      return Observed.unknown(Reason.FAILED, String.valueOf(e.getMessage()));
+    }
+  }
+
+  private static Observed<List<Entry>> errors(LogFeed feed, Broker broker)
+      throws IOException, InterruptedException {
+    while (true) {
+      synchronized (feed) {
+        Optional<LogFeed.Reading> reading = feed.read();
+        if (reading.isPresent()) {
+          BrokerLog log = reading.get().log();
+          return Set.of(broker.id()).containsAll(log.nodes())
+              ? Observed.known(log.errors())
+              : Observed.unknown(Reason.FAILED, "its log has lines of other nodes");
+        }
+      }
+      Thread.sleep(POLL_MS);
+    }
+  }
+}
