@@ -261,4 +261,23 @@ final class RepairCommandTest {
                 + leader
                 + " --reset-offsets --to-earliest --execute --topic=orders:0 --group kafka-recovery-console.check-0\n");
   }
+
+  @Test
+  void a_move_does_not_succeed_beside_a_damaged_journal_which_may_hide_a_throttle() {
+    rig.recover("--journal", "@journal.jsonl");
+    rig.cluster.repairs().copies = true;
+    String[] move = {
+      "replicas",
+      "--lost-brokers=3,4",
+      "--lower-replication-factor",
+      "--yes",
+      "--journal",
+      "@journal.jsonl"
+    };
+    assertThat(rig.tools.run(RepairCommand::new, move).status()).isZero();
+
+    rig.tools.file(
+        "journal.jsonl", rig.tools.read("journal.jsonl").replaceFirst("\"moving\"", "\"mowing\""));
+    assertThat(rig.tools.run(RepairCommand::new, move).status()).isEqualTo(1);
+  }
 }

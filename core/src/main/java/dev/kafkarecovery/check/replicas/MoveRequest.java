@@ -4,6 +4,7 @@ import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
 import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.finding.Unread;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -65,8 +66,10 @@ public record MoveRequest(
     return Optional.of(this);
   }
 
+  /** A damaged journal may hide a move or a throttle. What is unknown about clients cannot. */
   @Override
   public boolean mayMissWork(Findings findings) {
-    return !findings.health().cluster().gaps().isEmpty();
+    return !findings.health().cluster().gaps().isEmpty()
+        || !findings.unread(Unread.Source.JOURNAL).isEmpty();
   }
 }
