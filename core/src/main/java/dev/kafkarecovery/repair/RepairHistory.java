@@ -315,6 +315,25 @@ public final class RepairHistory {
     return events;
   }
 
+  /** Ends the recreations that no run saw complete, and whose followers are now in sync. */
+  public List<RepairEvent> endedRecreations(ClusterHealth health) {
+    List<RepairEvent> events = new ArrayList<>();
+    for (Entry entry : results.values()) {
+      if (entry.result().status() == RepairResult.Status.UNVERIFIED
+          && entry.result().what() instanceof RepairChange.Recreate recreate) {
+        Optional<PartitionHealth> now = health.partition(recreate.id());
+        if (now.isPresent() && now.get().served() && now.get().isr().contains(recreate.broker())) {
+          events.add(
+              new RepairEvent.Reported(entry.result().as(RepairResult.Status.NOT_NEEDED, "")));
+          if (recreations.containsKey(recreate.id())) {
+            events.add(new RepairEvent.Readded(recreate.id()));
+          }
+        }
+      }
+    }
+    return events;
+  }
+
   /** The swap of two replicas that was not seen to be undone, unless they have changed since. */
   public Optional<RepairEvent.Swapping> swap(PartitionHealth partition) {
     return swaps.isEmpty()

@@ -314,4 +314,25 @@ final class OutageFindingsTest {
     apply(rig.restore());
     assertThat(rig.kafka.settings).containsEntry(SettingKey.minIsr("orders"), "3");
   }
+
+  @Test
+  void a_recreation_is_done_once_a_later_check_sees_its_follower_in_sync()
+      throws InterruptedException {
+    rig.cluster.put(partition("lagging", 0).alive(1, "0:100").alive(2, "0:10").isr(1).leader(1));
+    assertThat(apply(rig.step(ReplicaCheck.REPLICAS_OUT_OF_SYNC)))
+        .singleElement()
+        .asString()
+        .startsWith("UNVERIFIED");
+    rig.check();
+    assertThat(rig.context().history().repairs().results())
+        .extracting(entry -> entry.result().status())
+        .containsExactly(RepairResult.Status.UNVERIFIED);
+
+    rig.cluster.put(
+        partition("lagging", 0).alive(1, "0:100").alive(2, "0:100").isr(1, 2).leader(1));
+    rig.check();
+    assertThat(rig.context().history().repairs().results())
+        .extracting(entry -> entry.result().status())
+        .containsExactly(RepairResult.Status.DONE);
+  }
 }

@@ -118,6 +118,7 @@ public final class ReplicaCheck implements Check {
     ClusterHealth health = evidence.health();
     RepairHistory history = evidence.history();
     found.journal(history.endedMoves(health));
+    found.journal(history.endedRecreations(health));
     List<StalledFollower> stalled = followers.look(health, history);
     Map<TopicPartition, List<StalledFollower>> byPartition =
         stalled.stream().collect(Collectors.groupingBy(StalledFollower::id));
