@@ -19,19 +19,32 @@ import java.util.stream.Collectors;
  * @param reassignmentsKnown false if reassignments in flight could not be listed
  * @param silent live brokers that did not answer
  * @param unknown what else could not be read, and why
+ * @param tieredTopics those that their leaders show to be uploading to remote storage. A topic
+ *     whose configuration cannot be read is missing, and has no minimum ISR either
  */
 public record ClusterHealth(
     ClusterSnapshot cluster,
     Map<TopicPartition, PartitionHealth> partitions,
     boolean reassignmentsKnown,
     Set<Integer> silent,
-    List<String> unknown) {
+    List<String> unknown,
+    Set<String> tieredTopics) {
   /** How the names of {@link #probes} begin. */
   public static final String PROBE = "kafka-recovery-console.check-";
 
   public static final String OFFSETS = "__consumer_offsets";
   public static final String TRANSACTIONS = "__transaction_state";
   public static final String SHARE_STATE = "__share_group_state";
+
+  /** Without tiered topics. */
+  public ClusterHealth(
+      ClusterSnapshot cluster,
+      Map<TopicPartition, PartitionHealth> partitions,
+      boolean reassignmentsKnown,
+      Set<Integer> silent,
+      List<String> unknown) {
+    this(cluster, partitions, reassignmentsKnown, silent, unknown, Set.of());
+  }
 
   public Optional<PartitionHealth> partition(TopicPartition id) {
     return Optional.ofNullable(partitions.get(id));

@@ -63,6 +63,10 @@ public interface ClusterRepairs {
       ClusterHealth health, Map<TopicPartition, LeaderLog> logs, Duration timeLimit)
       throws InterruptedException;
 
+  /** Sends no request unless {@link ClusterHealth#tieredTopics} has one. */
+  TieredReplicas tieredReplicas(ClusterHealth health, Duration timeLimit)
+      throws InterruptedException;
+
   /** Those of these internal topics that do not exist, and that Kafka cannot create now. */
   Observed<List<MissingTopic>> uncreatable(
       ClusterHealth health, Set<String> topics, Duration timeLimit) throws InterruptedException;

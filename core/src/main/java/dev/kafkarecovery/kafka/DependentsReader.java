@@ -106,6 +106,7 @@ final class DependentsReader {
                 new LeaderReader(broker, deadline)
                         .describe(
                             led.stream().map(id -> health.partition(id).orElseThrow()).toList())
+                        .partitions()
                         .stream()
                         .noneMatch(PartitionHealth::mayHideRecords),
             deadline)

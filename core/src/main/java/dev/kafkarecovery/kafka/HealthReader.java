@@ -165,6 +165,7 @@ record HealthReader(
             .collect(Collectors.groupingBy(PartitionHealth::leader));
     Deadline deadline = Deadline.after(timeLimit);
     Map<TopicPartition, PartitionHealth> partitions = new LinkedHashMap<>(health.partitions());
+    Set<String> tiered = new TreeSet<>();
     Set<Integer> silent = new TreeSet<>(health.silent());
     List<String> unknown = new ArrayList<>(health.unknown());
     brokers
@@ -178,7 +179,11 @@ record HealthReader(
             (id, answer) -> {
               answer
                   .asOptional()
-                  .ifPresent(described -> described.forEach(one -> partitions.put(one.id(), one)));
+                  .ifPresent(
+                      described -> {
+                        described.partitions().forEach(one -> partitions.put(one.id(), one));
+                        tiered.addAll(described.tieredTopics());
+                      });
               answer
                   .why()
                   .ifPresent(
@@ -201,6 +206,7 @@ record HealthReader(
         partitions,
         health.reassignmentsKnown(),
         silent,
-        unknown);
+        unknown,
+        tiered);
   }
 }

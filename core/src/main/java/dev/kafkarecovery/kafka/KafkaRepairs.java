@@ -19,6 +19,7 @@ import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.cluster.TieredReplicas;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
@@ -224,6 +225,12 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
       reply.value().asOptional().ifPresent(corrupt::putAll);
     }
     return corrupt;
+  }
+
+  @Override
+  public TieredReplicas tieredReplicas(ClusterHealth health, Duration timeLimit)
+      throws InterruptedException {
+    return new TieredReplicaReader(new Leaders(brokers, health), timeLimit).read();
   }
 
   @Override

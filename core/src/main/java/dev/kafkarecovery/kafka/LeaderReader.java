@@ -10,6 +10,7 @@ import dev.kafkarecovery.execute.Chunks;
 import dev.kafkarecovery.time.Deadline;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -19,6 +20,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.apache.kafka.common.IsolationLevel;
 import org.apache.kafka.common.config.ConfigResource;
+import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
 import org.apache.kafka.common.message.DescribeConfigsRequestData.DescribeConfigsResource;
 import org.apache.kafka.common.message.ListOffsetsRequestData;
@@ -44,12 +46,20 @@ import org.jspecify.annotations.Nullable;
  */
 final class LeaderReader {
   private static final int PER_REQUEST = 5_000;
+  private static final List<String> TOPIC_KEYS =
+      List.of(
+          SettingKey.MIN_ISR,
+          TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG,
+          TopicConfig.REMOTE_LOG_COPY_DISABLE_CONFIG);
 
   /** The Fetch version of Kafka 3.7, which began to cap the minimum ISR at the replica count. */
   static final int CAPPING_FETCH = 16;
 
   /** The pauses add up to 1.5 s. After an error, a follower backs off for 1 s by default. */
   private static final long LONGEST_PAUSE_MS = 800;
+
+  /** The partitions that the broker leads, and which of their topics upload to remote storage. */
+  record Described(List<PartitionHealth> partitions, Set<String> tieredTopics) {}
 
   private final BrokerConnection broker;
   private final Deadline deadline;
@@ -59,12 +69,12 @@ final class LeaderReader {
     this.deadline = deadline;
   }
 
-  List<PartitionHealth> describe(List<PartitionHealth> led)
-      throws BrokerException, InterruptedException {
+  Described describe(List<PartitionHealth> led) throws BrokerException, InterruptedException {
     var fetch = broker.requestVersions(deadline).apiVersion(ApiKeys.FETCH.id);
     boolean capped = fetch != null && fetch.maxVersion() >= CAPPING_FETCH;
-    Map<String, Integer> minIsr =
-        minIsr(led.stream().map(one -> one.id().topic()).collect(Collectors.toSet()));
+    Map<String, Map<String, String>> configs =
+        configs(led.stream().map(one -> one.id().topic()).collect(Collectors.toSet()));
+    Map<String, Integer> minIsr = minIsr(configs);
     List<PartitionHealth> described = new ArrayList<>();
     Map<TopicPartition, Long> trailing = new HashMap<>();
     for (List<PartitionHealth> chunk : Chunks.of(led, PER_REQUEST)) {
@@ -102,7 +112,7 @@ final class LeaderReader {
     Map<TopicPartition, Service> watched = watch(trailing);
     described.replaceAll(
         one -> one.answered(one.minIsr(), capped, watched.getOrDefault(one.id(), one.service())));
-    return described;
+    return new Described(described, uploading(configs));
   }
 
   /** Empty for an error that concerns only this user. */
@@ -183,7 +193,36 @@ final class LeaderReader {
   }
 
   Map<String, Integer> minIsr(Set<String> topics) throws BrokerException, InterruptedException {
+    return minIsr(configs(topics));
+  }
+
+  private static Map<String, Integer> minIsr(Map<String, Map<String, String>> configs) {
     Map<String, Integer> found = new HashMap<>();
+    for (var topic : configs.entrySet()) {
+      String minimum = topic.getValue().get(SettingKey.MIN_ISR);
+      if (minimum != null) {
+        found.put(topic.getKey(), Integer.valueOf(minimum));
+      }
+    }
+    return found;
+  }
+
+  private static Set<String> uploading(Map<String, Map<String, String>> configs) {
+    Set<String> topics = new HashSet<>();
+    for (var topic : configs.entrySet()) {
+      Map<String, String> config = topic.getValue();
+      if (Boolean.parseBoolean(config.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG))
+          && !Boolean.parseBoolean(config.get(TopicConfig.REMOTE_LOG_COPY_DISABLE_CONFIG))) {
+        topics.add(topic.getKey());
+      }
+    }
+    return topics;
+  }
+
+  /** The values of {@link #TOPIC_KEYS}, by topic. */
+  private Map<String, Map<String, String>> configs(Set<String> topics)
+      throws BrokerException, InterruptedException {
+    Map<String, Map<String, String>> found = new HashMap<>();
     for (List<String> chunk : Chunks.of(topics, PER_REQUEST)) {
       var request = new DescribeConfigsRequestData();
       chunk.forEach(
@@ -194,7 +233,7 @@ final class LeaderReader {
                       new DescribeConfigsResource()
                           .setResourceType(ConfigResource.Type.TOPIC.id())
                           .setResourceName(topic)
-                          .setConfigurationKeys(List.of(SettingKey.MIN_ISR))));
+                          .setConfigurationKeys(TOPIC_KEYS)));
       for (var topic :
           broker
               .send(
@@ -203,10 +242,13 @@ final class LeaderReader {
                   deadline)
               .data()
               .results()) {
-        topic.configs().stream()
-            .filter(config -> config.name().equals(SettingKey.MIN_ISR) && config.value() != null)
-            .forEach(
-                config -> found.put(topic.resourceName(), Integer.valueOf(config.value().strip())));
+        Map<String, String> values = new HashMap<>();
+        for (var config : topic.configs()) {
+          if (config.value() != null) {
+            values.put(config.name(), config.value().strip());
+          }
+        }
+        found.put(topic.resourceName(), values);
       }
     }
     return found;
@@ -277,7 +319,7 @@ final class LeaderReader {
     }
   }
 
-  private Map<TopicPartition, ListOffsetsPartitionResponse> offsets(
+  Map<TopicPartition, ListOffsetsPartitionResponse> offsets(
       List<TopicPartition> ids, int replica, long timestamp)
       throws BrokerException, InterruptedException {
     return offsets(ids, replica, timestamp, IsolationLevel.READ_COMMITTED);

@@ -27,6 +27,7 @@ import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.cluster.TieredReplicas;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -89,6 +90,9 @@ public final class FakeRepairs implements ClusterRepairs {
 
   /** Log directories instead of the single one, each with its number of other logs. */
   public final Map<Integer, Map<LogDirectory, Integer>> directories = new HashMap<>();
+
+  /** The replicas that disagree with their leaders about uploads. */
+  public TieredReplicas tieredReplicas = TieredReplicas.NONE;
 
   /** The errors of leaders that refuse clients. */
   public final Map<TopicPartition, String> errors = new HashMap<>();
@@ -430,6 +434,11 @@ public final class FakeRepairs implements ClusterRepairs {
                                     .map(one -> one.log().map(ReplicaLog::endOffset))
                                     .orElse(Observed.unknown(Observed.Reason.RECOVERING, ""))))));
     return ends;
+  }
+
+  @Override
+  public TieredReplicas tieredReplicas(ClusterHealth health, Duration timeLimit) {
+    return tieredReplicas;
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TieredReplicas;
 import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
 import java.net.Socket;
@@ -32,6 +33,7 @@ import org.apache.kafka.common.requests.ListOffsetsRequest;
 import org.apache.kafka.common.requests.MetadataRequest;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -80,6 +82,14 @@ final class RepairReadsTest {
     cluster.close();
     leader.close();
     follower.close();
+  }
+
+  @Test
+  void without_tiered_topics_no_replica_is_asked_about_uploads() throws Exception {
+    followerListed = false;
+    ClusterHealth health = cluster.repairs().health(LIMIT);
+    leader.close();
+    assertThat(cluster.repairs().tieredReplicas(health, LIMIT)).isEqualTo(TieredReplicas.NONE);
   }
 
   private MetadataResponseData metadata(MetadataRequest request) {
