@@ -34,10 +34,6 @@ final class ScenariosTest {
     }
   }
 
-  static List<String> lines(String name) throws IOException {
-    return Files.readAllLines(FOLDER.resolve(name + ".txt"));
-  }
-
   @ParameterizedTest
   @MethodSource("names")
   void scenario(String name) throws IOException {
@@ -46,7 +42,7 @@ final class ScenariosTest {
     Path own = folder.resolve("0");
     WorkflowRig rig = new WorkflowRig(own);
     ScenarioState state = new ScenarioState(rig, own);
-    for (String line : lines(name)) {
+    for (String line : Files.readAllLines(FOLDER.resolve(name + ".txt"))) {
       if (line.startsWith("> ")) {
         continue;
       }
