@@ -9,6 +9,7 @@ import dev.kafkarecovery.check.replicas.ReplicaCheck.Step;
 import dev.kafkarecovery.check.replicas.SettingsWorkflow;
 import dev.kafkarecovery.check.replicas.StalledFollower;
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.TieredReplicas;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.NextStep;
@@ -71,6 +72,12 @@ final class ReplicaFindingText implements FamilyText<Step> {
             "Live replicas are [not in the ISR](repair.md#lagging-replicas).",
             ReplicaFindingText::outOfSync),
         new Entry<>(
+            ReplicaCheck.DELETES_BEFORE_UPLOAD,
+            "partition",
+            "deleted before upload",
+            "A follower of a tiered partition [deletes segments that are not uploaded](kafka-facts.md#tiered-storage), after it truncated while it ran. Needs Kafka 3.9.",
+            ReplicaFindingText::uploads),
+        new Entry<>(
             ReplicaCheck.REASSIGNMENTS_STALLED,
             "reassignment",
             "not advancing",
@@ -111,6 +118,10 @@ final class ReplicaFindingText implements FamilyText<Step> {
           new StepWords(
               "see the probable cause",
               "Next, once you have removed what keeps the followers from copying");
+      case PROTECT_UPLOADS ->
+          new StepWords(
+              "keep them from leading",
+              "Next, once you have done what check lists for those followers, and their leaders have uploaded");
       case AWAIT_FOLLOWERS ->
           new StepWords(
               "wait for followers",
@@ -217,6 +228,28 @@ final class ReplicaFindingText implements FamilyText<Step> {
             ? STALLED
             : "These replicas are live, but not in the ISR yet.",
         lines(finding, all));
+  }
+
+  private static Description uploads(Finding<TieredReplicas.Affected> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (TieredReplicas.Affected one : finding.evidence()) {
+      String missing =
+          one.missingOffsets() == 0
+              ? "has deleted nothing too early yet"
+              : "lacks offsets %d-%d, which are not uploaded"
+                  .formatted(one.uploadedEnd(), one.localStart() - 1);
+      String restart =
+          switch (one.uploadOffset()) {
+            case STALE -> "restart it";
+            case NOT_REPORTED -> "restart it, unless you have since it truncated";
+            case CORRECT -> "it needs no restart";
+          };
+      lines.add("%s: broker %d %s; %s".formatted(one.id(), one.broker(), missing, restart));
+    }
+    return new Description(
+        "unreadable if they lead",
+        "These followers delete segments that their leaders have not uploaded. A restart stops that, but does not bring them back. Until this finding ends, keep the present leaders running, and keep these followers from leading: put them last in the replica order, also before the restart. An open transaction holds back uploads.",
+        lines);
   }
 
   private static Description reassignments(Finding<StalledFollower> finding, Findings all) {

@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
 import dev.kafkarecovery.cluster.ProducerEpochs;
+import dev.kafkarecovery.cluster.TieredReplicas;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.DiskFolder;
 import dev.kafkarecovery.fake.FakeCluster;
@@ -72,6 +73,7 @@ final class ScenarioState {
       case "leader-error" -> kafka.errors.put(id(name), words.get(2));
       case "cannot-create" -> kafka.missing.add(new MissingTopic(name, "factor", 3, 1));
       case "no-controller" -> kafka.gaps.add(new Gap(Gap.Kind.CONTROLLER, "", "timed out"));
+      case "deleted-before-upload" -> deletedBeforeUpload(id(name), options);
       case "corrupt" -> corrupt(id(name), options);
       case "disk" -> disk(id(name), options);
 
@@ -167,6 +169,13 @@ final class ScenarioState {
             number(options, "offset", 0),
             /* corrupt= */ true,
             OptionalLong.of(number(options, "next", 0))));
+  }
+
+  private void deletedBeforeUpload(TopicPartition id, Map<String, String> options) {
+    var follower =
+        new TieredReplicas.Affected(
+            id, number(options, "broker", 2), TieredReplicas.UploadOffset.STALE, 10, 30);
+    kafka.tieredReplicas = new TieredReplicas(List.of(follower), List.of(), List.of());
   }
 
   private void disk(TopicPartition id, Map<String, String> options) throws IOException {

@@ -3,6 +3,7 @@ package dev.kafkarecovery.incident;
 import static dev.kafkarecovery.incident.FindingCluster.Layout.ONE_BROKER;
 import static dev.kafkarecovery.incident.FindingCluster.Layout.SHARED;
 import static dev.kafkarecovery.incident.FindingCluster.Layout.THREE_BROKERS;
+import static dev.kafkarecovery.incident.FindingCluster.Layout.TIERED;
 import static dev.kafkarecovery.incident.FindingCluster.Layout.TWO_PROCESSES;
 
 import java.util.Set;
@@ -26,6 +27,7 @@ public enum FindingCase {
       "REPLICAS_OUT_OF_SYNC",
       "REASSIGNMENTS_STALLED"),
 
+  TIERED_LEADER_FROZEN(TIERED, TieredFindings::leaderFrozen, "FOLLOWERS_DELETE_BEFORE_UPLOAD"),
   COMMITS_OF_TRUNCATED_RECORDS(
       SHARED, GroupFindings::commitsOfTruncatedRecords, "GROUPS_WILL_SKIP", "GROUPS_MOVED_ON"),
   COMMIT_PAST_LOG_END(SHARED, GroupFindings::commitPastLogEnd, "GROUPS_UNCERTAIN"),

@@ -51,6 +51,8 @@ final class FindingCluster implements AutoCloseable {
     SHARED(3, true),
     THREE_BROKERS(3, true),
     ONE_BROKER(1, true),
+    /** Three brokers with tiered storage, each a process that can be frozen. */
+    TIERED(3, false),
     /** Two brokers, each with a process and a server.log of its own. */
     TWO_PROCESSES(2, false);
 
@@ -80,6 +82,7 @@ final class FindingCluster implements AutoCloseable {
         LabSpec.defaults()
             .withBrokers(layout.brokers)
             .withOneJvm(layout.oneJvm)
+            .withTieredStorage(layout == Layout.TIERED)
             .withBrokerConfig(BROKER_CONFIG);
     FindingCluster cluster = new FindingCluster(Lab.start(spec, Progress.silent()));
     if (layout == Layout.SHARED) {

@@ -168,7 +168,11 @@ final class RandomRepair {
     assertThat(found.openTransactions()).as("transactions left open").isEmpty();
     assertThat(found.all())
         .as("left after the repair")
-        .allMatch(one -> one.optional() || one.is(ReplicaCheck.REPLICAS_OUT_OF_SYNC));
+        .allMatch(
+            one ->
+                one.optional()
+                    || one.is(ReplicaCheck.REPLICAS_OUT_OF_SYNC)
+                    || one.is(ReplicaCheck.DELETES_BEFORE_UPLOAD));
     assertThat(admin.assignments())
         .allSatisfy((id, replicas) -> assertThat(replicas).as("%s", id).noneMatch(lost::contains));
     assertThat(admin.settings()).isEqualTo(settings);

@@ -2,6 +2,7 @@ package dev.kafkarecovery.check.replicas;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TieredReplicas;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Check;
 import dev.kafkarecovery.finding.Evidence;
@@ -44,6 +45,12 @@ public final class ReplicaCheck implements Check {
       new Kind<>("REPLICAS_OFFLINE", Severity.PENDING, Stage.OFFLINE_REPLICAS, Affected::id);
   public static final Kind<Affected> REPLICAS_OUT_OF_SYNC =
       new Kind<>("REPLICAS_OUT_OF_SYNC", Severity.PENDING, Stage.FOLLOWERS, Affected::id);
+  public static final Kind<TieredReplicas.Affected> DELETES_BEFORE_UPLOAD =
+      new Kind<>(
+          "FOLLOWERS_DELETE_BEFORE_UPLOAD",
+          Severity.PENDING,
+          Stage.FOLLOWERS,
+          TieredReplicas.Affected::id);
   public static final Kind<StalledFollower> REASSIGNMENTS_STALLED =
       new Kind<>("REASSIGNMENTS_STALLED", Severity.NOTICE, Stage.NOTICES, StalledFollower::id);
 
@@ -59,6 +66,10 @@ public final class ReplicaCheck implements Check {
     RECREATE(Mode.IN_ORDER),
     /** What keeps followers from copying has to be removed by hand. */
     FIX_FOLLOWERS(Mode.IF_POSSIBLE),
+    /**
+     * Followers that delete too early must not lead, and a restart corrects their upload offsets.
+     */
+    PROTECT_UPLOADS(Mode.IF_POSSIBLE),
     AWAIT_FOLLOWERS(Mode.WAIT),
     AWAIT_REASSIGNMENT(Mode.WAIT),
     AWAIT_WRITE(Mode.WAIT),
@@ -84,9 +95,11 @@ public final class ReplicaCheck implements Check {
     }
   }
 
+  private final RecoveryContext context;
   private final FollowerWatch followers;
 
   public ReplicaCheck(RecoveryContext context, FaultSearch search) {
+    this.context = context;
     followers = new FollowerWatch(context, search);
   }
 
@@ -153,10 +166,28 @@ public final class ReplicaCheck implements Check {
         REPLICAS_OUT_OF_SYNC,
         where(all, one -> isOutOfSync(one, health, history)),
         steps::followers);
+    addTiered(health, found);
     found.add(
         REASSIGNMENTS_STALLED,
         stalled.stream().filter(StalledFollower::adding).toList(),
         Step.FIX_FOLLOWERS);
+  }
+
+  private void addTiered(ClusterHealth health, FindingList found) throws InterruptedException {
+    TieredReplicas tiered =
+        context.cluster().repairs().tieredReplicas(health, context.settings().checkTimeout());
+    found.add(DELETES_BEFORE_UPLOAD, tiered.affected(), Step.PROTECT_UPLOADS);
+    Set<Integer> undecided = new TreeSet<>();
+    tiered.undecided().forEach(one -> undecided.add(one.broker()));
+    found.limit(
+        "Restart any of the brokers %s that has truncated a tiered partition since its start, or it may delete records before their upload. They report no upload offset for"
+            .formatted(undecided),
+        tiered.undecided().stream().map(TieredReplicas.Undecided::id).distinct().toList());
+    if (!tiered.unread().isEmpty()) {
+      found.limit(
+          "Not checked (%s): the upload offsets of".formatted(tiered.unread().get(0).detail()),
+          tiered.unread().stream().map(TieredReplicas.Unread::id).distinct().toList());
+    }
   }
 
   private static List<Affected> where(List<Affected> all, Predicate<PartitionHealth> wanted) {
