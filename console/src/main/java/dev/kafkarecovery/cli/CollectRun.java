@@ -41,6 +41,9 @@ final class CollectRun {
   @Option(names = "--dry-run", description = "Show what would be saved; write nothing.")
   private boolean dryRun;
 
+  @Option(names = "--yes", description = "Has no effect: collecting asks no question.")
+  private boolean yes;
+
   /** Does it; gives the exit status. */
   int call(Environment environment, Path directory) throws InterruptedException {
     Output output = new Output(environment, Output.Format.table);
@@ -74,7 +77,7 @@ final class CollectRun {
         throw new UsageException(CollectText.live(proposal));
       }
       CollectText.doubts(proposal).forEach(output::error);
-      OperationRunner runner = new OperationRunner(environment, output, /* yes= */ false, dryRun);
+      OperationRunner runner = new OperationRunner(environment, output, yes, dryRun);
       var unused =
           runner.run(
               new CollectWorkflow(context, proposal, directory),

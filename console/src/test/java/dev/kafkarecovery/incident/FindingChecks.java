@@ -120,16 +120,12 @@ final class FindingChecks {
 
     /** Runs the finding's {@code command} as a script would: through a shell, with --yes. */
     void runCommand(String code) throws Exception {
-      runCommand(code, "--yes");
-    }
 
-    /** The same with other options after the command. */
-    void runCommand(String code, String options) throws Exception {
       String command = finding(code).path("command").asText();
       assertThat(command).as("command of %s in %s", code, output).isNotEmpty();
       // The shell gets the path of bin/kafka-repair as $0.
       String inCheckout = "bin=${0%/*}; PATH=$bin:$PATH; cd \"$bin/..\" && ";
-      List<String> shell = List.of("sh", "-c", inCheckout + command + " " + options);
+      List<String> shell = List.of("sh", "-c", inCheckout + command + " --yes");
       Tool.Run run = Tool.start(tools.folder(), shell, "kafka-repair").await();
       assertThat(run.status()).as("%s: %s%s", command, run.err(), run.out()).isZero();
     }

@@ -38,7 +38,7 @@ final class ReplicaFindings {
     checks
         .await("UNSAVED_RECORDS", disk)
         .expect("UNSAVED_RECORDS", "orders-0 on broker 3, offsets 10 to 14")
-        .runCommand("UNSAVED_RECORDS", "");
+        .runCommand("UNSAVED_RECORDS");
 
     Path salvage = checks.tools().folder().resolve("kafka-recovery-console/salvage");
     checks.await("NOT_RESTORED").expectNaming("NOT_RESTORED", salvage).runCommand("NOT_RESTORED");
