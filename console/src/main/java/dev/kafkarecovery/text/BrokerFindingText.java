@@ -166,7 +166,7 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
     return switch (error) {
       case "KAFKA_STORAGE_ERROR" -> "so its log directory has probably failed";
       case "NOT_LEADER_OR_FOLLOWER", "UNKNOWN_TOPIC_OR_PARTITION", "LEADER_NOT_AVAILABLE" ->
-          "so it probably could not create the log, or gets no metadata from the controller";
+          "so it probably could not create the log or gets no metadata, or another broker answers at its advertised address";
       default -> "and its log tells why";
     };
   }

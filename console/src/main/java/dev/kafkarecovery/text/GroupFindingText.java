@@ -238,8 +238,8 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
               .formatted(one.planned().subject(), one.commit().offset(), one.to()));
     }
     return new Description(
-        "probably none",
-        "These commits carry a leader epoch that ended before them. Some clients always do that. It means a truncation only if somebody else elected a leader uncleanly.",
+        "may repeat records or fail",
+        "These commits carry a leader epoch that ended before them. Some clients always do that, and ignore it. A Java consumer goes back to the end of that epoch, or fails with auto.offset.reset=none. It means a truncation only if somebody else elected a leader uncleanly.",
         lines);
   }
 }
