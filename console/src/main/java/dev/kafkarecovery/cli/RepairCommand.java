@@ -149,7 +149,7 @@ public final class RepairCommand implements Callable<Integer> {
               split = ",",
               hideParamSyntax = true,
               description =
-                  "Only delete these live brokers' followers that stand still, and copy them again.")
+                  "Only delete these live brokers' stalled followers, and copy them again.")
           @Nullable Set<Integer> recreate,
       @Mixin RepairTool run)
       throws InterruptedException {
@@ -336,7 +336,7 @@ public final class RepairCommand implements Callable<Integer> {
       @Option(
               names = "--raise-epochs",
               description =
-                  "Only fence the IDs that were set back, until their producers can write.")
+                  "Only fence the IDs that were rolled back, until their producers can write.")
           boolean raise,
       @Mixin RepairTool run)
       throws InterruptedException {

@@ -218,7 +218,7 @@ final class RepairCommandTest {
     screen.look();
     assertThat(repair("check").out())
         .contains("past the truncation offset")
-        .doesNotContain("set back");
+        .doesNotContain("rolled back");
   }
 
   @Test

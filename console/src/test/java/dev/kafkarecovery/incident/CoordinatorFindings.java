@@ -88,7 +88,7 @@ final class CoordinatorFindings {
 
   /**
    * Makes broker 2 the leader of {@code __consumer_offsets} with a damaged first batch, so that its
-   * coordinator fails to load. Broker 1 is in sync and has a sound copy.
+   * coordinator fails to load. Broker 1 is in sync and has an intact copy.
    *
    * @return the partition in which the group {@code billing} has committed offset 30
    */

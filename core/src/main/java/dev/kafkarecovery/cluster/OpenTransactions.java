@@ -10,7 +10,7 @@ import java.util.Set;
  * @param unavailable partitions of {@code __transaction_state} whose coordinator did not answer
  * @param unread partitions whose producers could not be read, and why
  * @param stuck transactional IDs whose coordinator cannot end their transaction
- * @param epochs of those, and of the IDs that were set back
+ * @param epochs of those, and of the IDs that were rolled back
  * @param lastWriteMs the latest timestamp of any producer, in the partitions with an open
  *     transaction
  */

@@ -11,7 +11,7 @@ public record ProducerEpochs(long producerId, OpenTransaction.Coordinated coordi
   }
 
   /** Whether a partition would refuse the epoch that the producer gets at its next start. */
-  public boolean setBack() {
+  public boolean rolledBack() {
     return newest > coordinator.producerEpoch() + (coordinator.ongoing() ? 1 : 0);
   }
 }

@@ -56,7 +56,7 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
       boolean restricted) {}
 
   OpenTransactions read(Set<TopicPartition> partitions) throws InterruptedException {
-    // Before the coordinators: their epochs only rise, so a live producer never looks set back.
+    // Before the coordinators: their epochs only rise, so a live producer never looks rolled back.
     ProducerStates first =
         ProducerStates.read(leaders, partitions, ProducerStates.OPEN, Deadline.after(timeLimit));
     List<OpenTransaction> before = first.found();
@@ -123,7 +123,7 @@ record TransactionReader(Leaders leaders, Duration timeLimit) {
                 one ->
                     new ProducerEpochs(
                         one.getKey(), one.getValue(), first.newest().getOrDefault(one.getKey(), 0)))
-            .filter(one -> one.setBack() || stuck.contains(one.name()))
+            .filter(one -> one.rolledBack() || stuck.contains(one.name()))
             .sorted(Comparator.comparing(ProducerEpochs::name))
             .toList(),
         second.lastWriteMs());

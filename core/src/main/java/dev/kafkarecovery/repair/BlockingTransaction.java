@@ -42,7 +42,7 @@ public record BlockingTransaction(
   public enum Verdict {
     /** No coordinator will write a marker for it. */
     HANGING,
-    /** It had ended, and its coordinator was set back to before that. */
+    /** It had ended, and its coordinator was rolled back to before that. */
     REOPENED,
     /** Its producer may still commit it. */
     ONGOING,

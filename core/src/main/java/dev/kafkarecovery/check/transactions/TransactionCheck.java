@@ -99,7 +99,7 @@ public final class TransactionCheck implements Check {
     List<RolledBackId> rolledBack = new ArrayList<>();
     Set<String> freedByRetry = new HashSet<>();
     for (ProducerEpochs one : evidence.producers().epochs()) {
-      if (!one.setBack()) {
+      if (!one.rolledBack()) {
         freedByRetry.add(one.name());
       } else if (!one.coordinator().stuck() && !evidence.history().abandoned(one.name())) {
         rolledBack.add(new RolledBackId(one, obstacle(one, hanging, health)));
