@@ -1,6 +1,5 @@
 package dev.kafkarecovery.check.groups;
 
-
 import static dev.kafkarecovery.check.RepairRig.ORDERS;
 import static dev.kafkarecovery.check.RepairRig.apply;
 import static dev.kafkarecovery.fake.Partitions.partition;
