@@ -3,6 +3,7 @@ package dev.kafkarecovery.presenter;
 import dev.kafkarecovery.check.RepairCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.ErrorLog;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Kind;
@@ -108,6 +109,7 @@ public final class Checks {
                 listeners.forEach(Runnable::run);
               });
     } catch (RuntimeException e) {
+      DebugLog.failure("a check", e);
       desk.jobs().post(() -> trouble = Optional.of(RunText.cause(e)));
     }
     return Ticker.SYSTEM.since(begun);

@@ -21,6 +21,8 @@ public record ShellCommand(List<String> words, List<String> typed) {
   /** Anything else in a program's place may be a whole command with one pair of quotes too many. */
   private static final Pattern PROGRAM = Pattern.compile("[\\w./~+{}-]+");
 
+  private static final Pattern DESTINATION = Pattern.compile("(?:[\\w.-]+@)?[\\w{][\\w.{}-]*");
+
   /** Hiding shorter text would garble messages. */
   private static final int SHORTEST_SECRET = 4;
 
@@ -119,10 +121,16 @@ public record ShellCommand(List<String> words, List<String> typed) {
         : Stream.concat(Stream.of("env"), words.stream()).toList();
   }
 
-  /** Whether it has only a program and placeholders, and so no place for a secret. */
+  /** Whether it has no place for a secret: a program with placeholders, or {@code ssh HOST}. */
   public boolean printable() {
-    return PROGRAM.matcher(typed.get(0)).matches()
-        && Set.of("{host}", "{id}").containsAll(typed.subList(1, typed.size()));
+    List<String> arguments = typed.subList(1, typed.size());
+    boolean plainSsh =
+        typed.get(0).equals("ssh")
+            && arguments.size() == 1
+            && DESTINATION.matcher(arguments.get(0)).matches();
+    return plainSsh
+        || (PROGRAM.matcher(typed.get(0)).matches()
+            && Set.of("{host}", "{id}").containsAll(arguments));
   }
 
   /**
@@ -130,6 +138,9 @@ public record ShellCommand(List<String> words, List<String> typed) {
    * refuse.
    */
   String hideArguments(String message) {
+    if (printable()) {
+      return message;
+    }
     List<String> parts = new ArrayList<>();
     int program = programIndex(typed);
     for (int index = 0; index < typed.size(); index++) {
