@@ -41,6 +41,7 @@ import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.IVersionProvider;
@@ -99,14 +100,19 @@ public final class Commands {
    * Obeys {@code --verbose} and {@code --debug-log}; to be called before the first logger is made.
    */
   static void logMore(String[] arguments) {
+    boolean debugLog = Stream.of(arguments).anyMatch(one -> one.startsWith(DebugLogOption.NAME));
     if (Arrays.asList(arguments).contains(VERBOSE)) {
       System.setProperty(LOG_LEVEL, "WARN");
-    } else if (Stream.of(arguments).noneMatch(one -> one.startsWith(DebugLogOption.NAME))
+    } else if (!debugLog
         && Stream.of(LOG_LEVEL, LOG_PROVIDER, "logback.configurationFile")
             .allMatch(name -> System.getProperty(name) == null)) {
       // Nothing will be logged, so Logback need not start.
       System.setProperty(LOG_PROVIDER, "org.slf4j.helpers.NOP_FallbackServiceProvider");
       System.setProperty("slf4j.internal.verbosity", "WARN");
+    }
+    if (debugLog) {
+      // While another thread starts Logback, SLF4J hands out a stand-in that takes no appender.
+      var unused = LoggerFactory.getILoggerFactory();
     }
   }
 
@@ -139,7 +145,10 @@ public final class Commands {
       DebugLog.failure("the command", e);
       throw e;
     } finally {
-      opened.forEach(DebugLogFile::close);
+      // A method reference would load Logback's classes in every run.
+      for (DebugLogFile log : opened) {
+        log.close();
+      }
     }
   }
 

@@ -3,12 +3,14 @@ package dev.kafkarecovery.cli;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.Logger;
 import ch.qos.logback.classic.LoggerContext;
+import ch.qos.logback.classic.PatternLayout;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.OutputStreamAppender;
 import ch.qos.logback.core.encoder.LayoutWrappingEncoder;
 import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.TextFile;
+import dev.kafkarecovery.kafka.SecretValues;
 import dev.kafkarecovery.text.Sanitizer;
 import java.io.FileOutputStream;
 import java.io.IOException;
@@ -24,6 +26,7 @@ import org.slf4j.LoggerFactory;
 
 /** Has Logback append the {@link DebugLog} and the Kafka client's warnings to a file. */
 final class DebugLogFile implements AutoCloseable {
+  private static final String OWN_LOGGER = "dev.kafkarecovery.debug";
   private static final String PATTERN =
       "%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level [%thread] %msg%n%nopex";
   private static final String FIRST_BYTES = "\\d{4}-\\d\\d-\\d\\dT[\\d:.]{12}Z DEBUG";
@@ -37,7 +40,7 @@ final class DebugLogFile implements AutoCloseable {
       Thread.getDefaultUncaughtExceptionHandler();
 
   private DebugLogFile(LoggerContext logback, OutputStream file) {
-    own = logback.getLogger("dev.kafkarecovery.debug");
+    own = logback.getLogger(OWN_LOGGER);
     kafka = logback.getLogger("org.apache.kafka");
     kafkaLevel = kafka.getLevel();
     appender = appender(logback, file);
@@ -82,7 +85,16 @@ final class DebugLogFile implements AutoCloseable {
 
   private static OutputStreamAppender<ILoggingEvent> appender(
       LoggerContext logback, OutputStream file) {
-    LogWithoutSecrets layout = new LogWithoutSecrets();
+    PatternLayout layout =
+        new PatternLayout() {
+          @Override
+          public String doLayout(ILoggingEvent event) {
+            // Only Kafka quotes client properties. A gap in our own fixed words would give one
+            // away.
+            String line = super.doLayout(event);
+            return isOwn(event) ? line : SecretValues.hideInLog(line);
+          }
+        };
     layout.setContext(logback);
     layout.setPattern(PATTERN);
     layout.start();
@@ -96,8 +108,7 @@ final class DebugLogFile implements AutoCloseable {
           @Override
           protected void append(ILoggingEvent event) {
             // Below WARN, Kafka's client logs whole requests.
-            if (event.getLoggerName().equals("dev.kafkarecovery.debug")
-                || event.getLevel().isGreaterOrEqual(Level.WARN)) {
+            if (isOwn(event) || event.getLevel().isGreaterOrEqual(Level.WARN)) {
               super.append(event);
             }
           }
@@ -107,6 +118,10 @@ final class DebugLogFile implements AutoCloseable {
     appender.setOutputStream(file);
     appender.start();
     return appender;
+  }
+
+  private static boolean isOwn(ILoggingEvent event) {
+    return event.getLoggerName().equals(OWN_LOGGER);
   }
 
   private void start() {

@@ -171,4 +171,22 @@ final class DebugLogTest {
         .containsSubsequence(
             "the operation failed", "IllegalStateException: a bug", "DebugLogTest.java");
   }
+
+  @Test
+  void warning_of_kafka_has_the_key_in_place_of_the_value() {
+    rig.clusters = KafkaCluster::open;
+    rig.file(
+        "client",
+        "client.id=recovery\nsecurity.protocol=SSL\nssl.truststore.location=/" + SECRET + "3");
+    rig.recovery(
+        "--show-replica-info",
+        "--bootstrap-server",
+        "127.0.0.1:1",
+        "--command-config=@client",
+        LOG);
+    assertThat(rig.read("debug.log"))
+        .contains("kafka-unclean-recovery")
+        .containsPattern("(WARN|ERROR).*<ssl.truststore.location>")
+        .doesNotContain(SECRET);
+  }
 }

@@ -29,7 +29,7 @@ public final class SecretValues {
       Pattern.compile(
           "(?i)true|false|(sasl_)?(ssl|plaintext)|tls(v1\\.\\d)?|plain|scram-sha-(256|512)|gssapi"
               + "|oauthbearer|aws_msk_iam|jks|pkcs12|pem|https?|file|kafka|required|username"
-              + "|password|kafka-recovery-console|[\\w.]+LoginModule|\\W*");
+              + "|password|[\\w.]+LoginModule|\\W*");
   private static final Pattern NUMBER_OR_ADDRESSES =
       Pattern.compile("-?\\d{1,5}|(?:(?:\\w+://)?(?:[\\w.-]*+|\\[[\\w:.%]++]):\\d{1,5}[, ]*+)++");
 

@@ -216,4 +216,15 @@ final class InstallationIT {
     // No home is no reason to leave files wherever one is.
     assertThat(work.toFile().list()).containsExactlyInAnyOrder("in.json", "plan.json", "saved");
   }
+
+  @Test
+  void logback_is_loaded_only_for_a_debug_log() throws Exception {
+    List<String> traced = List.of("KAFKA_RECOVERY_OPTS=-Xlog:class+load");
+    assertThat(tool(traced, "kafka-repair", "check").out())
+        .contains("RepairCommand")
+        .doesNotContain("ch.qos.logback");
+    Run run = tool("kafka-repair", "check", "--debug-log=debug.log");
+    assertThat(run.err().lines()).singleElement().asString().contains("--bootstrap-server");
+    assertThat(work.resolve("debug.log")).content().contains("kafka-repair check", "exit status 2");
+  }
 }
