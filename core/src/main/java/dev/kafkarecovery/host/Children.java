@@ -25,7 +25,7 @@ final class Children {
     Runtime.getRuntime().addShutdownHook(new Thread(Children::endAll, "end-children"));
   }
 
-  private static volatile boolean ending;
+  private static boolean ending;
 
   private Children() {}
 
@@ -36,25 +36,31 @@ final class Children {
 
   /** Starts a command line that runs the user's command. */
   static Process start(ShellCommand command, List<String> line) {
-    if (ending) {
-      throw new HostException("the program is ending");
-    }
     ProcessBuilder builder =
         new ProcessBuilder(
             Stream.concat(Stream.of("setsid").filter(any -> SETSID), line.stream()).toList());
     builder.environment().put("SSH_ASKPASS_REQUIRE", "never");
     try {
-      Process process = builder.start();
-      RUNNING.add(process);
+      Process process = register(builder);
       DebugLog.log("started %s as process %d", command, process.pid());
-      if (ending) {
-        process.destroyForcibly();
-      }
+
       return process;
     } catch (IOException e) {
       DebugLog.log("%s cannot be run", command);
       throw new HostException("%s cannot be run: check that it is installed".formatted(command));
     }
+  }
+
+  /**
+   * The shutdown hook waits for this, so that the JVM cannot end between the start and the entry.
+   */
+  private static synchronized Process register(ProcessBuilder builder) throws IOException {
+    if (ending) {
+      throw new HostException("the program is ending");
+    }
+    Process process = builder.start();
+    RUNNING.add(process);
+    return process;
   }
 
   /** Ends it with all that it started, by force if need be. Does not wait. */
@@ -82,7 +88,9 @@ final class Children {
   }
 
   static void endAll() {
-    ending = true;
+    synchronized (Children.class) {
+      ending = true;
+    }
     List<ProcessHandle> all =
         RUNNING.stream()
             .filter(Process::isAlive)
