@@ -19,6 +19,7 @@ import dev.kafkarecovery.history.IncidentHistory;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
+import dev.kafkarecovery.workflow.Ahead;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.UnsavedCheck;
 import java.time.Duration;
@@ -64,11 +65,11 @@ final class EvidenceReader {
     }
     addUnread(health, found);
     // After the cluster, so that the journal has every election that the cluster shows.
-    IncidentHistory incident = context.history();
+    Ahead<IncidentHistory> journals = new Ahead<>("fold-journals", context::history);
     ConsumerGroups groups = cluster.groups(health, limit);
-    OpenTransactionReader transactions =
-        new OpenTransactionReader(context, health, incident.repairs(), salvaged(incident));
+    OpenTransactionReader transactions = new OpenTransactionReader(context, health);
     OpenTransactions producers = transactions.read();
+    IncidentHistory incident = journals.get();
 
     Map<Integer, BrokerRecovery> stopped = recovery.get();
     UnsavedRecords unsaved = new UnsavedCheck(context).run(incident, stopped, found::notJournalled);
@@ -83,7 +84,7 @@ final class EvidenceReader {
         salvaged(incident),
         groups,
         producers,
-        transactions.judge(producers),
+        transactions.judge(producers, incident.repairs(), salvaged(incident)),
         offline);
   }
 

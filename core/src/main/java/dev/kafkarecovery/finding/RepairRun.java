@@ -8,7 +8,6 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.Reassignments;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.history.IncidentEvent;
-import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
@@ -41,7 +40,7 @@ public final class RepairRun {
 
   private final RecoveryContext context;
   private final Change change;
-  private final Map<RepairChange.Journalled, RepairResult> results = new LinkedHashMap<>();
+  private final Map<List<Object>, RepairResult> results = new LinkedHashMap<>();
 
   private RepairRun(RecoveryContext context, Change change) {
     this.context = context;
@@ -101,7 +100,7 @@ public final class RepairRun {
 
   /** Takes a result without journalling it. */
   public void remember(RepairResult result) {
-    results.put(result.what().journalled(), result);
+    results.put(result.what().identity(), result);
   }
 
   /** Journals changes that are about to be sent, with what is needed to undo them. */

@@ -20,9 +20,9 @@ public interface RepairChange {
   /** Such as {@code 3,4,1 -> 1,2}. */
   String change();
 
-  /** Identifies the change, also across processes. */
-  default Journalled journalled() {
-    return new Journalled(action(), subject(), change());
+  /** Equal for the same change, also if one of the two was read from a journal. */
+  default List<Object> identity() {
+    return List.of(action(), subject(), change());
   }
 
   /** A change as a journal has it. */

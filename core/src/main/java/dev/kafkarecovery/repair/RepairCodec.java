@@ -32,7 +32,8 @@ final class RepairCodec {
   static RepairResult decode(Stored stored) {
     RepairChange.Journalled text =
         new RepairChange.Journalled(stored.action(), stored.subject(), stored.change());
-    RepairChange what = typed(text).filter(one -> one.journalled().equals(text)).orElse(text);
+    RepairChange what =
+        typed(text).filter(one -> one.identity().equals(text.identity())).orElse(text);
     return new RepairResult(
         what, stored.status(), stored.detail(), stored.detail().startsWith(MOVED_ON));
   }

@@ -37,7 +37,12 @@ public final class RepairHistory {
   /** A divergence, and the groups that were compared with it. */
   public record Election(Divergence divergence, Instant at, List<RepairEvent.Examined> examined) {
     public boolean examined(String group) {
-      return examined.stream().anyMatch(one -> one.all() != one.groups().contains(group));
+      for (RepairEvent.Examined one : examined) {
+        if (one.all() != one.groups().contains(group)) {
+          return true;
+        }
+      }
+      return false;
     }
 
     /** Whether it holds for groups that did not exist then. */
@@ -57,7 +62,7 @@ public final class RepairHistory {
   private final Set<String> accepted = new HashSet<>();
   private final Map<SettingKey, Setting> settings = new LinkedHashMap<>();
   private final Map<TopicPartition, Moving> moves = new HashMap<>();
-  private final Map<RepairChange.Journalled, Entry> results = new LinkedHashMap<>();
+  private final Map<List<Object>, Entry> results = new LinkedHashMap<>();
   private final Map<TopicPartition, RepairEvent.Swapping> swaps = new HashMap<>();
   private final Map<TopicPartition, Set<String>> storedGroups = new HashMap<>();
   private final Map<TopicPartition, RepairEvent.Recreating> recreations = new HashMap<>();
@@ -135,7 +140,7 @@ public final class RepairHistory {
   private void report(RepairResult result, Instant at, String by) {
     // A change that was sent and is now found in place was done by the run that sent it.
     results.merge(
-        result.what().journalled(),
+        result.what().identity(),
         new Entry(at, by, result),
         (old, next) ->
             result.status() == RepairResult.Status.NOT_NEEDED && old.result().sent()
@@ -219,15 +224,14 @@ public final class RepairHistory {
 
   /** The elections of this partition, if its topic was not recreated since. */
   public List<Election> elections(PartitionHealth partition) {
-    List<Election> all = elections(partition.id());
-    return all.isEmpty()
-        ? all
-        : all.stream()
-            .filter(
-                one ->
-                    one.divergence().topicId().isEmpty()
-                        || one.divergence().topicId().equals(partition.topicId()))
-            .toList();
+    List<Election> own = new ArrayList<>(1);
+    for (Election election : elections(partition.id())) {
+      String topicId = election.divergence().topicId();
+      if (topicId.isEmpty() || topicId.equals(partition.topicId())) {
+        own.add(election);
+      }
+    }
+    return own;
   }
 
   /** Whether an election may have removed records of this partition that clients had seen. */
@@ -267,7 +271,7 @@ public final class RepairHistory {
 
   /** The reassignment that this tool began, if it was not seen to complete. */
   public Optional<Moving> move(TopicPartition id) {
-    return moves.isEmpty() ? Optional.empty() : Optional.ofNullable(moves.get(id));
+    return Optional.ofNullable(moves.get(id));
   }
 
   /**
@@ -352,13 +356,13 @@ public final class RepairHistory {
 
   /** Whether the last attempt at this change failed. */
   public boolean failed(RepairChange change) {
-    Entry last = results.get(change.journalled());
+    Entry last = results.get(change.identity());
     return last != null && last.result().status() == RepairResult.Status.FAILED;
   }
 
   /** Whether this change was sent and not seen since. */
   public boolean unverified(RepairChange change) {
-    Entry last = results.get(change.journalled());
+    Entry last = results.get(change.identity());
     return last != null && last.result().status() == RepairResult.Status.UNVERIFIED;
   }
 

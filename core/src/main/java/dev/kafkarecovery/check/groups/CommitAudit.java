@@ -19,6 +19,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -46,15 +47,25 @@ public final class CommitAudit {
     Map<TopicPartition, Set<Integer>> epochs = new HashMap<>();
     for (Group group : groups.groups()) {
       for (PartitionHealth partition : served(group, health)) {
-        Set<Integer> wanted = epochs.computeIfAbsent(partition.id(), any -> new TreeSet<>());
-        wanted.add(partition.leaderEpoch() - 1);
-        group.commit(partition.id()).epoch().ifPresent(wanted::add);
-        for (Election election : history.elections(partition)) {
-          wanted.add(election.divergence().epoch());
+        Set<Integer> wanted =
+            epochs.computeIfAbsent(partition.id(), any -> ownEpochs(partition, history));
+        OptionalInt epoch = group.commit(partition.id()).epoch();
+        if (epoch.isPresent() && epoch.getAsInt() >= 0) {
+          wanted.add(epoch.getAsInt());
         }
       }
     }
-    epochs.values().forEach(wanted -> wanted.removeIf(epoch -> epoch < 0));
+    return epochs;
+  }
+
+  /** Those before the present leader's, and before each election. */
+  private static Set<Integer> ownEpochs(PartitionHealth partition, RepairHistory history) {
+    Set<Integer> epochs = new TreeSet<>();
+    epochs.add(partition.leaderEpoch() - 1);
+    for (Election election : history.elections(partition)) {
+      epochs.add(election.divergence().epoch());
+    }
+    epochs.removeIf(epoch -> epoch < 0);
     return epochs;
   }
 

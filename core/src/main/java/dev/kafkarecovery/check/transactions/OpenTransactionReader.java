@@ -20,8 +20,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Reads the open transactions, and works out when each began. */
-public record OpenTransactionReader(
-    RecoveryContext context, ClusterHealth health, RepairHistory past, SalvagedEvidence salvaged) {
+public record OpenTransactionReader(RecoveryContext context, ClusterHealth health) {
   /**
    * Reads every partition: one that retention has emptied looks stable although a transaction hangs
    * in it, and an idle one can have a newer producer epoch than the coordinator.
@@ -45,7 +44,9 @@ public record OpenTransactionReader(
         || partition.service() == PartitionHealth.Service.STALLED;
   }
 
-  public List<BlockingTransaction> judge(OpenTransactions open) throws InterruptedException {
+  public List<BlockingTransaction> judge(
+      OpenTransactions open, RepairHistory past, SalvagedEvidence salvaged)
+      throws InterruptedException {
     Map<TopicPartition, Set<Integer>> epochs = new HashMap<>();
     Map<Long, Long> lastWrites = new HashMap<>();
     for (OpenTransaction one : open.open()) {
