@@ -25,10 +25,15 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Saves records from the disks of stopped brokers: a picocli mixin with the options of it. */
 final class CollectRun {
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
@@ -49,12 +54,19 @@ final class CollectRun {
     Output output = new Output(environment, Output.Format.table);
     connection.properties();
     BrokerDisks disks = connection.disks();
-    if (disks.brokers().isEmpty() && !connection.hosts().any()) {
-      throw new UsageException(
-          "--log-dirs is required: the log directories of a stopped broker, mounted here. Or add --broker-shell");
+    boolean mayBeSaved = ConfigFile.of(command).anyClusterHasShell();
+    if (!mayBeSaved) {
+      requireDisks(disks);
     }
     disks.trustTopicIds(partitions -> topicIds(environment, partitions));
     try (Cluster cluster = connection.open(environment, disks)) {
+      if (mayBeSaved) {
+        var unused =
+            connection
+                .hosts()
+                .select(ConfigFile.of(command), cluster.clusterId(DiskComparison.LOOK));
+        requireDisks(disks);
+      }
       if (connection.hosts().any()) {
         unreached(cluster, disks).forEach(output::error);
       }
@@ -83,6 +95,13 @@ final class CollectRun {
               new CollectWorkflow(context, proposal, directory),
               new Presenter(context.log(), connection, disks, proposal, directory, output));
       return runner.status();
+    }
+  }
+
+  private void requireDisks(BrokerDisks disks) {
+    if (disks.brokers().isEmpty() && !connection.hosts().any()) {
+      throw new UsageException(
+          "--log-dirs is required: the log directories of a stopped broker, mounted here. Or add --broker-shell");
     }
   }
 

@@ -260,6 +260,12 @@ final class ConfigFile implements IDefaultValueProvider {
     return value;
   }
 
+  /** Whether any cluster has a shell of its own, which applies once its ID is known. */
+  boolean anyClusterHasShell() {
+    return values.keySet().stream()
+        .anyMatch(key -> key.startsWith(PREFIX) && key.endsWith(".broker-shell"));
+  }
+
   /** Saves a setting under the name given by {@code --cluster}, or else under the cluster ID. */
   void save(String clusterId, String setting, String value) {
     // Unescaped, such a value would be refused as two joined lines.

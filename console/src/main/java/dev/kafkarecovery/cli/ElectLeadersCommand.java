@@ -28,7 +28,9 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.ArgGroup;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** bin/kafka-elect-leaders.sh: elects the leaders that a plan designates. */
 @Command(
@@ -51,6 +53,7 @@ import picocli.CommandLine.Option;
 public final class ElectLeadersCommand implements Callable<Integer> {
   private static final Duration LOOK = Duration.ofSeconds(10);
 
+  @Spec private @Nullable CommandSpec command;
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
   @ArgGroup(exclusive = true, multiplicity = "1")
@@ -124,6 +127,9 @@ public final class ElectLeadersCommand implements Callable<Integer> {
       Targets targets =
           Targets.of(
               plan.elections().stream().map(PlannedElection::id).collect(Collectors.toSet()));
+      if (ConfigFile.of(command).anyClusterHasShell()) {
+        var unused = connection.hosts().select(ConfigFile.of(command), cluster.clusterId(LOOK));
+      }
       ClusterSnapshot seen =
           SlowBrokers.await(cluster, cluster.snapshot(targets, LOOK), targets, LOOK, output);
       if (plan.clusterId().filter(id -> !id.equals(seen.clusterId())).isPresent()) {

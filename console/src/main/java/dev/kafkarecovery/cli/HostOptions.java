@@ -55,7 +55,7 @@ final class HostOptions {
 
   @Spec private @Nullable CommandSpec spec;
 
-  /** Whether the shell was saved under a cluster ID, where only some commands look for it. */
+  /** Whether the shell was typed in the console, so that the configuration file may lack it. */
   private boolean shellReplaced;
 
   private final BrokerShells shells = new BrokerShells();
@@ -82,7 +82,10 @@ final class HostOptions {
                         .map(text -> new SourceAddresses(kind, text))
                         .stream())
             .toList();
-    saved.forEach(this::use);
+    for (SourceAddresses source : saved) {
+      use(source);
+      shellReplaced &= source.kind() != SourceAddresses.Kind.SHELL;
+    }
     return !saved.isEmpty();
   }
 

@@ -36,7 +36,9 @@ import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** What the commands of bin/kafka-repair share: a picocli mixin with their options. */
 final class RepairTool {
@@ -60,6 +62,9 @@ final class RepairTool {
       Optional<List<FindingsOutput.Stopped>> stoppedBrokers,
       List<RepairResult> changes,
       List<String> warnings) {}
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
   @Mixin private final ChangeOptions change = new ChangeOptions();
@@ -360,6 +365,7 @@ final class RepairTool {
                                 directory, /* folderPerRun= */ true, /* bestEffort= */ false)))
             .identify(cluster);
     clusterId = context.log().clusterId();
+    var unused = connection.hosts().select(ConfigFile.of(command), clusterId);
     context
         .log()
         .journals()

@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.fake.FakeCluster;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
@@ -102,5 +103,19 @@ final class ShellSecretsTest {
     Rig.Run run = rig.recovery(arguments.split("\\|", -1));
     assertThat(run.status()).isEqualTo(2);
     assertThat(run.err()).doesNotContain(SECRET);
+  }
+
+  @Test
+  void shell_that_was_saved_for_the_cluster_id_is_used_and_left_to_the_configuration() {
+    rig.file("login", "echo $0 >> @logins; exit 1");
+    rig.file(
+        "config/kafka-recovery-console/config.properties",
+        "cluster.%s.broker-shell=sh @login %s".formatted(FakeCluster.ID, SECRET));
+    assertThat(nextCommand("check", "--output=json")).doesNotContain("--broker-shell");
+    assertThat(rig.files()).contains("logins");
+
+    rig.file("logins", "");
+    rig.run(SalvageCommand::new, "collect", "@saved");
+    assertThat(rig.read("logins")).isNotEmpty();
   }
 }
