@@ -19,7 +19,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
 
@@ -49,12 +48,11 @@ public final class CommitAudit {
       for (PartitionHealth partition : served(group, health)) {
         Set<Integer> wanted =
             epochs.computeIfAbsent(partition.id(), any -> ownEpochs(partition, history));
-        OptionalInt epoch = group.commit(partition.id()).epoch();
-        if (epoch.isPresent() && epoch.getAsInt() >= 0) {
-          wanted.add(epoch.getAsInt());
-        }
+        group.commit(partition.id()).epoch().ifPresent(wanted::add);
+        history.seen(group.name(), partition.id()).ifPresent(seen -> wanted.add(seen.epoch()));
       }
     }
+    epochs.values().forEach(wanted -> wanted.removeIf(epoch -> epoch < 0));
     return epochs;
   }
 
@@ -65,7 +63,7 @@ public final class CommitAudit {
     for (Election election : history.elections(partition)) {
       epochs.add(election.divergence().epoch());
     }
-    epochs.removeIf(epoch -> epoch < 0);
+
     return epochs;
   }
 

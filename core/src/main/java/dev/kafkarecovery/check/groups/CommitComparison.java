@@ -225,8 +225,8 @@ final class CommitComparison {
    */
   private Verdict estimate(OptionalLong epochEnd, boolean lacksEpoch, boolean staleEpoch) {
     if (seen.isPresent()) {
-      return rewind(
-          seen.get().rewindTo(), Certainty.of(seen.get().predates()), Basis.ESTIMATE, staleEpoch);
+      long to = journalledEstimate(seen.get(), epochEnd);
+      return rewind(to, Certainty.of(seen.get().predates()), Basis.ESTIMATE, staleEpoch);
     }
     Optional<EpochEnd> previousEpoch = log.endOf(partition.leaderEpoch() - 1);
     // Clients that add 1 to their position twice commit one past the end.
@@ -241,6 +241,21 @@ final class CommitComparison {
     boolean certain =
         lacksEpoch || (to == leaderStart && (epochEnd.isPresent() || tookOverFromOfflineReplica));
     return rewind(to, Certainty.of(certain), Basis.ESTIMATE, staleEpoch);
+  }
+
+  /** Somebody else's later election can have truncated more, which the leader's epochs show. */
+  private long journalledEstimate(CommitSeen earlier, OptionalLong epochEnd) {
+    boolean wasOnePastEnd = earlier.offset() == earlier.rewindTo() + 1;
+    if (wasOnePastEnd) {
+      return earlier.rewindTo();
+    }
+    if (epochEnd.isPresent()) {
+      return Math.min(earlier.rewindTo(), epochEnd.getAsLong());
+    }
+    Optional<EpochEnd> end = divergences.isEmpty() ? log.endOf(earlier.epoch()) : Optional.empty();
+    return end.isPresent()
+        ? Math.min(earlier.rewindTo(), end.get().endOffset())
+        : earlier.rewindTo();
   }
 
   private OptionalLong divergenceOffset(List<Divergence> among) {
