@@ -242,7 +242,7 @@ final class RepairTool {
       if (what.isPresent()) {
         context.log().journals().check();
       }
-      RepairCheck check = new RepairCheck(context);
+      RepairCheck check = new RepairCheck(context, Map::of, connection.errorLog(disks));
       Findings found = check.before(request);
       recall(
           context,

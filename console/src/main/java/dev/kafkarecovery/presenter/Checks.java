@@ -60,6 +60,10 @@ public final class Checks {
     this.desk = desk;
   }
 
+  ErrorLog errorLog() {
+    return errorLog;
+  }
+
   /** Runs after each check that gave findings. */
   void onChecked(Runnable listener) {
     listeners.add(listener);

@@ -33,6 +33,7 @@ import dev.kafkarecovery.workflow.RecoveryContext;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -108,7 +109,10 @@ record RepairReviews(
         stop ->
             () -> {
               Findings found =
-                  request.narrowed(new RepairCheck(context).before(request), kind, only);
+                  request.narrowed(
+                      new RepairCheck(context, Map::of, checks.errorLog()).before(request),
+                      kind,
+                      only);
               Repair repair = RepairCheck.propose(context, found, request, disks.partitions());
               RepairReview review = RepairReview.of(repair);
               Optional<String> nothing =

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.finding.CorruptBatch;
@@ -20,7 +21,7 @@ final class FaultText {
   private final Map<Integer, Set<String>> lines = new TreeMap<>();
 
   /** Notes what was, or was not, found in a broker's log. */
-  void logged(int broker, Observed<Optional<String>> error) {
+  void logged(int broker, Observed<Optional<ErrorLog.Entry>> error) {
     Set<String> own = lines.computeIfAbsent(broker, any -> new LinkedHashSet<>());
     if (own.size() >= QUOTES_PER_BROKER) {
       return;
@@ -28,7 +29,7 @@ final class FaultText {
     error
         .asOptional()
         .flatMap(line -> line)
-        .ifPresent(line -> own.add("Broker %d logged: %s".formatted(broker, line)));
+        .ifPresent(line -> own.add("Broker %d logged: %s".formatted(broker, line.text())));
     if (!error.isKnown() && !error.isUnknown(Observed.Reason.NOT_REQUESTED)) {
       own.add("Broker %d: %s".formatted(broker, error.why().orElseThrow().detail()));
     }
@@ -47,6 +48,11 @@ final class FaultText {
       return fault
           + ", and no in-sync replica was seen to have it intact. A restart does not help. Keep the logs of all replicas: one that is not in sync may have that batch";
     }
+    if (partition.reassignment().inFlight()) {
+      return "%s, and intact on %s. %s"
+          .formatted(
+              fault, Words.brokers(batch.intactCopies()), duringReassignment(batch, partition));
+    }
     int intact = batch.intactCopies().get(0);
     List<Integer> order = new ArrayList<>(partition.replicas());
     order.remove(Integer.valueOf(intact));
@@ -57,5 +63,15 @@ final class FaultText {
             intact,
             order.stream().map(String::valueOf).collect(Collectors.joining(",")),
             partition.leader());
+  }
+
+  /**
+   * A new replica order would complete the reassignment, which then removes the replicas that it
+   * replaces.
+   */
+  private static String duringReassignment(CorruptBatch batch, PartitionHealth partition) {
+    return partition.reassignment().adding().containsAll(batch.intactCopies())
+        ? "Do not cancel or change its reassignment, which would delete that copy. Copy the partition's folder there, and check again once the reassignment has ended"
+        : "Its reassignment can delete that copy, also if you only change the replica order. Cancel it with kafka-reassign-partitions.sh --cancel, then check again";
   }
 }

@@ -23,8 +23,6 @@ import java.util.Optional;
 final class ReplicaFindingText implements FamilyText<Step> {
   private static final String MOVE_BEGUN =
       "A move has begun. If no console or kafka-repair is running it any more, continue it: Kafka does not send its remaining steps or remove its throttle.";
-  private static final String STALLED =
-      "These replicas are live, but outside the ISR and not advancing, so waiting does not help.";
 
   @Override
   public List<Entry<?>> findings() {
@@ -158,21 +156,21 @@ final class ReplicaFindingText implements FamilyText<Step> {
   private static Description internalBelowMinIsr(Finding<Affected> finding, Findings all) {
     return new Description(
         BrokerFindingText.internalEffect(finding.evidence().stream().map(Affected::id).toList()),
-        tooFewInSync(finding.step(), all) + GroupFindingText.hiddenCommits(all.health()),
+        tooFewInSync(finding, all) + GroupFindingText.hiddenCommits(all.health()),
         lines(finding, all));
   }
 
   private static Description belowMinIsr(Finding<Affected> finding, Findings all) {
-    return new Description(
-        "acks=all writes fail", tooFewInSync(finding.step(), all), lines(finding, all));
+    return new Description("acks=all writes fail", tooFewInSync(finding, all), lines(finding, all));
   }
 
-  private static String tooFewInSync(NextStep step, Findings all) {
+  private static String tooFewInSync(Finding<Affected> finding, Findings all) {
+    NextStep step = finding.step();
     if (step.action() == Step.CONTINUE_MOVE) {
       return MOVE_BEGUN;
     }
     if (followersAreStalled(step)) {
-      return STALLED + " You can lower min ISR meanwhile.";
+      return stalled(finding) + " You can lower min ISR meanwhile.";
     }
     if (step.action() == Step.AWAIT_FOLLOWERS) {
       return "Enough replicas are live, but not in sync yet. If catching up takes too long, lower min ISR meanwhile.";
@@ -182,6 +180,16 @@ final class ReplicaFindingText implements FamilyText<Step> {
     }
     return "Too few replicas are live. %s, or move the replicas if they are lost. If copying takes too long, lower min ISR meanwhile."
         .formatted(new OfflineReplicaText(all).restart());
+  }
+
+  private static String stalled(Finding<Affected> finding) {
+    boolean onlyThrottled =
+        finding.evidence().stream()
+            .flatMap(one -> one.stalled().stream())
+            .allMatch(one -> one.cause() == StalledFollower.Cause.THROTTLED);
+    return onlyThrottled
+        ? "These replicas are throttled, and were not seen to advance. They copy in bursts, so they catch up only if the rate is high enough."
+        : "These replicas are live, but outside the ISR and not advancing, so waiting does not help.";
   }
 
   private static boolean followersAreStalled(NextStep step) {
@@ -225,7 +233,7 @@ final class ReplicaFindingText implements FamilyText<Step> {
     return new Description(
         "fewer in-sync copies",
         followersAreStalled(finding.step())
-            ? STALLED
+            ? stalled(finding)
             : "These replicas are live, but not in the ISR yet.",
         lines(finding, all));
   }
@@ -248,7 +256,7 @@ final class ReplicaFindingText implements FamilyText<Step> {
     }
     return new Description(
         "unreadable if they lead",
-        "These followers delete segments that their leaders have not uploaded. A restart stops that, but does not bring them back. Until this finding ends, keep the present leaders running, and keep these followers from leading: put them last in the replica order, also before the restart. An open transaction holds back uploads.",
+        "These followers delete segments that their leaders have not uploaded. A restart stops that, but does not bring them back. Until this finding ends, keep the present leaders running, and keep these followers from leading: put them last in the replica order, also before the restart. A reassignment in flight can still make one the leader. An open transaction holds back uploads.",
         lines);
   }
 
@@ -314,10 +322,10 @@ final class ReplicaFindingText implements FamilyText<Step> {
           "broker %d does not tell its log end (%s). Its log tells why"
               .formatted(one.broker(), one.detail());
       case NO_CONNECTION ->
-          "broker %d follows nothing from broker %d, so it probably cannot connect: %s. Its log tells which"
+          "broker %d probably cannot connect to broker %d: %s. Its log tells which"
               .formatted(one.broker(), one.leader(), link);
       case FAILED ->
-          "broker %d copies nothing here, but follows other partitions of broker %d. Look for \"marked as failed\" in its log. With tiered storage it may only wait for __remote_log_metadata"
+          "broker %d copies nothing here, but is in sync in other partitions of broker %d. Look for \"marked as failed\" in its log. Idle partitions stay in sync without a connection, so look for connection errors too. With tiered storage it may only wait for __remote_log_metadata"
               .formatted(one.broker(), one.leader());
       case UNCLEAR ->
           "broker %d probably cannot connect to broker %d: %s. If its log says \"marked as failed\" instead, use replicas --recreate %d"
@@ -369,12 +377,21 @@ final class ReplicaFindingText implements FamilyText<Step> {
   }
 
   private static RepairReview review(RecreateWorkflow recreate) {
+    List<String> warnings =
+        new ArrayList<>(
+            List.of(
+                "These followers' logs are DELETED, with any record that the leader lacks. To keep those, copy the partitions' folders first.",
+                "Continue only if their brokers' logs say \"marked as failed\". A broker that cannot connect to the leader copies nothing back.",
+                "Until they have caught up, writes have fewer copies or are refused."));
+    if (!recreate.unverified().isEmpty()) {
+      warnings.add(
+          "The leaders' logs of %s could not be verified to their ends. If one is corrupt, its follower may have the only intact copy: copy that folder first."
+              .formatted(Words.partitions(recreate.unverified())));
+    }
     return new RepairReview(
         recreate,
         "Recreate " + Words.count(recreate.planned(), "follower"),
-        List.of(
-            "These followers' logs are DELETED, with any record that the leader lacks. To keep those, copy the partitions' folders first.",
-            "Until they have caught up, writes have fewer copies or are refused."),
+        warnings,
         List.of("Each broker is removed from its partition and added again."));
   }
 }

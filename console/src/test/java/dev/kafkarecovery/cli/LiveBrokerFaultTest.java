@@ -124,4 +124,57 @@ final class LiveBrokerFaultTest {
         .contains("SSL handshake failed")
         .doesNotContain("Connection refused");
   }
+
+  private JsonNode recreateFollower(String... log) {
+    rig.cluster.put(partition("orders", 0).alive(1, "0:100").alive(2, "0:10").leader(1).isr(1));
+    rig.tools.file("server.log", String.join("\n", log) + "\n");
+    return rig.tools
+        .run(
+            RepairCommand::new,
+            "replicas",
+            "--recreate=2",
+            "--dry-run",
+            "--output=json",
+            "--broker-log=2=@server.log")
+        .tree();
+  }
+
+  @Test
+  void a_follower_whose_log_shows_only_a_broken_link_is_not_recreated() {
+    String fetcher =
+        "[2026-11-29 12:00:02,000] WARN [ReplicaFetcher replicaId=2, leaderId=1, fetcherId=0] ";
+    assertThat(recreateFollower(fetcher + "Connection refused").at("/changes/0/status").asText())
+        .isEqualTo("SKIPPED");
+    assertThat(
+            recreateFollower(fetcher + "Partition orders-0 marked as failed")
+                .at("/changes/0/status")
+                .asText())
+        .isEqualTo("PLANNED");
+  }
+
+  @Test
+  void a_recreation_warns_of_a_leaders_log_that_was_not_verified() {
+    assertThat(recreateFollower("").get("warnings").toString()).doesNotContain("orders-0");
+    kafka.tooLongToVerify.add(new TopicPartition("orders", 0));
+    assertThat(recreateFollower("").get("warnings").toString()).contains("orders-0");
+  }
+
+  @Test
+  void no_replica_order_is_advised_during_a_reassignment() {
+    rig.cluster.put(
+        partition("orders", 0)
+            .alive(1, "0:100")
+            .alive(3, "0:10")
+            .alive(2, "0:100")
+            .leader(1)
+            .isr(1, 2)
+            .reassigning(List.of(3), List.of(2)));
+    kafka.corrupt.put(
+        1,
+        new BatchCheck(
+            new TopicPartition("orders", 0), 20, /* corrupt= */ true, OptionalLong.empty()));
+    assertThat(details("REASSIGNMENTS_STALLED", 3, ""))
+        .contains("offset 20", "--cancel")
+        .doesNotContain("2,1,3");
+  }
 }

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
 
@@ -56,11 +57,12 @@ public interface ClusterRepairs {
       throws InterruptedException;
 
   /**
-   * Reads the leaders' logs from their start, as far as the time allows. Gives the offset of the
-   * first corrupt batch of each log in which it finds one.
+   * Verifies these parts of the leaders' logs, one after the other. Gives the offset of the first
+   * corrupt batch in each, if there is one. A part that could not be read to its end in time is
+   * missing.
    */
-  Map<TopicPartition, Long> firstCorruptBatches(
-      ClusterHealth health, Map<TopicPartition, LeaderLog> logs, Duration timeLimit)
+  Map<TopicPartition, OptionalLong> firstCorruptBatches(
+      ClusterHealth health, Map<TopicPartition, LogRange> logs, Duration timeLimit)
       throws InterruptedException;
 
   /** Sends no request unless {@link ClusterHealth#tieredTopics} has one. */

@@ -2,7 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.time.Deadline;
 import java.util.ArrayDeque;
@@ -25,6 +25,7 @@ import org.apache.kafka.common.message.FetchRequestData.FetchTopic;
 import org.apache.kafka.common.message.FetchResponseData.PartitionData;
 import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.record.internal.Records;
 import org.apache.kafka.common.requests.FetchResponse;
 
 /** Fetches the batches at some offsets from one broker, and verifies their checksums. */
@@ -35,6 +36,8 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
   private static final List<Integer> PARTITION_BYTES = List.of(32 * 1024, 1024 * 1024 + 4096);
 
   private static final int RESPONSE_BYTES = 16 * 1024 * 1024;
+
+  private static final int SCAN_BYTES = 4 * 1024 * 1024;
 
   /** The time that is left for handing over what was read. */
   private static final long LAST_REQUEST_MS = 500;
@@ -65,45 +68,45 @@ record BatchReader(BrokerConnection broker, ClusterHealth health, Deadline deadl
   }
 
   /** Reads these logs one after the other until the time is up. */
-  Map<TopicPartition, Long> firstCorrupt(
-      List<TopicPartition> ids, Map<TopicPartition, LeaderLog> logs)
+  Map<TopicPartition, OptionalLong> firstCorrupt(
+      List<TopicPartition> ids, Map<TopicPartition, LogRange> logs)
       throws BrokerException, InterruptedException {
-    Map<TopicPartition, Long> corrupt = new HashMap<>();
+    Map<TopicPartition, OptionalLong> results = new HashMap<>();
     for (TopicPartition id : ids) {
       firstCorrupt(id, Objects.requireNonNull(logs.get(id)))
-          .ifPresent(offset -> corrupt.put(id, offset));
+          .ifPresent(result -> results.put(id, result));
     }
-    return corrupt;
+    return results;
   }
 
-  private OptionalLong firstCorrupt(TopicPartition id, LeaderLog log)
+  /** Empty if the range could not be read to its end. */
+  private Optional<OptionalLong> firstCorrupt(TopicPartition id, LogRange range)
       throws BrokerException, InterruptedException {
-    long offset = log.startOffset();
-    while (offset < log.endOffset() && deadline.remainingMs() >= LAST_REQUEST_MS) {
-      PartitionData data = fetch(Map.of(id, offset), RESPONSE_BYTES).get(id);
-      if (data == null) {
+    BatchSequence sequence = new BatchSequence(range.from());
+    long bytesLeft = range.mostBytes();
+    long end = Long.MAX_VALUE;
+    while (deadline.remainingMs() >= LAST_REQUEST_MS) {
+      long from = sequence.next();
+      PartitionData data = fetch(Map.of(id, from), (int) Math.min(bytesLeft, SCAN_BYTES)).get(id);
+      if (data != null && data.errorCode() == Errors.CORRUPT_MESSAGE.code()) {
+        return Optional.of(OptionalLong.of(from));
+      }
+      if (data == null || data.errorCode() != Errors.NONE.code()) {
         break;
       }
-      if (data.errorCode() == Errors.CORRUPT_MESSAGE.code()) {
-        return OptionalLong.of(offset);
+      Records records = FetchResponse.recordsOrFail(data);
+      OptionalLong corrupt = sequence.firstCorrupt(records, data.highWatermark());
+      // Producers must not keep the end out of reach.
+      end = Math.min(end, data.highWatermark());
+      bytesLeft -= records.sizeInBytes();
+      if (corrupt.isPresent() || sequence.next() >= end || bytesLeft <= 0) {
+        return Optional.of(corrupt);
       }
-      long from = offset;
-      try {
-        for (RecordBatch batch : FetchResponse.recordsOrFail(data).batches()) {
-          if (!batch.isValid()) {
-            // In a compacted log, the next batch can begin after the offset that was expected.
-            return OptionalLong.of(Math.max(offset, batch.baseOffset()));
-          }
-          offset = batch.nextOffset();
-        }
-      } catch (KafkaException | IllegalArgumentException damaged) {
-        return OptionalLong.of(offset);
-      }
-      if (offset <= from) {
+      if (sequence.next() == from) {
         break;
       }
     }
-    return OptionalLong.empty();
+    return Optional.empty();
   }
 
   private Map<TopicPartition, PartitionData> fetch(Map<TopicPartition, Long> offsets, int bytes)

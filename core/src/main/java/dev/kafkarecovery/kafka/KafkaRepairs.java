@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
@@ -28,6 +29,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
@@ -214,13 +216,13 @@ final class KafkaRepairs implements ClusterRepairs, AutoCloseable {
   }
 
   @Override
-  public Map<TopicPartition, Long> firstCorruptBatches(
-      ClusterHealth health, Map<TopicPartition, LeaderLog> logs, Duration timeLimit)
+  public Map<TopicPartition, OptionalLong> firstCorruptBatches(
+      ClusterHealth health, Map<TopicPartition, LogRange> logs, Duration timeLimit)
       throws InterruptedException {
     Deadline deadline = Deadline.after(timeLimit);
-    Leaders.Question<Map<TopicPartition, Long>> question =
+    Leaders.Question<Map<TopicPartition, OptionalLong>> question =
         (broker, ids) -> new BatchReader(broker, health, deadline).firstCorrupt(ids, logs);
-    Map<TopicPartition, Long> corrupt = new HashMap<>();
+    Map<TopicPartition, OptionalLong> corrupt = new HashMap<>();
     for (var reply : new Leaders(brokers, health).ask(logs.keySet(), question, deadline)) {
       reply.value().asOptional().ifPresent(corrupt::putAll);
     }

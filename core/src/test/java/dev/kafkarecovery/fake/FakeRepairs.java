@@ -14,6 +14,7 @@ import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.LogDirectory;
+import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
@@ -87,6 +88,8 @@ public final class FakeRepairs implements ClusterRepairs {
 
   /** The batches of each broker that are corrupt. */
   public final Map<Integer, BatchCheck> corrupt = new HashMap<>();
+
+  public final Set<TopicPartition> tooLongToVerify = new TreeSet<>();
 
   /** Log directories instead of the single one, each with its number of other logs. */
   public final Map<Integer, Map<LogDirectory, Integer>> directories = new HashMap<>();
@@ -550,13 +553,17 @@ public final class FakeRepairs implements ClusterRepairs {
   }
 
   @Override
-  public Map<TopicPartition, Long> firstCorruptBatches(
-      ClusterHealth health, Map<TopicPartition, LeaderLog> logs, Duration timeLimit) {
-    Map<TopicPartition, Long> offsets = new HashMap<>();
-    for (TopicPartition id : logs.keySet()) {
-      BatchCheck batch = corrupt.get(health.partition(id).orElseThrow().leader());
-      if (batch != null && batch.id().equals(id)) {
-        offsets.put(id, batch.offset());
+  public Map<TopicPartition, OptionalLong> firstCorruptBatches(
+      ClusterHealth health, Map<TopicPartition, LogRange> logs, Duration timeLimit) {
+    Map<TopicPartition, OptionalLong> offsets = new HashMap<>();
+    for (Map.Entry<TopicPartition, LogRange> log : logs.entrySet()) {
+      BatchCheck batch = corrupt.get(health.partition(log.getKey()).orElseThrow().leader());
+      boolean found =
+          batch != null
+              && batch.id().equals(log.getKey())
+              && batch.offset() >= log.getValue().from();
+      if (!tooLongToVerify.contains(log.getKey())) {
+        offsets.put(log.getKey(), found ? OptionalLong.of(batch.offset()) : OptionalLong.empty());
       }
     }
     return offsets;

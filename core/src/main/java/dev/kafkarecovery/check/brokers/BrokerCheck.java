@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.CoordinatorFault;
+import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
@@ -79,7 +80,8 @@ public final class BrokerCheck implements Check {
    *
    * @param logged the leader's last error about it
    */
-  public record FailedLeader(PartitionHealth partition, Observed<Optional<String>> logged) {}
+  public record FailedLeader(
+      PartitionHealth partition, Observed<Optional<ErrorLog.Entry>> logged) {}
 
   private final RecoveryContext context;
   private final FaultSearch search;

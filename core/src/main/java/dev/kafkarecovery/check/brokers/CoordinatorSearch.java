@@ -1,7 +1,6 @@
 package dev.kafkarecovery.check.brokers;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -9,7 +8,6 @@ import dev.kafkarecovery.finding.CorruptBatch;
 import dev.kafkarecovery.finding.Evidence;
 import dev.kafkarecovery.finding.FaultSearch;
 import dev.kafkarecovery.workflow.RecoveryContext;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -112,15 +110,10 @@ final class CoordinatorSearch {
     if (loads.isEmpty()) {
       return;
     }
-    ClusterRepairs cluster = context.cluster().repairs();
-    Duration limit = context.settings().checkTimeout();
-    Map<TopicPartition, Set<Integer>> noEpochs = new HashMap<>();
-    loads.forEach(one -> noEpochs.put(one.id(), Set.of()));
-    Map<TopicPartition, Long> corrupt =
-        cluster.firstCorruptBatches(health, cluster.logs(health, noEpochs, limit), limit);
+    Map<TopicPartition, OptionalLong> corrupt =
+        FaultSearch.verifyLogs(context, health, loads.stream().map(Load::id).toList());
     for (Load load : loads) {
-      Long offset = corrupt.get(load.id());
-      corruptOffsets.put(load, offset == null ? OptionalLong.empty() : OptionalLong.of(offset));
+      corruptOffsets.put(load, corrupt.getOrDefault(load.id(), OptionalLong.empty()));
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.check.brokers;
 
 import dev.kafkarecovery.cluster.CoordinatorFault;
+import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.finding.CorruptBatch;
@@ -16,4 +17,4 @@ public record UnavailableCoordinator(
     PartitionHealth partition,
     CoordinatorFault fault,
     Optional<CorruptBatch> batch,
-    Observed<Optional<String>> logged) {}
+    Observed<Optional<ErrorLog.Entry>> logged) {}

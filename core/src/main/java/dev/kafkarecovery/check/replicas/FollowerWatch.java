@@ -1,6 +1,7 @@
 package dev.kafkarecovery.check.replicas;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -17,6 +18,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -25,6 +27,12 @@ import java.util.Set;
 final class FollowerWatch {
   /** After an error, a follower backs off for 1 s by default. */
   private static final Duration WINDOW = Duration.ofSeconds(4);
+
+  /** Twice the default {@code replica.fetch.max.bytes}. */
+  private static final long FETCH_BYTES = 2 << 20;
+
+  /** So many logs are read on their leaders in one check. */
+  private static final int MOST_VERIFIED = 50;
 
   private static final Observed<Long> NO_ANSWER =
       Observed.unknown(Observed.Reason.NOT_RESPONDING, "it does not answer");
@@ -37,8 +45,15 @@ final class FollowerWatch {
   /** A log end, and when it will have been the same for long enough. */
   private record Sample(Observed<Long> end, Deadline stalled) {}
 
+  /** A place in one leader's log. */
+  private record Position(TopicPartition id, int leaderEpoch, long offset) {}
+
   private final RecoveryContext context;
   private final FaultSearch search;
+
+  /** The first corrupt batch after each position that was read. */
+  private final Map<Position, OptionalLong> verified = new HashMap<>();
+
   private Map<Follower, Sample> samples = Map.of();
 
   FollowerWatch(RecoveryContext context, FaultSearch search) {
@@ -73,12 +88,57 @@ final class FollowerWatch {
         });
     List<StalledFollower> stalled = new ArrayList<>();
     if (!suspects.isEmpty()) {
-      stalled.addAll(new StallCauses(context, search, health, suspects).find(advancing));
+      stalled.addAll(
+          new StallCauses(
+                  context, search, health, suspects, corruptOffsets(health, suspects, advancing))
+              .find(advancing));
     }
     for (PartitionHealth one : health.partitions().values()) {
       history.recreating(one).ifPresent(begun -> stalled.add(removed(one, begun.broker())));
     }
     return stalled;
+  }
+
+  /**
+   * Verifies what each stalled follower would fetch next. One corrupt batch fails the whole fetch.
+   */
+  private Map<Follower, Long> corruptOffsets(
+      ClusterHealth health, Map<Follower, Observed<Long>> suspects, Set<Link> advancing)
+      throws InterruptedException {
+    Map<Follower, Position> positions = new LinkedHashMap<>();
+    suspects.forEach(
+        (follower, end) -> {
+          if (end.isKnown() && !advancing.contains(follower.link())) {
+            positions.put(
+                follower,
+                new Position(
+                    follower.id(), follower.leaderEpoch(), end.asOptional().orElseThrow()));
+          }
+        });
+    verified.keySet().retainAll(Set.copyOf(positions.values()));
+    Map<TopicPartition, Position> round = new HashMap<>();
+    for (Position position : positions.values()) {
+      if (!verified.containsKey(position) && round.size() < MOST_VERIFIED) {
+        round.putIfAbsent(position.id(), position);
+      }
+    }
+    Map<TopicPartition, LogRange> ranges = new HashMap<>();
+    round.forEach((id, position) -> ranges.put(id, new LogRange(position.offset(), FETCH_BYTES)));
+    var found =
+        context
+            .cluster()
+            .repairs()
+            .firstCorruptBatches(health, ranges, context.settings().readTimeout());
+    round.forEach(
+        (id, position) -> verified.put(position, found.getOrDefault(id, OptionalLong.empty())));
+
+    Map<Follower, Long> corrupt = new HashMap<>();
+    positions.forEach(
+        (follower, position) ->
+            verified
+                .getOrDefault(position, OptionalLong.empty())
+                .ifPresent(offset -> corrupt.put(follower, offset)));
+    return corrupt;
   }
 
   private static StalledFollower removed(PartitionHealth partition, int broker) {

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.FaultSearch;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
@@ -23,8 +24,10 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
@@ -61,6 +64,7 @@ public final class RecreateWorkflow implements Repair {
 
   private final RecoveryContext context;
   private final Map<TopicPartition, RepairEvent.Recreating> planned = new TreeMap<>();
+  private final Set<TopicPartition> unverified = new TreeSet<>();
   private final List<RepairResult> changes = new ArrayList<>();
 
   private RecreateWorkflow(RecoveryContext context) {
@@ -74,10 +78,16 @@ public final class RecreateWorkflow implements Repair {
         context.cluster().repairs().disks(found.health(), context.settings().checkTimeout());
     Map<Integer, DiskRoom> rooms = new HashMap<>();
     disks.forEach((broker, usage) -> rooms.put(broker, new DiskRoom(usage)));
-    for (StalledFollower one : ReplicaCheck.stalledFollowers(found)) {
-      if (!brokers.contains(one.broker())) {
-        continue;
-      }
+    List<StalledFollower> chosen =
+        ReplicaCheck.stalledFollowers(found).stream()
+            .filter(one -> brokers.contains(one.broker()))
+            .toList();
+    Map<TopicPartition, OptionalLong> corrupt =
+        FaultSearch.verifyLogs(
+            context,
+            found.health(),
+            chosen.stream().filter(StalledFollower::deletesLog).map(StalledFollower::id).toList());
+    for (StalledFollower one : chosen) {
       PartitionHealth partition = found.health().partition(one.id()).orElseThrow();
       RepairEvent.Recreating event =
           found
@@ -89,15 +99,27 @@ public final class RecreateWorkflow implements Repair {
               .map(usage -> usage.sizes().get(one.id()))
               .orElse(0L);
       DiskRoom room = rooms.get(one.broker());
-      Optional<String> obstacle =
-          !one.recreatable()
-              ? Optional.of("a new copy would stall too: the check names the probable cause")
-              : room != null && !room.fits(size)
-                  ? Optional.of("a new copy may not fit on its broker: free some space")
-                  : obstacle(event, partition);
+      OptionalLong corruptAt =
+          one.deletesLog()
+              ? corrupt.getOrDefault(one.id(), OptionalLong.empty())
+              : OptionalLong.empty();
+      Optional<String> obstacle = obstacle(event, partition);
+      if (!one.recreatable()) {
+        obstacle = Optional.of("a new copy would stall too: the check names the probable cause");
+      } else if (corruptAt.isPresent()) {
+        obstacle =
+            Optional.of(
+                "the leader's log is corrupt at offset %d, so a new copy would stall there, and this follower may have the only intact one: keep it"
+                    .formatted(corruptAt.getAsLong()));
+      } else if (room != null && !room.fits(size)) {
+        obstacle = Optional.of("a new copy may not fit on its broker: free some space");
+      }
       workflow.changes.add(obstacle.map(planned(event)::skipped).orElse(planned(event)));
       if (obstacle.isEmpty()) {
         workflow.planned.put(one.id(), event);
+        if (one.deletesLog() && !corrupt.containsKey(one.id())) {
+          workflow.unverified.add(one.id());
+        }
         Optional.ofNullable(room).ifPresent(known -> known.take(size));
       }
     }
@@ -112,13 +134,19 @@ public final class RecreateWorkflow implements Repair {
       return Optional.of("its leader or its replicas have changed, or are changing: check again");
     }
     // Some releases complete a reassignment only when all its targets are in sync.
-    return Optional.of(
-            "another of its replicas is outside the ISR: bring that broker back once check says that is safe, or move its replica, first")
-        .filter(any -> !now.isr().containsAll(event.without()));
+    return now.isr().containsAll(event.without())
+        ? Optional.empty()
+        : Optional.of(
+            "another of its replicas is outside the ISR: bring that broker back once check says that is safe, or move its replica, first");
   }
 
   private static RepairResult planned(RepairEvent.Recreating event) {
     return RepairResult.planned(new RepairChange.Recreate(event.id(), event.broker()));
+  }
+
+  /** The planned partitions whose leaders' logs could not be verified to their ends. */
+  public Set<TopicPartition> unverified() {
+    return unverified;
   }
 
   @Override

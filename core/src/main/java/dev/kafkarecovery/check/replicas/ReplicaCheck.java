@@ -15,6 +15,7 @@ import dev.kafkarecovery.finding.NextStep.Mode;
 import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.finding.Severity;
 import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.workflow.RecoveryContext;
@@ -203,6 +204,11 @@ public final class ReplicaCheck implements Check {
       PartitionHealth partition, ClusterHealth health, RepairHistory history) {
     boolean lagging =
         health.reassignmentsKnown() && !partition.belowMinIsr() && !partition.outOfSync().isEmpty();
-    return lagging || history.recreating(partition).isPresent();
+    // A follower that is being recreated counts as added by a reassignment.
+    boolean copiesAgain =
+        partition.copying().stream()
+            .anyMatch(
+                broker -> history.unverified(new RepairChange.Recreate(partition.id(), broker)));
+    return lagging || copiesAgain || history.recreating(partition).isPresent();
   }
 }

@@ -3,10 +3,9 @@ package dev.kafkarecovery.check.replicas;
 import dev.kafkarecovery.check.replicas.FollowerWatch.Follower;
 import dev.kafkarecovery.check.replicas.FollowerWatch.Link;
 import dev.kafkarecovery.check.replicas.StalledFollower.Cause;
-import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
-import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.DiskUsage;
+import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.SettingKey;
@@ -28,16 +27,15 @@ import java.util.stream.Collectors;
  * Works out why followers do not advance.
  *
  * @param suspects each with its log end
+ * @param corrupt the offsets of corrupt batches that they would fetch next
  */
 record StallCauses(
     RecoveryContext context,
     FaultSearch search,
     ClusterHealth health,
-    Map<Follower, Observed<Long>> suspects) {
+    Map<Follower, Observed<Long>> suspects,
+    Map<Follower, Long> corrupt) {
   private static final Duration HOPELESS = Duration.ofDays(1);
-
-  /** Each costs a read on the leader's disk. */
-  private static final int MOST_BATCHES = 200;
 
   /**
    * Gives each its probable cause.
@@ -56,7 +54,7 @@ record StallCauses(
                 suspects.keySet().stream().map(Follower::id).collect(Collectors.toSet()),
                 context.settings().checkTimeout());
     Map<Link, Cause> byLink = causesByLink();
-    Map<Follower, CorruptBatch> corrupt = corruptBatches(advancing);
+
     List<StalledFollower> stalled = new ArrayList<>();
     for (Map.Entry<Follower, Observed<Long>> suspect : suspects.entrySet()) {
       Follower one = suspect.getKey();
@@ -71,17 +69,29 @@ record StallCauses(
       }
       Cause cause = byLink.getOrDefault(one.link(), Cause.UNCLEAR);
       String detail = "";
+      Optional<CorruptBatch> batch = Optional.empty();
+      Observed<Optional<ErrorLog.Entry>> logged =
+          search.lastError(health, one.link().broker(), partition(one));
+      boolean loggedBrokenLink =
+          logged
+              .asOptional()
+              .flatMap(entry -> entry)
+              .filter(entry -> entry.leader().isPresent())
+              .isPresent();
       if (suspect.getValue().why().isPresent()) {
         cause = Cause.UNREADABLE;
         detail = whyUnreadable(suspect.getValue().why().get());
       } else if (corrupt.containsKey(one)) {
         cause = Cause.CORRUPT_BATCH;
+        batch = Optional.of(search.copiesOf(health, partition(one), corrupt.getOrDefault(one, 0L)));
       } else if (!rates.isEmpty()) {
         cause = Cause.THROTTLED;
         detail =
             rates.entrySet().stream()
                 .map(rate -> "%s is %d bytes/s".formatted(rate.getKey(), rate.getValue()))
                 .collect(Collectors.joining(", "));
+      } else if (loggedBrokenLink) {
+        cause = Cause.NO_CONNECTION;
       }
       stalled.add(
           new StalledFollower(
@@ -91,8 +101,8 @@ record StallCauses(
               one.adding(),
               cause,
               detail,
-              Optional.ofNullable(corrupt.get(one)),
-              search.lastError(health, one.link().broker(), partition(one))));
+              batch,
+              logged));
     }
     return stalled;
   }
@@ -109,7 +119,10 @@ record StallCauses(
     };
   }
 
-  /** What the other partitions of the same two brokers suggest. */
+  /**
+   * What the other partitions of the same two brokers suggest. Idle ones stay in sync without a
+   * connection.
+   */
   private Map<Link, Cause> causesByLink() {
     Map<Link, Cause> causes = new HashMap<>();
     for (Follower one : suspects.keySet()) {
@@ -147,37 +160,6 @@ record StallCauses(
               key -> Optional.ofNullable(values.get(key))));
     }
     return rates;
-  }
-
-  /** Verifies, on the leader, the batch that each follower needs next. */
-  private Map<Follower, CorruptBatch> corruptBatches(Set<Link> advancing)
-      throws InterruptedException {
-    Map<Follower, Long> ends = new HashMap<>();
-    Map<TopicPartition, Set<Long>> offsets = new HashMap<>();
-    for (Map.Entry<Follower, Observed<Long>> suspect : suspects.entrySet()) {
-      Follower one = suspect.getKey();
-      Optional<Long> end = suspect.getValue().asOptional();
-      if (end.isPresent() && !advancing.contains(one.link()) && ends.size() < MOST_BATCHES) {
-        ends.put(one, end.get());
-        offsets.computeIfAbsent(one.id(), any -> new HashSet<>()).add(end.get());
-      }
-    }
-    Map<Follower, CorruptBatch> corrupt = new HashMap<>();
-    for (BatchCheck batch :
-        context
-            .cluster()
-            .repairs()
-            .batches(health, ClusterRepairs.LEADERS, offsets, context.settings().readTimeout())) {
-      for (Map.Entry<Follower, Long> end : ends.entrySet()) {
-        if (batch.corrupt()
-            && end.getKey().id().equals(batch.id())
-            && end.getValue() == batch.offset()) {
-          corrupt.put(
-              end.getKey(), search.copiesOf(health, partition(end.getKey()), batch.offset()));
-        }
-      }
-    }
-    return corrupt;
   }
 
   private static long size(Map<Integer, DiskUsage> disks, int broker, TopicPartition id) {

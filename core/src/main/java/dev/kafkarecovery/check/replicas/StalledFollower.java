@@ -1,5 +1,6 @@
 package dev.kafkarecovery.check.replicas;
 
+import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.CorruptBatch;
@@ -21,7 +22,7 @@ public record StalledFollower(
     Cause cause,
     String detail,
     Optional<CorruptBatch> batch,
-    Observed<Optional<String>> logged) {
+    Observed<Optional<ErrorLog.Entry>> logged) {
   /** The probable reason. */
   public enum Cause {
     /** The next batch that it needs is corrupt on the leader. */
@@ -32,7 +33,8 @@ public record StalledFollower(
     /** Its broker follows no partition of that leader, although it should follow several. */
     NO_CONNECTION,
     /**
-     * Its broker follows other partitions of that leader, so Kafka has marked this one as failed.
+     * Its broker is in sync in other partitions of that leader, so Kafka has probably marked this
+     * one as failed.
      */
     FAILED,
     /** Either of those two: the brokers share no other partition. */
@@ -41,7 +43,12 @@ public record StalledFollower(
     REMOVED
   }
 
-  /** Whether only that helps. */
+  /** Whether recreating it deletes a log. One that was removed is only added again. */
+  boolean deletesLog() {
+    return recreatable() && cause != Cause.REMOVED;
+  }
+
+  /** Whether only recreating it helps. */
   boolean needsRecreating() {
     return recreatable() && (cause == Cause.FAILED || cause == Cause.REMOVED);
   }
