@@ -114,8 +114,8 @@ final class ShellSecretsTest {
     assertThat(nextCommand("check", "--output=json")).doesNotContain("--broker-shell");
     assertThat(rig.files()).contains("logins");
 
-    rig.file("logins", "");
-    rig.run(SalvageCommand::new, "collect", "@saved");
-    assertThat(rig.read("logins")).isNotEmpty();
+    assertThat(rig.run(SalvageCommand::new, "collect", "@saved").err())
+        .contains("broker 3")
+        .doesNotContain("--log-dirs", SECRET);
   }
 }
