@@ -18,6 +18,7 @@ import java.io.InputStream;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.stream.Collectors;
@@ -70,6 +71,9 @@ final class DebugLogFile implements AutoCloseable {
         throw new FileException("%s is not a debug log: specify another file".formatted(file));
       }
       return new FileOutputStream(file.toFile(), /* append= */ true);
+    } catch (NoSuchFileException e) {
+      throw new FileException(
+          "the debug log %s cannot be written: its folder does not exist".formatted(file), e);
     } catch (IOException e) {
       throw new FileException(
           "the debug log %s cannot be written: %s".formatted(file, TextFile.why(e)), e);
