@@ -128,6 +128,7 @@ record FindingsOutput(Findings findings, String connection) {
     output.line(FindingText.verdict(findings.summaries()));
     if (details) {
       FindingText.limit(findings).ifPresent(output::line);
+      FindingText.leftOut(findings).ifPresent(output::line);
     }
     for (StartAdvice advice : findings.offline().starts().values()) {
       VerdictText.beforeElections(advice).ifPresent(output::line);

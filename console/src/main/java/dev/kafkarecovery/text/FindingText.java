@@ -68,4 +68,14 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
     }
     return limits.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", limits));
   }
+
+  /** Salvaged records that are no finding, but are not in their topics either. */
+  public static Optional<String> leftOut(Findings all) {
+    if (all.optionalRecords() == 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "Left out of the restore: %s, which could be repeats or unwanted. The report says why, and kafka-salvage produce can still restore them."
+            .formatted(Words.count(all.optionalRecords(), "salvaged record")));
+  }
 }

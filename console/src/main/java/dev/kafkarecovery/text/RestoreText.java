@@ -257,6 +257,7 @@ public final class RestoreText {
     for (Stage stage : restore.after()) {
       warnings.add(
           switch (stage) {
+            case ELECTIONS -> "Partitions without a leader accept no records.";
             case REWINDS -> "Rewind the consumer groups first, or they will skip restored records.";
             case TRANSACTIONS ->
                 "read_committed consumers will not reach the records until the blocking transactions have ended.";

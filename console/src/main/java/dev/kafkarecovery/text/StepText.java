@@ -24,6 +24,7 @@ public final class StepText {
   /** What a step that has to wait is waiting for. */
   static String earlier(NextStep step) {
     return switch (step.after().get(0)) {
+      case ELECTIONS -> "the elections";
       case REWINDS -> "the rewind";
       case TRANSACTIONS -> "the abort";
       case FOLLOWERS -> "the followers have caught up";

@@ -114,6 +114,8 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
       List<Unrestored> unrestored, Evidence evidence, FindingList found) {
     Set<TopicPartition> ids = new HashSet<>();
     unrestored.forEach(one -> ids.addAll(one.partitions()));
+    boolean offline =
+        found.evidence(ReplicaCheck.OFFLINE).stream().anyMatch(one -> ids.contains(one.id()));
     boolean groupsWouldSkip =
         Stream.concat(
                 found.evidence(GroupCheck.WILL_SKIP).stream(),
@@ -125,6 +127,7 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
         evidence.transactions().stream()
             .anyMatch(one -> one.blocks() && ids.contains(one.open().id()));
     return NextStep.manual(Step.RESTORE_RECORDS)
+        .after(Stage.ELECTIONS, offline)
         .after(Stage.REWINDS, groupsWouldSkip)
         .after(Stage.WRITES, writesRefused)
         .after(Stage.TRANSACTIONS, consumersBlocked);
