@@ -1,6 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
+import dev.kafkarecovery.finding.MoveProgress;
 import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.repair.FindingSummary;
@@ -9,7 +10,6 @@ import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
 import dev.kafkarecovery.text.TextTable.Align;
-import dev.kafkarecovery.workflow.repair.MoveProgress;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

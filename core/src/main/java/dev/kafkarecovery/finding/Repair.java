@@ -2,7 +2,6 @@ package dev.kafkarecovery.finding;
 
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.workflow.Operation;
-import dev.kafkarecovery.workflow.repair.MoveProgress;
 import java.util.List;
 
 /** A proposed repair. Only a move tells its progress. */

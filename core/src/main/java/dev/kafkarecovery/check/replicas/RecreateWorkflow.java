@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.FaultSearch;
 import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.MoveProgress;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
 import dev.kafkarecovery.finding.RepairRequest;
@@ -18,7 +19,6 @@ import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.workflow.Consent;
 import dev.kafkarecovery.workflow.RecoveryContext;
-import dev.kafkarecovery.workflow.repair.MoveProgress;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -162,55 +162,58 @@ public final class RecreateWorkflow implements Repair {
   @Override
   public Repaired apply(Consumer<MoveProgress> progress, BooleanSupplier stop)
       throws InterruptedException {
-    return RepairRun.of(
-        context,
-        this,
-        run -> {
-          Map<TopicPartition, RepairEvent.Recreating> open = new TreeMap<>();
-          synchronized (context.assignmentLock()) {
-            ClusterHealth now = run.assignments(planned.keySet());
-            planned.forEach(
-                (id, event) ->
-                    now.partition(id)
-                        .filter(any -> now.reassignmentsKnown() && !stop.getAsBoolean())
-                        .ifPresent(
-                            partition ->
-                                obstacle(event, partition)
-                                    .ifPresentOrElse(
-                                        why -> run.remember(planned(event).skipped(why)),
-                                        () -> open.put(id, event))));
-            run.sending(
-                open.values().stream().map(RecreateWorkflow::planned).toList(),
-                List.copyOf(open.values()));
-            assign(run, open, RepairEvent.Recreating::without, RepairEvent.Recreating::before);
-            awaitDeleted(run, open);
-            assign(run, open, RepairEvent.Recreating::before, RepairEvent.Recreating::without);
-          }
-          run.report(List.of(), open.keySet().stream().map(RepairEvent.Readded::new).toList());
+    return RepairRun.of(context, this, run -> awaitInSync(run, reassign(run, stop), stop));
+  }
 
-          run.await(
-              () -> {
-                ClusterHealth now = run.assignments(open.keySet());
-                end(
-                    run,
-                    open,
-                    event ->
-                        now.partition(event.id())
-                            .filter(one -> one.isr().contains(event.broker()))
-                            .map(any -> planned(event).done()));
-                return open.isEmpty() || stop.getAsBoolean();
-              });
+  /** Removes the followers and adds them again. Gives those for which both are in place. */
+  private Map<TopicPartition, RepairEvent.Recreating> reassign(RepairRun run, BooleanSupplier stop)
+      throws InterruptedException {
+    Map<TopicPartition, RepairEvent.Recreating> open = new TreeMap<>();
+    synchronized (context.assignmentLock()) {
+      ClusterHealth now = run.assignments(planned.keySet());
+      for (RepairEvent.Recreating event : planned.values()) {
+        Optional<PartitionHealth> partition = now.partition(event.id());
+        if (partition.isEmpty() || !now.reassignmentsKnown() || stop.getAsBoolean()) {
+          continue;
+        }
+        Optional<String> obstacle = obstacle(event, partition.get());
+        if (obstacle.isPresent()) {
+          run.remember(planned(event).skipped(obstacle.get()));
+        } else {
+          open.put(event.id(), event);
+        }
+      }
+      run.sending(
+          open.values().stream().map(RecreateWorkflow::planned).toList(),
+          List.copyOf(open.values()));
+      assign(run, open, RepairEvent.Recreating::without, RepairEvent.Recreating::before);
+      awaitDeleted(run, open);
+      assign(run, open, RepairEvent.Recreating::before, RepairEvent.Recreating::without);
+    }
+    run.report(List.of(), open.keySet().stream().map(RepairEvent.Readded::new).toList());
+    return open;
+  }
 
+  private static void awaitInSync(
+      RepairRun run, Map<TopicPartition, RepairEvent.Recreating> open, BooleanSupplier stop)
+      throws InterruptedException {
+    run.await(
+        () -> {
+          ClusterHealth now = run.assignments(open.keySet());
           end(
               run,
               open,
               event ->
-                  Optional.of(
-                      planned(event)
-                          .as(
-                              RepairResult.Status.UNVERIFIED,
-                              "Kafka is copying it: check again later")));
+                  now.partition(event.id())
+                      .filter(one -> one.isr().contains(event.broker()))
+                      .map(any -> planned(event).done()));
+          return open.isEmpty() || stop.getAsBoolean();
         });
+    String copying = "Kafka is copying it: check again later";
+    end(
+        run,
+        open,
+        event -> Optional.of(planned(event).as(RepairResult.Status.UNVERIFIED, copying)));
   }
 
   /** Sends these assignments, and reads them back. */

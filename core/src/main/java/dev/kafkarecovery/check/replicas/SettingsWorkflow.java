@@ -2,6 +2,7 @@ package dev.kafkarecovery.check.replicas;
 
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.MoveProgress;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
 import dev.kafkarecovery.finding.RepairRequest;
@@ -11,7 +12,6 @@ import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.workflow.Consent;
 import dev.kafkarecovery.workflow.RecoveryContext;
-import dev.kafkarecovery.workflow.repair.MoveProgress;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.check.transactions;
 
+import dev.kafkarecovery.finding.MoveProgress;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
 import dev.kafkarecovery.finding.RepairRequest;
@@ -9,7 +10,6 @@ import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.workflow.Consent;
 import dev.kafkarecovery.workflow.RecoveryContext;
-import dev.kafkarecovery.workflow.repair.MoveProgress;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

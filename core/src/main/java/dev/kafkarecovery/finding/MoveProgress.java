@@ -1,4 +1,4 @@
-package dev.kafkarecovery.workflow.repair;
+package dev.kafkarecovery.finding;
 
 import java.time.Duration;
 import java.util.Optional;
