@@ -131,7 +131,11 @@ final class ProductionIT {
               .start(Shell.CONSOLE + " --bootstrap-server " + lab.bootstrapServers());
           shell.await("PROBLEM").await("records saved");
           ConsoleOperator operator = new ConsoleOperator(shell);
-          assertThat(operator.outcome()).hasSizeGreaterThan(3).isEqualTo(before);
+          List<String> expected = before;
+          // Between reading a disk and its next check, the console takes that disk's records for
+          // unsaved.
+          ClusterContract.soon(
+              () -> assertThat(operator.outcome()).hasSizeGreaterThan(3).isEqualTo(expected));
           last = repair.moved();
           if (!last) {
             operator.takeStep();
@@ -147,8 +151,11 @@ final class ProductionIT {
 
   /** Gives what the console showed last. */
   private static List<String> killed(Shell shell) {
-    shell.await("records saved");
-    List<String> shown = new ConsoleOperator(shell).outcome();
+    List<String> shown;
+    do {
+      shell.await("records saved");
+      shown = new ConsoleOperator(shell).outcome();
+    } while (shown.stream().noneMatch(line -> line.contains("records saved")));
     ProcessHandle.of(Long.parseLong(shell.java())).orElseThrow().destroyForcibly();
     shell.await("status=137").vanish();
     return shown;

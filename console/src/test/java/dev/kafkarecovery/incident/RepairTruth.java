@@ -18,9 +18,13 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
 import org.apache.kafka.clients.producer.KafkaProducer;
+import org.apache.kafka.clients.producer.ProducerRecord;
 import org.apache.kafka.common.TopicPartition;
 import org.jspecify.annotations.Nullable;
 
@@ -36,6 +40,7 @@ final class RepairTruth implements AutoCloseable {
   final StockAdmin admin;
   final StockClients clients;
   private final Lab lab;
+  private final ScheduledExecutorService writer = Executors.newSingleThreadScheduledExecutor();
   private final List<Integer> live;
   private final Set<String> settings;
   private final Map<TopicPartition, List<Integer>> assignments;
@@ -121,6 +126,23 @@ final class RepairTruth implements AutoCloseable {
     consume("new-with-epoch", consumed, true);
     consume("new-without-epoch", consumed, false);
     running = clients.begin(LIVE_TRANSACTION, transactional().keySet());
+    keepWriting(running, transactional().keySet().iterator().next());
+  }
+
+  /**
+   * A transaction that has been idle for a minute blocks, and repairs can take longer than that.
+   */
+  private void keepWriting(KafkaProducer<String, String> producer, TopicPartition id) {
+    var record =
+        new ProducerRecord<String, String>(id.topic(), id.partition(), "key", LIVE_TRANSACTION);
+    var unused =
+        writer.scheduleWithFixedDelay(
+            () -> {
+              var unusedResult = producer.send(record);
+            },
+            30,
+            30,
+            TimeUnit.SECONDS);
   }
 
   /** The saved incident ages, and its transactions must not time out between two assertions. */
@@ -174,6 +196,8 @@ final class RepairTruth implements AutoCloseable {
     assertThat(commits).isEqualTo(wanted);
 
     assertThat(running).as("applications were resumed").isNotNull();
+    writer.shutdown();
+    assertThat(writer.awaitTermination(1, TimeUnit.MINUTES)).isTrue();
     running.commitTransaction();
     clients
         .read(transactional())
@@ -196,6 +220,7 @@ final class RepairTruth implements AutoCloseable {
 
   @Override
   public void close() {
+    writer.shutdownNow();
     if (running != null) {
       running.close(Duration.ZERO);
     }
