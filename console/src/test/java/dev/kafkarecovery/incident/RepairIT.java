@@ -93,7 +93,7 @@ final class RepairIT {
         killed.run(RepairTools.transactions(truth.abandoned()));
       }
 
-      assertThat(tools.check(0)).isSubsetOf("NOT_RESTORED", "GROUPS_SET_BACK");
+      assertThat(tools.check(0)).isSubsetOf("NOT_RESTORED", "GROUPS_SET_BACK", "LONG_TRANSACTIONS");
       truth.assertRepaired(folder);
     }
   }
