@@ -165,7 +165,7 @@ public final class ReplicaCheck implements Check {
         steps::offlineReplicas);
     found.add(
         REPLICAS_OUT_OF_SYNC,
-        where(all, one -> isOutOfSync(one, health, history)),
+        all.stream().filter(one -> isOutOfSync(one, health, history)).toList(),
         steps::followers);
     addTiered(health, found);
     found.add(
@@ -201,7 +201,8 @@ public final class ReplicaCheck implements Check {
   }
 
   private static boolean isOutOfSync(
-      PartitionHealth partition, ClusterHealth health, RepairHistory history) {
+      Affected affected, ClusterHealth health, RepairHistory history) {
+    PartitionHealth partition = affected.partition();
     boolean lagging =
         health.reassignmentsKnown() && !partition.belowMinIsr() && !partition.outOfSync().isEmpty();
     // A follower that is being recreated counts as added by a reassignment.
@@ -209,6 +210,9 @@ public final class ReplicaCheck implements Check {
         partition.copying().stream()
             .anyMatch(
                 broker -> history.unverified(new RepairChange.Recreate(partition.id(), broker)));
-    return lagging || copiesAgain || history.recreating(partition).isPresent();
+    // Any other stalled reassignment is only a notice.
+    boolean meetsCorruptBatch =
+        affected.stalled().stream().anyMatch(one -> one.adding() && one.batch().isPresent());
+    return lagging || copiesAgain || meetsCorruptBatch || history.recreating(partition).isPresent();
   }
 }
