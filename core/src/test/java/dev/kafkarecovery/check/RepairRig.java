@@ -116,7 +116,7 @@ public final class RepairRig {
   }
 
   public MoveWorkflow move(boolean lower, OptionalLong throttle) throws InterruptedException {
-    return MoveWorkflow.propose(
+    return proposeMove(
         context(),
         check(),
         new MoveRequest(Set.of(3, 4), /* internalOnly= */ false, lower, throttle),
@@ -155,5 +155,11 @@ public final class RepairRig {
                 String.join(" ", one.status().name(), one.subject(), one.change(), one.detail())
                     .strip())
         .toList();
+  }
+
+  public static MoveWorkflow proposeMove(
+      RecoveryContext context, Findings found, MoveRequest request, Set<TopicPartition> onDisks)
+      throws InterruptedException {
+    return (MoveWorkflow) RepairCheck.propose(context, found, request, onDisks);
   }
 }

@@ -3,13 +3,13 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.check.RepairCheck;
+import dev.kafkarecovery.check.RepairRig;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
 import dev.kafkarecovery.check.groups.Uncertain;
 import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
 import dev.kafkarecovery.check.replicas.MoveRequest;
-import dev.kafkarecovery.check.replicas.MoveWorkflow;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.transactions.AbandonWorkflow;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
@@ -131,9 +131,10 @@ final class RandomRepair {
         new MoveRequest(
             lost, /* internalOnly= */ false, /* lowerReplicationFactor= */ true, throttle);
     List<ReplicaMove> reviewed =
-        MoveWorkflow.propose(context(cluster), found, request, Set.of()).plan().moves();
+        RepairRig.proposeMove(context(cluster), found, request, Set.of()).plan().moves();
     for (int round = 0; round < ROUNDS && (round == 0 || !found.finished()); round++) {
-      found = apply((context, now) -> MoveWorkflow.propose(context, now, request, Set.of()), found);
+      found =
+          apply((context, now) -> RepairRig.proposeMove(context, now, request, Set.of()), found);
       if (outOfSync(found).stream().anyMatch(one -> one.reassignment().inFlight())) {
         watching = true;
         found = follow(ReplicaCheck.REPLICAS_OUT_OF_SYNC, check());

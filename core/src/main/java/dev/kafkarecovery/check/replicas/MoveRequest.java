@@ -40,7 +40,7 @@ public record MoveRequest(
 
   @Override
   public Repair propose(RepairInput input) throws InterruptedException {
-    return MoveWorkflow.propose(input.context(), input.findings(), this, input.onDisks());
+    return MoveWorkflow.propose(input, this);
   }
 
   @Override

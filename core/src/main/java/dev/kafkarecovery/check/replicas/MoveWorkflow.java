@@ -1,6 +1,5 @@
 package dev.kafkarecovery.check.replicas;
 
-import dev.kafkarecovery.check.RepairCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.Json;
@@ -8,6 +7,7 @@ import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.MoveProgress;
 import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.finding.RepairInput;
 import dev.kafkarecovery.finding.RepairRun;
 import dev.kafkarecovery.finding.Repaired;
 import dev.kafkarecovery.history.IncidentEvent;
@@ -33,21 +33,18 @@ import java.util.stream.Stream;
 public final class MoveWorkflow implements Repair {
   private final RecoveryContext context;
   private final Findings findings;
+  private final RepairInput.Recheck recheck;
   private final MoveRequest request;
   private final Set<TopicPartition> onDisks;
   private final MovePlanner.Plan plan;
   private final List<RepairResult> changes = new ArrayList<>();
 
-  private MoveWorkflow(
-      RecoveryContext context,
-      Findings findings,
-      MoveRequest request,
-      Set<TopicPartition> onDisks,
-      MovePlanner.Plan plan) {
-    this.context = context;
-    this.findings = findings;
+  private MoveWorkflow(RepairInput input, MoveRequest request, MovePlanner.Plan plan) {
+    context = input.context();
+    findings = input.findings();
+    recheck = input.recheck();
+    onDisks = input.onDisks();
     this.request = request;
-    this.onDisks = onDisks;
     this.plan = plan;
     plan.moves().forEach(move -> changes.add(move.planned()));
     changes.addAll(plan.skipped());
@@ -57,14 +54,10 @@ public final class MoveWorkflow implements Repair {
     }
   }
 
-  /**
-   * Reads sizes and free space, and plans.
-   *
-   * @param onDisks the partitions on supplied disks, whose records are salvaged first
-   */
-  public static MoveWorkflow propose(
-      RecoveryContext context, Findings findings, MoveRequest request, Set<TopicPartition> onDisks)
-      throws InterruptedException {
+  /** Reads sizes and free space, and plans. */
+  static MoveWorkflow propose(RepairInput input, MoveRequest request) throws InterruptedException {
+    RecoveryContext context = input.context();
+    Findings findings = input.findings();
     ClusterHealth health = findings.health();
 
     MovePlanner.Plan plan =
@@ -90,7 +83,7 @@ public final class MoveWorkflow implements Repair {
               0,
               /* tooFewBrokers= */ false);
     }
-    return new MoveWorkflow(context, findings, request, onDisks, plan);
+    return new MoveWorkflow(input, request, plan);
   }
 
   public MovePlanner.Plan plan() {
@@ -234,7 +227,7 @@ public final class MoveWorkflow implements Repair {
           && wave.size() < plan.moves().size()
           && wave.stream().anyMatch(move -> move.partition().belowMinIsr())) {
         // All commits can be read now, and the blocked logs have not grown past them yet.
-        new RepairCheck(context).confirmed();
+        recheck.confirmed();
       }
     }
     moves.awaitAll();

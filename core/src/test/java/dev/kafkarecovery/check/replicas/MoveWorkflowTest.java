@@ -140,7 +140,7 @@ final class MoveWorkflowTest {
     rig.cluster.put(partition("orders", 0).onDisk(3, "0:130").alive(1, "0:100").isr(1).leader(1));
     assertThat(
             apply(
-                MoveWorkflow.propose(
+                RepairRig.proposeMove(
                     rig.context(),
                     rig.check(),
                     new MoveRequest(Set.of(3), false, false, UNTHROTTLED),
@@ -219,7 +219,7 @@ final class MoveWorkflowTest {
       rig.kafka.answer =
           taken ? Answer.DONE : new Answer(Answer.Status.NOT_TAKEN, "NOT_CONTROLLER", "");
       rig.kafka.applies = taken;
-      apply(MoveWorkflow.propose(rig.context(), rig.check(), request, Set.of()));
+      apply(RepairRig.proposeMove(rig.context(), rig.check(), request, Set.of()));
     }
     assertThat(rig.cluster.state(ORDERS).reassignment().asOptional())
         .contains(new Reassignment(List.of(2), List.of(5, 3, 4)));
@@ -274,7 +274,7 @@ final class MoveWorkflowTest {
     assertThat(rig.check().finished()).isFalse();
 
     var nobodyNamed = new MoveRequest(Set.of(), false, false, UNTHROTTLED);
-    MoveWorkflow rest = MoveWorkflow.propose(rig.context(), rig.check(), nobodyNamed, Set.of());
+    MoveWorkflow rest = RepairRig.proposeMove(rig.context(), rig.check(), nobodyNamed, Set.of());
     assertThat(ReplicaMove.bytes(rest.plan().moves())).hasValue((copied ? 1 : 2) * 100 * 1024L);
     rig.kafka.copies = true;
     assertThat(apply(rest)).containsExactly("DONE orders-0 3,4,1 -> 1,2,5");
@@ -329,7 +329,7 @@ final class MoveWorkflowTest {
   private List<String> planWithoutLostBrokers() throws InterruptedException {
     var request = new MoveRequest(Set.of(), false, false, UNTHROTTLED);
     return RepairRig.lines(
-        MoveWorkflow.propose(rig.context(), rig.check(), request, Set.of()).changes());
+        RepairRig.proposeMove(rig.context(), rig.check(), request, Set.of()).changes());
   }
 
   @Test
