@@ -107,12 +107,12 @@ final class ShellSecretsTest {
 
   @Test
   void shell_that_was_saved_for_the_cluster_id_is_used_and_left_to_the_configuration() {
-    rig.file("login", "echo $0 >> @logins; exit 1");
+    rig.file("login", "echo saved-shell-ran >&2; exit 1");
     rig.file(
         "config/kafka-recovery-console/config.properties",
         "cluster.%s.broker-shell=sh @login %s".formatted(FakeCluster.ID, SECRET));
     assertThat(nextCommand("check", "--output=json")).doesNotContain("--broker-shell");
-    assertThat(rig.files()).contains("logins");
+    assertThat(rig.run(RepairCommand::new, "check").out()).contains("saved-shell-ran");
 
     assertThat(rig.run(SalvageCommand::new, "collect", "@saved").err())
         .contains("broker 3")
