@@ -216,7 +216,7 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
     int leader = one.partition().leader();
     if (one.batch().isPresent()) {
       return "its coordinator cannot load, because "
-          + FaultText.corrupt(one.batch().get(), one.partition());
+          + FaultText.corrupt(one.batch().get(), one.partition(), health);
     }
     return switch (one.fault()) {
       case LOADING ->

@@ -1,8 +1,10 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.CorruptBatch;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -11,7 +13,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** The evidence for a live broker's fault in words. */
 final class FaultText {
@@ -40,7 +41,7 @@ final class FaultText {
   }
 
   /** Where a batch is corrupt, and how to let another replica lead. */
-  static String corrupt(CorruptBatch batch, PartitionHealth partition) {
+  static String corrupt(CorruptBatch batch, PartitionHealth partition, ClusterHealth health) {
     String fault =
         "the batch at offset %d is corrupt on its leader, broker %d"
             .formatted(batch.offset(), partition.leader());
@@ -48,30 +49,41 @@ final class FaultText {
       return fault
           + ", and no in-sync replica was seen to have it intact. A restart does not help. Keep the logs of all replicas: one that is not in sync may have that batch";
     }
-    if (partition.reassignment().inFlight()) {
-      return "%s, and intact on %s. %s"
+    String server =
+        Words.shell(health.cluster().broker(partition.leader()).orElseThrow().address());
+    // A reassignment completes once the leader is healthy, and then deletes what it removes.
+    List<Integer> staying = new ArrayList<>(batch.intactCopies());
+    staying.removeAll(partition.reassignment().removing());
+    if (staying.isEmpty()) {
+      return "%s, and intact on %s. Its reassignment can delete that copy, also if you only change the replica order. Cancel it, then check again (add --command-config if the cluster needs it): %s"
           .formatted(
-              fault, Words.brokers(batch.intactCopies()), duringReassignment(batch, partition));
+              fault,
+              Words.brokers(batch.intactCopies()),
+              reassign(
+                  server, partition.id(), partition.replicas(), "--cancel --preserve-throttles"));
     }
-    int intact = batch.intactCopies().get(0);
+    Integer intact = staying.get(0);
     List<Integer> order = new ArrayList<>(partition.replicas());
-    order.remove(Integer.valueOf(intact));
+    order.remove(intact);
     order.add(0, intact);
-    return "%s, and intact on broker %d. Move the leadership there: assign the replicas %s with kafka-reassign-partitions.sh, then run a preferred election with kafka-leader-election.sh. Replace the replica on broker %d before it leads again"
+    String elect =
+        "kafka-leader-election.sh --bootstrap-server %s --election-type preferred --topic=%s --partition %d"
+            .formatted(server, Words.shell(partition.id().topic()), partition.id().partition());
+    return "%s, and intact on broker %d. Only that batch was verified there, so first copy the partition's folder on broker %d, and replace that replica before it leads again. Move the leadership (add each tool's client properties if the cluster needs them): %s && %s"
         .formatted(
             fault,
             intact,
-            order.stream().map(String::valueOf).collect(Collectors.joining(",")),
-            partition.leader());
+            partition.leader(),
+            reassign(server, partition.id(), order, "--execute --additional"),
+            elect);
   }
 
-  /**
-   * A new replica order would complete the reassignment, which then removes the replicas that it
-   * replaces.
-   */
-  private static String duringReassignment(CorruptBatch batch, PartitionHealth partition) {
-    return partition.reassignment().adding().containsAll(batch.intactCopies())
-        ? "Do not cancel or change its reassignment, which would delete that copy. Copy the partition's folder there, and check again once the reassignment has ended"
-        : "Its reassignment can delete that copy, also if you only change the replica order. Cancel it with kafka-reassign-partitions.sh --cancel, then check again";
+  private static String reassign(
+      String server, TopicPartition id, List<Integer> replicas, String action) {
+    String json =
+        "{\"partitions\":[{\"topic\":\"%s\",\"partition\":%d,\"replicas\":%s}]}"
+            .formatted(id.topic(), id.partition(), replicas.toString().replace(" ", ""));
+    return "echo %s | kafka-reassign-partitions.sh --bootstrap-server %s --reassignment-json-file /dev/stdin %s"
+        .formatted(Words.shell(json), server, action);
   }
 }

@@ -314,7 +314,9 @@ final class ReplicaFindingText implements FamilyText<Step> {
               .formatted(
                   one.broker(),
                   FaultText.corrupt(
-                      one.batch().orElseThrow(), all.health().partition(one.id()).orElseThrow()));
+                      one.batch().orElseThrow(),
+                      all.health().partition(one.id()).orElseThrow(),
+                      all.health()));
       case THROTTLED ->
           "broker %d is throttled (%s). Raise the rate with kafka-configs.sh"
               .formatted(one.broker(), one.detail());

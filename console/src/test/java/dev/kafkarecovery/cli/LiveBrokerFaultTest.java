@@ -65,8 +65,8 @@ final class LiveBrokerFaultTest {
                 "\tat a.B.c(B.java:1)",
                 "Caused by: org.apache.kafka.common.InvalidRecordException: root",
                 "[2026-11-29 12:00:03,000] ERROR about __consumer_offsets-01 and x__consumer_offsets-0"))
-        .contains("offset 7", "replicas 2,1 ", FAILED_LOAD, "InvalidRecordException: root")
-        .doesNotContain("outer", "12:00:03", "--execute");
+        .contains("offset 7", ":[2,1]}", FAILED_LOAD, "InvalidRecordException: root")
+        .doesNotContain("outer", "12:00:03", "--reset-offsets");
   }
 
   @Test
@@ -160,7 +160,7 @@ final class LiveBrokerFaultTest {
   }
 
   @Test
-  void no_replica_order_is_advised_during_a_reassignment() {
+  void no_replica_order_is_advised_if_a_reassignment_removes_the_intact_copy() {
     rig.cluster.put(
         partition("orders", 0)
             .alive(1, "0:100")
@@ -175,6 +175,55 @@ final class LiveBrokerFaultTest {
             new TopicPartition("orders", 0), 20, /* corrupt= */ true, OptionalLong.empty()));
     assertThat(details("REASSIGNMENTS_STALLED", 3, ""))
         .contains("offset 20", "--cancel")
-        .doesNotContain("2,1,3");
+        .doesNotContain("2,1,3", "--execute");
+  }
+
+  @Test
+  void an_intact_copy_that_a_reassignment_adds_is_made_the_leader_with_all_replicas_kept() {
+    rig.cluster.put(
+        partition("orders", 0)
+            .alive(3, "0:10")
+            .alive(2, "0:100")
+            .alive(1, "0:100")
+            .leader(1)
+            .isr(1, 2)
+            .reassigning(List.of(3, 2), List.of(1)));
+    kafka.corrupt.put(
+        1,
+        new BatchCheck(
+            new TopicPartition("orders", 0), 20, /* corrupt= */ true, OptionalLong.empty()));
+    assertThat(details("REASSIGNMENTS_STALLED", 3, ""))
+        .contains(":[2,3,1]}", "--additional")
+        .doesNotContain("--cancel");
+  }
+
+  private String limits() {
+    return rig.tools
+        .run(RepairCommand::new, "check", "--output=json")
+        .tree()
+        .get("warnings")
+        .toString();
+  }
+
+  @Test
+  void a_log_that_could_not_be_searched_for_a_corrupt_batch_is_named() {
+    kafka.coordinatorFaults.put(OFFSETS, CoordinatorFault.NOT_LOADED);
+    rig.cluster.put(partition("orders", 0).alive(1, "0:100").alive(2, "0:10").leader(1).isr(1));
+    assertThat(limits()).doesNotContain("orders-0", OFFSETS.toString());
+    kafka.tooLongToVerify.addAll(List.of(OFFSETS, new TopicPartition("orders", 0)));
+    assertThat(limits()).contains("orders-0", OFFSETS.toString());
+  }
+
+  @Test
+  void the_last_of_many_stalled_partitions_is_searched_too() {
+    for (int number = 0; number < 200; number++) {
+      rig.cluster.put(
+          partition("orders", number).alive(1, "0:100").alive(2, "0:10").leader(1).isr(1));
+    }
+    kafka.corrupt.put(
+        1,
+        new BatchCheck(
+            new TopicPartition("orders", 199), 20, /* corrupt= */ true, OptionalLong.empty()));
+    assertThat(details("REPLICAS_OUT_OF_SYNC", 2, "")).contains("orders-199", "offset 20");
   }
 }

@@ -23,6 +23,10 @@ import java.util.Set;
 
 /** Looks for the cause of a live broker's fault, in the batch concerned and in the broker's log. */
 public record FaultSearch(RecoveryContext context, ErrorLog logs) {
+  /** Begins the limit that names the logs which a search could not finish. */
+  public static final String NOT_VERIFIED =
+      "Not ruled out: a corrupt batch on the leader. Time or READ permission was lacking for";
+
   /**
    * Verifies the leaders' whole logs. Gives the offset of the first corrupt batch of each, if it
    * has one. A log that could not be read to its end in time is missing.

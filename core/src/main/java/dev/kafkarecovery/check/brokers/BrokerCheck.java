@@ -114,7 +114,8 @@ public final class BrokerCheck implements Check {
                     sameAddress.stream()
                         .anyMatch(broker -> broker.id() == one.partition().leader()));
     found.add(LEADERS_NOT_SERVING, leaders, unreached ? Step.FIX_ADDRESSES : Step.FIX_LEADERS);
-    found.add(COORDINATOR_UNAVAILABLE, coordinators.find(evidence), BrokerCheck::coordinatorStep);
+    found.add(
+        COORDINATOR_UNAVAILABLE, coordinators.find(evidence, found), BrokerCheck::coordinatorStep);
     if (!noController) {
       addMissingTopics(evidence, found);
     }

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.CorruptBatch;
 import dev.kafkarecovery.finding.Evidence;
 import dev.kafkarecovery.finding.FaultSearch;
+import dev.kafkarecovery.finding.FindingList;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -34,6 +35,10 @@ final class CoordinatorSearch {
   private final RecoveryContext context;
   private final FaultSearch search;
   private final Map<Load, OptionalLong> corruptOffsets = new HashMap<>();
+
+  /** A scan takes seconds, so one that did not reach the end of the log is not repeated. */
+  private final Set<Load> scanned = new HashSet<>();
+
   private Set<Load> failedBefore = Set.of();
 
   CoordinatorSearch(RecoveryContext context, FaultSearch search) {
@@ -41,7 +46,8 @@ final class CoordinatorSearch {
     this.search = search;
   }
 
-  List<UnavailableCoordinator> find(Evidence evidence) throws InterruptedException {
+  List<UnavailableCoordinator> find(Evidence evidence, FindingList findings)
+      throws InterruptedException {
     ClusterHealth health = evidence.health();
     Map<PartitionHealth, CoordinatorFault> faults = faults(evidence);
     Set<Load> failed = new HashSet<>();
@@ -52,12 +58,20 @@ final class CoordinatorSearch {
           }
         });
     corruptOffsets.keySet().retainAll(failed);
+    scanned.retainAll(failed);
     scan(
         health,
         failed.stream()
-            .filter(one -> failedBefore.contains(one) && !corruptOffsets.containsKey(one))
+            .filter(one -> failedBefore.contains(one) && !scanned.contains(one))
             .toList());
     failedBefore = failed;
+    findings.limit(
+        FaultSearch.NOT_VERIFIED,
+        scanned.stream()
+            .filter(one -> !corruptOffsets.containsKey(one))
+            .map(Load::id)
+            .sorted()
+            .toList());
 
     List<UnavailableCoordinator> found = new ArrayList<>();
     for (Map.Entry<PartitionHealth, CoordinatorFault> one : faults.entrySet()) {
@@ -112,8 +126,12 @@ final class CoordinatorSearch {
     }
     Map<TopicPartition, OptionalLong> corrupt =
         FaultSearch.verifyLogs(context, health, loads.stream().map(Load::id).toList());
+    scanned.addAll(loads);
     for (Load load : loads) {
-      corruptOffsets.put(load, corrupt.getOrDefault(load.id(), OptionalLong.empty()));
+      OptionalLong offset = corrupt.get(load.id());
+      if (offset != null) {
+        corruptOffsets.put(load, offset);
+      }
     }
   }
 }

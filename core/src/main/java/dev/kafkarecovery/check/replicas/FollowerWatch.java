@@ -6,20 +6,25 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.FaultSearch;
+import dev.kafkarecovery.finding.FindingList;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.time.Deadline;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Watches the live replicas outside the ISR from one check to the next, and finds the stalled ones.
@@ -30,9 +35,6 @@ final class FollowerWatch {
 
   /** Twice the default {@code replica.fetch.max.bytes}. */
   private static final long FETCH_BYTES = 2 << 20;
-
-  /** So many logs are read on their leaders in one check. */
-  private static final int MOST_VERIFIED = 50;
 
   private static final Observed<Long> NO_ANSWER =
       Observed.unknown(Observed.Reason.NOT_RESPONDING, "it does not answer");
@@ -69,7 +71,7 @@ final class FollowerWatch {
         .orElse(Duration.ZERO);
   }
 
-  List<StalledFollower> look(ClusterHealth health, RepairHistory history)
+  List<StalledFollower> look(ClusterHealth health, RepairHistory history, FindingList found)
       throws InterruptedException {
     samples = sample(health, lagging(health, history));
     Set<Link> advancing = new HashSet<>();
@@ -88,10 +90,20 @@ final class FollowerWatch {
         });
     List<StalledFollower> stalled = new ArrayList<>();
     if (!suspects.isEmpty()) {
-      stalled.addAll(
-          new StallCauses(
-                  context, search, health, suspects, corruptOffsets(health, suspects, advancing))
-              .find(advancing));
+      Map<Follower, Position> positions = positions(suspects, advancing);
+      verify(health, positions.values());
+      Map<Follower, Long> corrupt = new HashMap<>();
+      Set<TopicPartition> unverified = new TreeSet<>();
+      for (Map.Entry<Follower, Position> one : positions.entrySet()) {
+        OptionalLong offset = verified.get(one.getValue());
+        if (offset == null) {
+          unverified.add(one.getKey().id());
+        } else if (offset.isPresent()) {
+          corrupt.put(one.getKey(), offset.getAsLong());
+        }
+      }
+      found.limit(FaultSearch.NOT_VERIFIED, unverified);
+      stalled.addAll(new StallCauses(context, search, health, suspects, corrupt).find(advancing));
     }
     for (PartitionHealth one : health.partitions().values()) {
       history.recreating(one).ifPresent(begun -> stalled.add(removed(one, begun.broker())));
@@ -99,12 +111,9 @@ final class FollowerWatch {
     return stalled;
   }
 
-  /**
-   * Verifies what each stalled follower would fetch next. One corrupt batch fails the whole fetch.
-   */
-  private Map<Follower, Long> corruptOffsets(
-      ClusterHealth health, Map<Follower, Observed<Long>> suspects, Set<Link> advancing)
-      throws InterruptedException {
+  /** Where each stalled follower would fetch next. */
+  private static Map<Follower, Position> positions(
+      Map<Follower, Observed<Long>> suspects, Set<Link> advancing) {
     Map<Follower, Position> positions = new LinkedHashMap<>();
     suspects.forEach(
         (follower, end) -> {
@@ -115,30 +124,32 @@ final class FollowerWatch {
                     follower.id(), follower.leaderEpoch(), end.asOptional().orElseThrow()));
           }
         });
-    verified.keySet().retainAll(Set.copyOf(positions.values()));
-    Map<TopicPartition, Position> round = new HashMap<>();
-    for (Position position : positions.values()) {
-      if (!verified.containsKey(position) && round.size() < MOST_VERIFIED) {
-        round.putIfAbsent(position.id(), position);
-      }
-    }
-    Map<TopicPartition, LogRange> ranges = new HashMap<>();
-    round.forEach((id, position) -> ranges.put(id, new LogRange(position.offset(), FETCH_BYTES)));
-    var found =
-        context
-            .cluster()
-            .repairs()
-            .firstCorruptBatches(health, ranges, context.settings().readTimeout());
-    round.forEach(
-        (id, position) -> verified.put(position, found.getOrDefault(id, OptionalLong.empty())));
+    return positions;
+  }
 
-    Map<Follower, Long> corrupt = new HashMap<>();
-    positions.forEach(
-        (follower, position) ->
-            verified
-                .getOrDefault(position, OptionalLong.empty())
-                .ifPresent(offset -> corrupt.put(follower, offset)));
-    return corrupt;
+  /**
+   * Verifies a fetch's worth at each position, because one corrupt batch fails the whole fetch.
+   * What cannot be read in time is left for the next look.
+   */
+  private void verify(ClusterHealth health, Collection<Position> positions)
+      throws InterruptedException {
+    verified.keySet().retainAll(Set.copyOf(positions));
+    Set<Position> open = new LinkedHashSet<>(positions);
+    open.removeAll(verified.keySet());
+    Deadline deadline = context.ticker().after(context.settings().readTimeout());
+    while (!open.isEmpty() && !deadline.passed()) {
+      // A request takes one position for each partition.
+      Map<TopicPartition, Position> round = new HashMap<>();
+      open.forEach(position -> round.putIfAbsent(position.id(), position));
+      open.removeAll(Set.copyOf(round.values()));
+      Map<TopicPartition, LogRange> ranges = new HashMap<>();
+      round.forEach((id, position) -> ranges.put(id, new LogRange(position.offset(), FETCH_BYTES)));
+      context
+          .cluster()
+          .repairs()
+          .firstCorruptBatches(health, ranges, deadline.remaining())
+          .forEach((id, corrupt) -> verified.put(Objects.requireNonNull(round.get(id)), corrupt));
+    }
   }
 
   private static StalledFollower removed(PartitionHealth partition, int broker) {

@@ -133,7 +133,7 @@ public final class ReplicaCheck implements Check {
     RepairHistory history = evidence.history();
     found.journal(history.endedMoves(health));
     found.journal(history.endedRecreations(health));
-    List<StalledFollower> stalled = followers.look(health, history);
+    List<StalledFollower> stalled = followers.look(health, history, found);
     Map<TopicPartition, List<StalledFollower>> byPartition =
         stalled.stream().collect(Collectors.groupingBy(StalledFollower::id));
     List<Affected> all = new ArrayList<>();
