@@ -31,6 +31,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -151,19 +152,25 @@ public final class RepairCheck implements RepairInput.Recheck {
       check.run(evidence, found);
       journal(found.takeEvents(), found);
     }
+    RepairHistory history = evidence.history();
+    boolean duringIncident = history.anyElection() || !history.results().isEmpty();
+    if (duringIncident) {
+      journalIfChanged(evidence, found);
+    }
+    return found.toFindings(evidence, UnfinishedCheck.Step.AWAIT_ANSWERS);
+  }
+
+  /** A failure to journal the findings becomes one of them. */
+  private void journalIfChanged(Evidence evidence, FindingList found) {
     List<FindingSummary> summaries = new ArrayList<>();
     for (FindingSummary one :
         found.toFindings(evidence, UnfinishedCheck.Step.AWAIT_ANSWERS).summaries()) {
       summaries.add(one.shortened(NAMES_IN_JOURNAL));
     }
-    RepairHistory history = evidence.history();
-    boolean duringIncident = history.anyElection() || !history.results().isEmpty();
-    boolean changed =
-        history.lastCheck().filter(last -> last.findings().equals(summaries)).isEmpty();
-    if (duringIncident && changed) {
+    Optional<RepairHistory.LastCheck> last = evidence.history().lastCheck();
+    if (last.isEmpty() || !last.get().findings().equals(summaries)) {
       journal(List.of(new RepairEvent.Checked(summaries)), found);
     }
-    return found.toFindings(evidence, UnfinishedCheck.Step.AWAIT_ANSWERS);
   }
 
   private void journal(List<RepairEvent> events, FindingList found) {

@@ -189,7 +189,7 @@ final class BrokerInspection implements AutoCloseable {
           return Optional.empty();
         }
         // A file of several brokers, or of another one, names other directories.
-        boolean own = Set.of(broker.id()).containsAll(read.get().log().nodes());
+        boolean own = read.get().log().namesOnly(broker.id());
         loggedDirectories = own ? read.get().log().directories() : List.of();
         List<BrokerRun> runs = read.get().log().runs();
         stuckOn = own && !runs.isEmpty() ? runs.get(runs.size() - 1).stuckOn() : Set.of();

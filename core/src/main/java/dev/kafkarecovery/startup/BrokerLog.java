@@ -383,4 +383,9 @@ final class BrokerLog {
       run().error(text, text.startsWith("Caused by"), now());
     }
   }
+
+  /** Whether no line names another node. */
+  boolean namesOnly(int node) {
+    return Set.of(node).containsAll(nodes());
+  }
 }

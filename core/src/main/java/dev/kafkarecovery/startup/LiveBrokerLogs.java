@@ -8,6 +8,7 @@ import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.workflow.Ahead;
 import java.io.IOException;
 import java.nio.file.InvalidPathException;
 import java.time.Duration;
@@ -15,12 +16,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.FutureTask;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 
 /** Reads the errors of a live broker from the same sources as the log of a stopped one. */
 public final class LiveBrokerLogs implements ErrorLog {
@@ -54,19 +51,13 @@ public final class LiveBrokerLogs implements ErrorLog {
 
   /** On a thread of its own, since a file or a shell can hang. */
   private Observed<List<Entry>> readInTime(Broker broker) throws InterruptedException {
-    FutureTask<Observed<List<Entry>>> task = new FutureTask<>(() -> read(broker));
-    Thread thread = new Thread(task, "live-broker-log");
-    thread.setDaemon(true);
-    thread.start();
     try {
-      return task.get(TIME_LIMIT.toMillis(), TimeUnit.MILLISECONDS);
-    } catch (TimeoutException e) {
-      return Observed.unknown(Reason.NOT_RESPONDING, "its log could not be read in time");
-    } catch (ExecutionException e) {
+      return new Ahead<>("live-broker-log", () -> read(broker))
+          .get(TIME_LIMIT)
+          .orElse(Observed.unknown(Reason.NOT_RESPONDING, "its log could not be read in time"));
+    } catch (RuntimeException e) {
       DebugLog.failure("reading a live broker's log", e);
       return Observed.unknown(Reason.FAILED, "its log could not be evaluated");
-    } finally {
-      task.cancel(/* mayInterruptIfRunning= */ true);
     }
   }
 
@@ -97,7 +88,7 @@ public final class LiveBrokerLogs implements ErrorLog {
         Optional<LogFeed.Reading> reading = feed.read();
         if (reading.isPresent()) {
           BrokerLog log = reading.get().log();
-          return Set.of(broker.id()).containsAll(log.nodes())
+          return log.namesOnly(broker.id())
               ? Observed.known(log.errors())
               : Observed.unknown(Reason.FAILED, "its log has lines of other nodes");
         }

@@ -1,7 +1,11 @@
 package dev.kafkarecovery.workflow;
 
+import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 
 /** Work that another thread begins before its result is needed. */
 public final class Ahead<T> {
@@ -21,8 +25,15 @@ public final class Ahead<T> {
 
   /** Waits for the result, and throws what the work threw. */
   public T get() throws InterruptedException {
+    return get(Duration.ofNanos(Long.MAX_VALUE)).orElseThrow();
+  }
+
+  /** The same with a time limit, after which the work is interrupted. */
+  public Optional<T> get(Duration timeLimit) throws InterruptedException {
     try {
-      return result.get();
+      return Optional.of(result.get(timeLimit.toNanos(), TimeUnit.NANOSECONDS));
+    } catch (TimeoutException e) {
+      return Optional.empty();
     } catch (ExecutionException e) {
       if (e.getCause() instanceof Error error) {
         throw error;
