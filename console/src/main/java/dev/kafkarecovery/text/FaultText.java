@@ -54,28 +54,29 @@ final class FaultText {
     // A reassignment completes once the leader is healthy, and then deletes what it removes.
     List<Integer> staying = new ArrayList<>(batch.intactCopies());
     staying.removeAll(partition.reassignment().removing());
-    if (staying.isEmpty()) {
-      return "%s, and intact on %s. Its reassignment can delete that copy, also if you only change the replica order. Cancel it, then check again (add --command-config if the cluster needs it): %s"
-          .formatted(
-              fault,
-              Words.brokers(batch.intactCopies()),
-              reassign(
-                  server, partition.id(), partition.replicas(), "--cancel --preserve-throttles"));
-    }
-    Integer intact = staying.get(0);
+    boolean cancel = staying.isEmpty();
+    Integer intact = cancel ? batch.intactCopies().get(0) : staying.get(0);
     List<Integer> order = new ArrayList<>(partition.replicas());
     order.remove(intact);
     order.add(0, intact);
-    String elect =
+    List<String> commands = new ArrayList<>();
+    if (cancel) {
+      order.removeAll(partition.reassignment().adding());
+      commands.add(reassign(server, partition.id(), order, "--cancel --preserve-throttles"));
+    }
+    commands.add(reassign(server, partition.id(), order, "--execute --additional"));
+    commands.add(
         "kafka-leader-election.sh --bootstrap-server %s --election-type preferred --topic=%s --partition %d"
-            .formatted(server, Words.shell(partition.id().topic()), partition.id().partition());
-    return "%s, and intact on broker %d. Only that batch was verified there, so first copy the partition's folder on broker %d, and replace that replica before it leads again. Move the leadership (add each tool's client properties if the cluster needs them): %s && %s"
+            .formatted(server, Words.shell(partition.id().topic()), partition.id().partition()));
+    return "%s, and intact on broker %d. Only that batch was verified there, so first copy the partition's folder on broker %d, and replace that replica before it leads again. %s (add each tool's client properties if the cluster needs them): %s"
         .formatted(
             fault,
             intact,
             partition.leader(),
-            reassign(server, partition.id(), order, "--execute --additional"),
-            elect);
+            cancel
+                ? "Cancel its reassignment, which would delete the intact copy, and move the leadership"
+                : "Move the leadership",
+            String.join(" && ", commands));
   }
 
   private static String reassign(

@@ -160,7 +160,7 @@ final class LiveBrokerFaultTest {
   }
 
   @Test
-  void no_replica_order_is_advised_if_a_reassignment_removes_the_intact_copy() {
+  void a_reassignment_that_removes_the_intact_copy_is_cancelled_first() {
     rig.cluster.put(
         partition("orders", 0)
             .alive(1, "0:100")
@@ -174,8 +174,8 @@ final class LiveBrokerFaultTest {
         new BatchCheck(
             new TopicPartition("orders", 0), 20, /* corrupt= */ true, OptionalLong.empty()));
     assertThat(details("REASSIGNMENTS_STALLED", 3, ""))
-        .contains("offset 20", "--cancel")
-        .doesNotContain("2,1,3", "--execute");
+        .containsSubsequence("offset 20", "--cancel", ":[2,1]}", "--execute", "preferred")
+        .doesNotContain("2,1,3");
   }
 
   @Test
