@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 
@@ -181,11 +182,11 @@ final class AdviceIncident {
       cluster.await(
           "somebody else's election",
           () -> {
-            cluster
-                .admin()
-                .electLeaders(ElectionType.UNCLEAN, Set.copyOf(lastInSync))
-                .partitions()
-                .get();
+            // With ZooKeeper, an older client would keep asking a broker that was the controller.
+            try (Admin admin =
+                Admin.create(Map.of("bootstrap.servers", cluster.lab.address(STEADY)))) {
+              admin.electLeaders(ElectionType.UNCLEAN, Set.copyOf(lastInSync)).partitions().get();
+            }
             return cluster.all(lastInSync, info -> info.leader() != null);
           });
       judge.write(lastInSync, SMALL);
