@@ -192,6 +192,8 @@ final class WillNotStartIT {
     broker.sh(damage);
     byLog(cause);
     expect(Set.of(cause), broker.disk());
+    // Some files are read only after the broker was unfenced.
+    broker.lab().awaitFenced(BreakableBroker.ID);
     apply(byAll(cause));
   }
 

@@ -32,7 +32,10 @@ class DownBrokersIT {
           .allSatisfy(
               id -> {
                 assertThat(all.get(id).leader()).isNull();
-                assertThat(Topics.inSync(all.get(id))).isEqualTo(Set.of(3));
+                // If it registered before it failed, it has left the ELR for the last known ELR.
+                Set<Integer> lastInSync = Topics.inSync(all.get(id));
+                lastInSync.addAll(Topics.ids(all.get(id).lastKnownElr()));
+                assertThat(lastInSync).isEqualTo(Set.of(3));
               });
       assertThat(lab.replicaLog(3, "orders.events", 0).map(ReplicaLog::logEndOffset))
           .hasValue(150L);
