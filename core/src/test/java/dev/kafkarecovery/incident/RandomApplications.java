@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.clients.admin.AlterShareGroupOffsetsOptions;
+import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.CloseOptions;
 import org.apache.kafka.clients.consumer.KafkaShareConsumer;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
@@ -358,5 +359,25 @@ final class RandomApplications {
   void stop() {
     stopped = true;
     loops.forEach(CompletableFuture::join);
+  }
+
+  /** Does what is advised for a share group that has lost its state; gives how many it set. */
+  int setMissingStartOffsets(Admin admin) throws Exception {
+    String name = "share-" + group;
+    Set<TopicPartition> known = groups.commits(admin, name).keySet();
+    Map<TopicPartition, Long> starts = new HashMap<>();
+    for (TopicPartition id : events) {
+      if (!known.contains(id)) {
+        starts.put(
+            id,
+            admin
+                .listOffsets(Map.of(id, OffsetSpec.earliest()))
+                .partitionResult(id)
+                .get()
+                .offset());
+      }
+    }
+    admin.alterShareGroupOffsets(name, starts).all().get();
+    return starts.size();
   }
 }

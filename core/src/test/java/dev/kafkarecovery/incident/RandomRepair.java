@@ -17,6 +17,7 @@ import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.execute.ExecutionSettings;
@@ -139,15 +140,7 @@ final class RandomRepair {
         watching = true;
         found = follow(ReplicaCheck.REPLICAS_OUT_OF_SYNC, check());
       }
-      found =
-          apply(
-              (context, now) ->
-                  RepairCheck.propose(
-                      context,
-                      now,
-                      new OffsetsWorkflow.RewindRequest(Set.of(), Uncertain.REWIND),
-                      Set.of()),
-              found);
+      found = rewind(found);
       found =
           apply(
               (context, now) ->
@@ -155,6 +148,14 @@ final class RandomRepair {
                       context, now, new TransactionsWorkflow.Request(goneProducers(now)), Set.of()),
               found);
       found = follow(TransactionCheck.EPOCHS_ROLLED_BACK, found);
+    }
+    if (found.has(GroupCheck.UNCHECKED)) {
+      assertThat(found.evidence(GroupCheck.UNCHECKED))
+          .allMatch(one -> one.type().equals(ConsumerGroups.SHARE));
+      assertThat(applications.setMissingStartOffsets(history.admin))
+          .as("start offsets that the unchecked group lacked")
+          .isPositive();
+      found = rewind(check());
     }
     found = follow(GroupCheck.BEFORE_LOG_START, found);
     found.subjects(TransactionCheck.STUCK_IDS).forEach(clients::assertCannotStart);
@@ -195,6 +196,11 @@ final class RandomRepair {
             applications.groups.resets(),
             killPoints.kills(),
             allClears);
+  }
+
+  private Findings rewind(Findings found) throws Exception {
+    RepairRequest request = new OffsetsWorkflow.RewindRequest(Set.of(), Uncertain.REWIND);
+    return apply((context, now) -> RepairCheck.propose(context, now, request, Set.of()), found);
   }
 
   /** Makes the repair that the next step of this finding names, if there is one. */
