@@ -29,7 +29,7 @@ import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.WarningText;
-import dev.kafkarecovery.workflow.Ahead;
+import dev.kafkarecovery.time.Ahead;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.election.BrokerWait;
 import dev.kafkarecovery.workflow.election.ElectionWorkflow;

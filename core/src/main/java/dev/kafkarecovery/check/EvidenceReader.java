@@ -19,7 +19,7 @@ import dev.kafkarecovery.history.IncidentHistory;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
-import dev.kafkarecovery.workflow.Ahead;
+import dev.kafkarecovery.time.Ahead;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.UnsavedCheck;
 import java.time.Duration;

@@ -22,6 +22,7 @@ import dev.kafkarecovery.history.MemoryEvent;
 import dev.kafkarecovery.history.ParsedJournals;
 import dev.kafkarecovery.history.Recollection;
 import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.time.Ahead;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,4 +1,4 @@
-package dev.kafkarecovery.workflow;
+package dev.kafkarecovery.time;
 
 import java.time.Duration;
 import java.util.Optional;
