@@ -80,7 +80,18 @@ public final class LoadingRate {
     // A log counts when it is complete. While the last, large ones are loaded, the rate alone would
     // promise an end soon, again and again: what has taken this long can take as long again.
     double left = Math.max(last.workLeft() / rate, last.second() - logLoaded);
-    return Observed.known(Duration.ofMillis(Math.round(left * 1000)));
+    return unlessGuess(left, seconds);
+  }
+
+  /**
+   * An estimate counts once a fifth of its time was watched, or three minutes. A JVM starts slowly,
+   * so an earlier one is far too long, and invites a needless election.
+   */
+  public static Observed<Duration> unlessGuess(double secondsLeft, double secondsWatched) {
+    if (secondsWatched < Math.min(secondsLeft / 5, 180)) {
+      return Observed.unknown(Reason.RECOVERING, "estimating");
+    }
+    return Observed.known(Duration.ofMillis(Math.round(secondsLeft * 1000)));
   }
 
   /** Such as {@code no progress for 5 min}; empty if it is too early to say so. */

@@ -3,6 +3,7 @@ package dev.kafkarecovery.startup;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.DiskCheck;
+import dev.kafkarecovery.progress.LoadingRate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -99,7 +100,7 @@ final class LoadEstimate {
     }
     // A thread loads a whole log.
     double longest = Math.max(left, largest * Math.max(1, run.threads()));
-    return Observed.known(Duration.ofMillis(Math.round(1000 * longest * seconds / done)));
+    return LoadingRate.unlessGuess(longest * seconds / done, now - run.loadingBegan());
   }
 
   private static double work(Map<Long, Long> segments) {

@@ -67,12 +67,7 @@ final class LoadPace {
     double perLog = (double) lastLog.steps() / logs;
     double left = logsLeft * perLog - Math.min((double) (steps - lastLog.steps()), perLog);
     // While the last, large logs are loaded, what has taken this long can take as long again.
-    return Observed.known(
-        Duration.ofMillis(
-            Math.round(
-                1000
-                    * Math.max(
-                        left * (now - from.second()) / (steps - from.steps()),
-                        now - lastLog.second()))));
+    double atThisSpeed = left * (now - from.second()) / (steps - from.steps());
+    return LoadingRate.unlessGuess(Math.max(atThisSpeed, now - lastLog.second()), seconds);
   }
 }

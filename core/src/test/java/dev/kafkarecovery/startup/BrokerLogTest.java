@@ -182,12 +182,12 @@ final class BrokerLogTest {
   void disk_weighs_the_estimate_by_bytes() {
     Map<TopicPartition, NavigableMap<Long, Long>> logs = new HashMap<>();
     for (int i = 1; i <= 20; i++) {
-      logs.put(new TopicPartition("t", i), new TreeMap<>(Map.of(0L, (i <= 10 ? 97L : 997L) << 20)));
+      logs.put(new TopicPartition("t", i), new TreeMap<>(Map.of(0L, (i <= 10 ? 97L : 397L) << 20)));
     }
     DiskCheck disk = new DiskCheck(true, List.of(logs));
 
     assertThat(read(start(0, 0, 10, 20), 0, Optional.of(disk)).timeLeft().asOptional())
-        .contains(Duration.ofSeconds(100));
+        .contains(Duration.ofSeconds(40));
   }
 
   @Test
@@ -284,7 +284,7 @@ final class BrokerLogTest {
   void threads_are_advised_only_where_a_restart_ends_sooner() {
     String threads = "\tnum.recovery.threads.per.data.dir = 1\n";
 
-    assertThat(read(start(0, 0, 100, 5_000) + threads).start().notes()).hasSize(1);
+    assertThat(read(start(0, 0, 200, 5_000) + threads).start().notes()).hasSize(1);
     assertThat(read(start(0, 0, 4_000, 5_000) + threads).start().notes()).isEmpty();
   }
 

@@ -31,8 +31,17 @@ final class LoadPaceTest {
   void lines_that_arrived_at_once_show_no_speed() {
     load(50, 0);
     assertThat(pace.timeLeft(30, 10).isKnown()).isFalse();
-    load(2, 0.125);
+    load(8, 0.125);
     assertThat(pace.timeLeft(30, now).asOptional()).contains(Duration.ofSeconds(150));
+  }
+
+  @Test
+  void an_estimate_far_beyond_what_was_watched_is_withheld() {
+    load(4, 0.125);
+    assertThat(pace.timeLeft(700, now).isKnown()).isFalse();
+    assertThat(pace.timeLeft(10, now).asOptional()).contains(Duration.ofSeconds(50));
+    load(32, 0.125);
+    assertThat(pace.timeLeft(700, now).asOptional()).contains(Duration.ofSeconds(3500));
   }
 
   @Test
