@@ -261,7 +261,7 @@ final class RecoveryRun {
       output.line("");
     }
     if (!decisions.isEmpty() && options.format() != Output.Format.json) {
-      output.table(PartitionReport.summary(decisions));
+      output.table(PartitionReport.summary(decisions, recovery));
       if (request.detail() != Detail.SUMMARY) {
         output.line("");
         output.table(PartitionReport.replicas(decisions, recovery, environment.clock().instant()));

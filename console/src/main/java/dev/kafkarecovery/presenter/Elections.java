@@ -8,6 +8,7 @@ import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.ElectionPage;
 import dev.kafkarecovery.terminal.Key;
@@ -223,6 +224,8 @@ public final class Elections {
           }
         };
     private ExecutionListener.Step step = ExecutionListener.Step.CHECKING;
+    private List<TopicPartition> rest = List.of();
+    private int restCounted = -1;
 
     Attempt(LeaderWorkflow workflow) {
       this.workflow = workflow;
@@ -305,19 +308,31 @@ public final class Elections {
           new TextScreen.Line(RunText.CONTINUES, Role.DIM));
     }
 
+    private List<TopicPartition> rest() {
+      return electable(
+          incident.decisions().stream().filter(one -> Situation.of(one).allowsElection()));
+    }
+
     private Optional<Binding> next() {
       if (run.running()) {
         return Optional.empty();
       }
-      List<TopicPartition> left = electable(incident.decisions().stream());
-      if (!left.isEmpty()) {
+      if (incident.changes() != restCounted) {
+        restCounted = incident.changes();
+        rest = rest();
+      }
+      if (!rest.isEmpty()) {
         return Optional.of(
             instead(
                     Key.of('c'),
-                    "elect the rest (%s)".formatted(Words.number(left.size())),
-                    "review the partitions that are still offline",
-                    () -> incident.decisions().stream().map(Decision::id).toList())
+                    "elect the rest (%s)".formatted(Words.number(rest.size())),
+                    "review the offline partitions for which no better step is known",
+                    this::rest)
                 .changing());
+      }
+      if (!incident.decisions().isEmpty()) {
+        return Optional.of(
+            Binding.of('c', "continue", "go to the next step", () -> app.close(screen)));
       }
       return Optional.of(
               Binding.of(

@@ -247,6 +247,7 @@ public final class Incident {
         && one.start() == other.start()
         && one.better().equals(other.better())
         && one.brokers().equals(other.brokers())
+        && one.stopped().equals(other.stopped())
         && one.loss().equals(other.loss());
   }
 

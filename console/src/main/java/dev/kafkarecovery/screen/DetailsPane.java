@@ -24,35 +24,39 @@ record DetailsPane(Incident incident, PartitionTable table, Instant now) {
     return height < 20 ? 0 : height < 30 ? 5 : height < 42 ? 7 : 10;
   }
 
-  void draw(Canvas canvas, Optional<StepRow> step) {
+  /** The lines that it takes, if it has so many. */
+  int height(int width, int most, Optional<StepRow> step) {
+    return Math.min(most, draw(new Canvas(width, most, /* ascii= */ false), step));
+  }
+
+  /** Gives the lines that it needs. */
+  int draw(Canvas canvas, Optional<StepRow> step) {
     Canvas inside = canvas.part(2, 1, canvas.width() - 4, canvas.height() - 2);
     if (step.isPresent()) {
       List<String> details = step.get().details();
       int lines =
           put(inside, details.stream().limit(inside.height()).toList())
               + Math.max(0, details.size() - inside.height());
-      frame(canvas, lines, step.get().problem(), "", "press enter");
-      return;
+      return frame(canvas, lines, step.get().problem(), "", "press enter");
     }
-    table
-        .cursor()
-        .ifPresent(
-            row ->
-                row.partition()
-                    .or(() -> only(row.group()))
-                    .ifPresentOrElse(
-                        id ->
-                            incident
-                                .shown(id)
-                                .ifPresent(
-                                    decision ->
-                                        frame(
-                                            canvas,
-                                            new PartitionPane(incident, now).draw(inside, decision),
-                                            id.toString(),
-                                            PartitionPane.metadata(decision.partition()),
-                                            "press enter")),
-                        () -> group(canvas, inside, row.group())));
+    if (table.cursor().isEmpty()) {
+      return 0;
+    }
+    TableRows.Row row = table.cursor().get();
+    Optional<TopicPartition> id = row.partition().or(() -> only(row.group()));
+    if (id.isEmpty()) {
+      return group(canvas, inside, row.group());
+    }
+    Optional<Decision> decision = incident.shown(id.get());
+    if (decision.isEmpty()) {
+      return 0;
+    }
+    return frame(
+        canvas,
+        new PartitionPane(incident, now).draw(inside, decision.get()),
+        id.get().toString(),
+        PartitionPane.metadata(decision.get().partition()),
+        "press enter");
   }
 
   private static Optional<TopicPartition> only(PartitionGroup group) {
@@ -61,13 +65,13 @@ record DetailsPane(Incident incident, PartitionTable table, Instant now) {
         : Optional.empty();
   }
 
-  private void group(Canvas canvas, Canvas inside, PartitionGroup group) {
+  private int group(Canvas canvas, Canvas inside, PartitionGroup group) {
     PartitionGroup.Part part = group.parts().get(0);
-    Decision example = new TableCells(incident, table, now).example(part);
+    Decision example = new TableCells(incident, table).example(part);
     List<String> sentences = new ArrayList<>(incident.choice(example).stream().toList());
     sentences.addAll(
         DecisionText.sentences(example, incident.leader(example), incident.recovery()));
-    frame(
+    return frame(
         canvas,
         put(inside, sentences),
         SituationText.cause(part.profile().cause()),
@@ -85,9 +89,10 @@ record DetailsPane(Incident incident, PartitionTable table, Instant now) {
     return y;
   }
 
-  private static void frame(Canvas canvas, int lines, String title, String right, String more) {
+  private static int frame(Canvas canvas, int lines, String title, String right, String more) {
     Canvas box = canvas.part(0, 0, canvas.width(), lines + 2);
     var unused = Frame.draw(box, Role.BORDER, title, right);
     Frame.markOverflow(box, lines, more);
+    return lines + 2;
   }
 }

@@ -49,7 +49,7 @@ final class MainScreen extends Screen {
     this.incident = session.incident();
     this.table = new PartitionTable(incident);
     this.down = new DownBrokersPane(app, session);
-    this.whole = new RecoveryTable(session, table, app.clock());
+    this.whole = new RecoveryTable(session, table);
   }
 
   @Override
@@ -66,87 +66,7 @@ final class MainScreen extends Screen {
           Binding.move(Key.Kind.DOWN, () -> table.move(1)),
           Binding.move(Key.Kind.UP, () -> table.move(-1)));
     }
-    List<Binding> bindings =
-        new ArrayList<>(
-            List.of(
-                Binding.of(' ', "select", "select the partition, or the whole group", this::select)
-                    .unless(this::nothingHere),
-                Binding.of(
-                        Key.Kind.ENTER,
-                        "open",
-                        "open or close the group, or show the partition's details",
-                        this::enter)
-                    .unless(this::noRow),
-                Binding.of(
-                        'n',
-                        "note",
-                        "add a note to the election, for the plan and the journal",
-                        this::note)
-                    .unless(this::nothingHere),
-                Binding.of(
-                        'e',
-                        "export",
-                        "export the plan for all offline partitions, or the selected ones",
-                        () ->
-                            session
-                                .files()
-                                .exportPlan(table.selection().count() == 0 ? List.of() : targets()))
-                    .unless(this::noneOffline),
-                Binding.of(
-                        'i',
-                        "import",
-                        "import leaders and notes from a plan file",
-                        () -> session.files().importPlan(table::select))
-                    .unless(this::noneOffline),
-                Binding.of(
-                        'o',
-                        "other leader",
-                        "choose another leader",
-                        () -> app.open(new LeaderScreen(app, incident, targets())))
-                    .unless(this::nothingHere),
-                Binding.of(
-                        'b',
-                        "broker lost",
-                        "declare that a broker will not return with its data",
-                        this::lostBrokers)
-                    .unless(this::noSnapshot),
-                Binding.of(
-                        'c',
-                        electLabel(),
-                        "review the selected elections, then elect",
-                        this::review)
-                    .unless(this::notElectable),
-                Binding.of(
-                        'v',
-                        switch (table.view()) {
-                          case CAUSE -> "by topic";
-                          case TOPIC -> "no groups";
-                          case NONE -> "by cause";
-                        },
-                        "group by cause, by topic, or not at all",
-                        table::nextView)
-                    .unless(this::noneOffline)
-                    .ifRoom(),
-                Binding.of(
-                        '/',
-                        "filter",
-                        "filter the partitions",
-                        () -> filter = Optional.of(new LineInput(table.filter())))
-                    .ifRoom(),
-                session.disks().binding('r').ifRoom(),
-                Binding.of(
-                        'a',
-                        "select all",
-                        "select all partitions that the filter leaves, or none",
-                        table::toggleAll)
-                    .unless(this::noneOffline)
-                    .ifRoom(),
-                Binding.of('t', "sort", "sort by name, loss or size", table::nextOrder)
-                    .unless(this::noneOffline)
-                    .ifRoom()));
-    if (incident.snapshot().isPresent() && incident.decisions().isEmpty()) {
-      bindings.replaceAll(one -> app.disabled(one).isPresent() ? one.labelled("") : one);
-    }
+    List<Binding> bindings = partitionKeys();
     whole.step().ifPresent(step -> whole.bindStep(app, step, bindings));
     if (onBrokers || (incident.snapshot().isEmpty() && !incident.recovery().isEmpty())) {
       bindings.removeIf(one -> one.keys().contains(Key.of(Key.Kind.ENTER)));
@@ -168,25 +88,115 @@ final class MainScreen extends Screen {
     bindings.add(
         Binding.of(
                 's',
-                "snapshot",
+                "",
                 "save a snapshot of the cluster state to a file",
                 session.files()::saveSnapshot)
-            .unless(this::noSnapshot)
-            .ifRoom());
+            .unless(this::noSnapshot));
     bindings.add(session.progress().binding());
-    bindings.add(down.binding());
+
     bindings.add(DiagnosisPane.binding(app, incident).unless(this::noSnapshot));
-    bindings.add(Binding.of('?', "help", "this help", () -> app.open(HelpScreen.of(app, this))));
+    bindings.add(
+        Binding.of('?', "all keys", "this help", () -> app.open(HelpScreen.of(app, this))));
     bindings.add(Binding.of('q', "quit", "quit", session::quit));
     bindings.add(
         Binding.of(Key.Kind.ESCAPE, "", "clear the filter and the selection", this::clear));
+    bindings.add(
+        Binding.of(Key.Kind.TAB, "", "put the cursor on the next step", this::goToNextStep)
+            .unless(this::noOtherStep));
     bindings.add(Binding.move(Key.Kind.DOWN, this::down).or(Key.of('j')));
     bindings.add(Binding.move(Key.Kind.UP, this::up).or(Key.of('k')));
     bindings.add(Binding.move(Key.Kind.PAGE_DOWN, () -> whole.move(10)));
     bindings.add(Binding.move(Key.Kind.PAGE_UP, () -> whole.move(-10)));
     bindings.add(Binding.move(Key.Kind.HOME, whole::home).or(Key.of('g')));
     bindings.add(Binding.move(Key.Kind.END, whole::end).or(Key.of('G')));
+    bindings.replaceAll(one -> one.disabled().get().isPresent() ? one.labelled("") : one);
     return bindings;
+  }
+
+  /** In the order in which the footer keeps them. */
+  private List<Binding> partitionKeys() {
+    boolean needsBroker = table.count(one -> !one.cause().actOn().isEmpty()) > 0;
+    boolean anyDown = incident.snapshot().filter(seen -> seen.down().isEmpty()).isEmpty();
+    boolean aboutBrokers = needsBroker || (anyDown && incident.decisions().isEmpty());
+    Binding lost =
+        Binding.of(
+            'b',
+            needsBroker ? "broker lost" : "",
+            "declare that a broker will not return with its data",
+            this::lostBrokers);
+    Binding export =
+        Binding.of(
+            'e',
+            "export",
+            "export a plan of the advised and the selected elections",
+            () ->
+                session.files().exportPlan(table.selection().count() == 0 ? List.of() : targets()));
+    return new ArrayList<>(
+        List.of(
+            Binding.of('c', electLabel(), "review the selected elections, then elect", this::review)
+                .unless(this::notElectable),
+            down.binding().labelled(aboutBrokers ? "down brokers" : ""),
+            Binding.of(
+                    Key.Kind.ENTER,
+                    table.cursor().flatMap(TableRows.Row::partition).isPresent()
+                        ? "details"
+                        : "open",
+                    "open or close the group, or show the partition's details",
+                    this::enter)
+                .unless(this::noRow)
+                .ifRoom(),
+            lost.unless(this::noSnapshot).ifRoom(),
+            Binding.of(
+                    'o',
+                    "other leader",
+                    "choose another leader",
+                    () -> app.open(new LeaderScreen(app, incident, targets())))
+                .unless(this::nothingHere)
+                .ifRoom(),
+            export.unless(this::noneOffline).ifRoom(),
+            Binding.of(
+                    '/',
+                    incident.decisions().isEmpty() ? "" : "filter",
+                    "filter the partitions",
+                    () -> filter = Optional.of(new LineInput(table.filter())))
+                .ifRoom(),
+            Binding.of(' ', "select", "select the partition, or the whole group", this::select)
+                .unless(this::nothingHere)
+                .ifRoom(),
+            Binding.of(
+                    'a',
+                    "",
+                    "select all partitions that the filter leaves, or none",
+                    table::toggleAll)
+                .unless(this::noneOffline),
+            Binding.of(
+                    'n', "", "add a note to the election, for the plan and the journal", this::note)
+                .unless(this::nothingHere),
+            Binding.of(
+                    'i',
+                    "",
+                    "import leaders and notes from a plan file",
+                    () -> session.files().importPlan(table::select))
+                .unless(this::noneOffline),
+            Binding.of('v', "", "group by cause, by topic, or not at all", table::nextView)
+                .unless(this::noneOffline),
+            Binding.of('t', "", "sort by name, loss or size", table::nextOrder)
+                .unless(this::noneOffline),
+            session.disks().binding('r').labelled(needsBroker ? "read disk" : "").ifRoom()));
+  }
+
+  private boolean onTable() {
+    return whole.step().isEmpty() && !onBrokers;
+  }
+
+  private Optional<String> noOtherStep() {
+    boolean there = table.atNextStep() && onTable();
+    return there ? Optional.of("The cursor is on the next step.") : noneOffline();
+  }
+
+  private void goToNextStep() {
+    onBrokers = false;
+    whole.goToNextStep();
   }
 
   /** {@code elect (82 of 84)}, where some of the partitions have nobody to elect. */
@@ -196,7 +206,8 @@ final class MainScreen extends Screen {
     if (electable == 0) {
       return anyAllLost() ? "create empty replicas" : "elect";
     }
-    return (app.readOnly() ? "review (" : "elect (")
+    boolean advised = table.count(one -> one.electable() && !one.cause().allowsElection()) == 0;
+    return (app.readOnly() ? "review (" : advised ? "elect (" : "elect anyway (")
         + Words.number(electable)
         + (electable == all ? "" : " of " + Words.number(all))
         + ")";
@@ -212,9 +223,7 @@ final class MainScreen extends Screen {
 
   private List<Copying.Paragraph> copied() {
     if (whole.step().isEmpty()) {
-      return prose(
-          new TableCells(incident, table, app.clock().instant())
-              .text(table.cursor().orElseThrow()));
+      return prose(new TableCells(incident, table).text(table.cursor().orElseThrow()));
     }
     var step = whole.step().get();
     Optional<List<String>> advice = session.checks().command(step.key(), session.options());
@@ -390,19 +399,25 @@ final class MainScreen extends Screen {
         DiagnosisPane.draw(
             canvas.part(0, 1 + above, canvas.width(), canvas.height() - 1 - above), snapshot.get());
     above += diagnosis;
+    boolean live = session.live(app.clock().instant(), OLD);
+    // Advice from a state that may have passed is not put first.
+    if (live || session.saved()) {
+      above +=
+          new NextLine(incident, table, onTable(), app.readOnly())
+              .draw(canvas.part(0, 1 + above, canvas.width(), canvas.height()));
+    }
     if (1 + above >= canvas.height()) {
       return;
     }
-    int pane = DetailsPane.reserve(canvas.height() - diagnosis);
     Canvas rest = canvas.part(0, 1 + above, canvas.width(), canvas.height());
+    DetailsPane details = new DetailsPane(incident, table, app.clock().instant());
+    int most = DetailsPane.reserve(canvas.height() - diagnosis);
+    int pane = most == 0 ? 0 : details.height(rest.width(), most, whole.step());
     int used =
-        whole.draw(
-            rest.part(0, 0, rest.width(), rest.height() - pane),
-            filter,
-            session.live(app.clock().instant(), OLD));
+        whole.draw(rest.part(0, 0, rest.width(), rest.height() - pane), most - pane, filter, live);
     if (pane > 0) {
-      new DetailsPane(incident, table, app.clock().instant())
-          .draw(
+      var unused =
+          details.draw(
               rest.part(0, Math.min(used, rest.height() - pane), rest.width(), rest.height()),
               whole.step());
     }

@@ -5,10 +5,8 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -48,6 +46,16 @@ final class PartitionGroup {
 
   Key key() {
     return key;
+  }
+
+  /** Of a group by cause. */
+  Situation cause() {
+    return key.cause().orElseThrow();
+  }
+
+  /** Whether the step of this group by cause can be taken now. */
+  boolean open() {
+    return !cause().elects() || count(PartitionIndex.Profile::electable) > 0;
   }
 
   List<PartitionIndex.Entry> entries() {
@@ -100,14 +108,7 @@ final class PartitionGroup {
     return count;
   }
 
-  /** The present or designated leaders. */
-  NavigableSet<Integer> leaders() {
-    NavigableSet<Integer> leaders = new TreeSet<>();
-    parts().forEach(part -> part.profile().leader().ifPresent(leaders::add));
-    return leaders;
-  }
-
-  /** If those leaders are elected. */
+  /** If the recommended or designated leaders are elected. */
   DataLoss loss() {
     List<DataLoss> losses =
         new ArrayList<>(

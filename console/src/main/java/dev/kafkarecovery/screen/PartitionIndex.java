@@ -88,7 +88,7 @@ final class PartitionIndex {
   private static final int PLACE_BITS = 22;
 
   private final List<Profile> profiles = new ArrayList<>();
-  private final List<Decision> examples = new ArrayList<>();
+
   private final List<String> topics = new ArrayList<>();
   private final Map<Order, Entry[]> orders = new EnumMap<>(Order.class);
   private final Entry[] byName;
@@ -169,7 +169,7 @@ final class PartitionIndex {
                   stuck,
                   failure,
                   alarm));
-          examples.add(decision);
+
           return profiles.size() - 1;
         });
   }
@@ -239,7 +239,7 @@ final class PartitionIndex {
     Profile profile = profiles.get(id);
     return (SituationText.cause(profile.cause())
             + " "
-            + SituationText.nextStep(profile.cause(), examples.get(id).timeLeft())
+            + SituationText.nextStep(profile.cause(), Map.of())
             + (profile.offline() ? " offline" : "")
             + (profile.failure() == Failure.NONE ? "" : " failed")
             + (profile.stuck() ? " cannot lead" : ""))

@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.presenter.Incident;
-import dev.kafkarecovery.text.Words;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -32,9 +31,6 @@ final class PartitionTable {
     NONE
   }
 
-  /** A preview of fewer rows than this, with its last line, is not worth showing. */
-  private static final int LEAST_PREVIEW = 2;
-
   private final Incident incident;
   private final Selection selection;
 
@@ -50,7 +46,14 @@ final class PartitionTable {
   private Optional<TableRows.Row> cursor = Optional.empty();
   private int position;
   private int lines;
-  private int countWidth = 1;
+  private int spare;
+
+  /** The offline partitions by cause, whatever the view and the filter; the best step first. */
+  private List<PartitionGroup> causes = List.of();
+
+  /** The cursor stays on the next step until the operator moves it. */
+  private boolean following = true;
+
   private int version;
 
   PartitionTable(Incident incident) {
@@ -64,7 +67,32 @@ final class PartitionTable {
     index = new PartitionIndex(incident);
     selection.moveTo(index);
     version++;
+    causes = group(View.CAUSE, index.all());
+    causes.removeIf(group -> group.key().online());
     regroup();
+  }
+
+  List<PartitionGroup> causes() {
+    return causes;
+  }
+
+  private Optional<PartitionGroup.Key> nextStep() {
+    return causes.stream().filter(PartitionGroup::open).findFirst().map(PartitionGroup::key);
+  }
+
+  /** Whether the cursor stands for all partitions of the next step. */
+  boolean atNextStep() {
+    return filter.isEmpty()
+        && cursor.filter(TableRows.Row::heading).map(row -> row.group().key()).equals(nextStep());
+  }
+
+  /** Shows all partitions by cause, with the cursor on the next step. */
+  void goToNextStep() {
+    view = View.CAUSE;
+    order = PartitionIndex.Order.NAME;
+    filter = "";
+    following = true;
+    restart();
   }
 
   /** Changes whenever the columns have to be measured anew. */
@@ -117,6 +145,19 @@ final class PartitionTable {
   }
 
   private void regroup() {
+    groups = group(view, index.matching(filter, order));
+    if (order != PartitionIndex.Order.NAME) {
+      groups.sort(
+          Comparator.comparingLong(
+              group ->
+                  group.key().online()
+                      ? 1
+                      : order == PartitionIndex.Order.LOSS ? -group.lost() : -group.size()));
+    }
+    arrange();
+  }
+
+  private List<PartitionGroup> group(View view, List<PartitionIndex.Entry> entries) {
     List<PartitionIndex.Profile> profiles = index.profiles();
     Map<PartitionGroup.Key, PartitionGroup> shared = new HashMap<>();
     PartitionGroup[] byProfile = new PartitionGroup[profiles.size()];
@@ -132,7 +173,7 @@ final class PartitionTable {
       }
     }
     PartitionGroup[] byTopic = new PartitionGroup[view == View.TOPIC ? index.topics().size() : 0];
-    for (PartitionIndex.Entry entry : index.matching(filter, order)) {
+    for (PartitionIndex.Entry entry : entries) {
       PartitionGroup group = byProfile[entry.profile];
       if (group == null) {
         if (byTopic[entry.topic] == null) {
@@ -152,27 +193,13 @@ final class PartitionTable {
         .filter(group -> !group.entries().isEmpty())
         .sorted(PartitionTable::byUrgency)
         .forEach(all::add);
-    if (order != PartitionIndex.Order.NAME) {
-      all.sort(
-          Comparator.comparingLong(
-              group ->
-                  group.key().online()
-                      ? 1
-                      : order == PartitionIndex.Order.LOSS ? -group.lost() : -group.size()));
-    }
-    groups = all;
-    countWidth =
-        Words.number(groups.stream().mapToInt(group -> group.entries().size()).max().orElse(0))
-            .length();
-    arrange();
+    return all;
   }
 
   private static int byUrgency(PartitionGroup one, PartitionGroup other) {
     Function<PartitionGroup, Decision> first = group -> group.entries().get(0).decision;
     return Comparator.comparing((PartitionGroup group) -> group.key().online())
-        .thenComparing(group -> first.apply(group).kind())
-        .thenComparing(
-            group -> Situation.of(first.apply(group)).step() != Situation.Step.ELECT_WITHOUT_LOSS)
+        .thenComparing(group -> Situation.of(first.apply(group)).step())
         .thenComparing(
             group -> first.apply(group).timeLeft().asOptional().orElse(Duration.ofDays(1)))
         .thenComparing(group -> -group.entries().size())
@@ -180,47 +207,65 @@ final class PartitionTable {
         .compare(one, other);
   }
 
-  /** Lets the groups share so many lines. */
-  void fit(int available) {
-    if (available != lines) {
+  /**
+   * Lets the groups share so many lines.
+   *
+   * @param extra further lines, which come and go as the cursor moves
+   */
+  void fit(int available, int extra) {
+    if (available != lines || extra != spare) {
       lines = available;
+      spare = extra;
       arrange();
     }
   }
 
   private void arrange() {
-    int[] shown = shares();
     int at = cursor.map(this::groupOf).orElse(-1);
     int place = at < 0 ? -1 : place(cursor.orElseThrow(), groups.get(at));
+    if (following && filter.isEmpty() && order == PartitionIndex.Order.NAME) {
+      at = nextStep().map(this::groupWith).orElse(-1);
+      place = -1;
+    }
+    Previews previews = new Previews(groups, this::state);
+    previews.share(lines, view != View.NONE);
+    previews.fill(lines + spare, at, place >= 0);
+    int[] shown = previews.shown();
     rows = new TableRows(groups.size());
     for (int i = 0; i < shown.length; i++) {
       // The partition under the cursor does not leave its preview.
       boolean kept =
           i == at
-              && cursor.orElseThrow().entry().isPresent()
               && place >= shown[i]
+              && cursor.orElseThrow().entry().isPresent()
               && state(groups.get(i)).isEmpty();
       rows.add(groups.get(i), kept ? place + 1 : shown[i]);
     }
-    move(at < 0 ? 0 : rows.indexOf(at, place) - position);
+    moveTo(at < 0 ? position : rows.indexOf(at, place));
+  }
+
+  private int groupWith(PartitionGroup.Key key) {
+    for (int i = 0; i < groups.size(); i++) {
+      if (groups.get(i).key().equals(key)) {
+        return i;
+      }
+    }
+    return -1;
   }
 
   /** The group that now has the row's partition, or else the row's group. */
   private int groupOf(TableRows.Row row) {
-    int same = -1;
-    for (int i = 0; i < groups.size() && same < 0; i++) {
-      same = groups.get(i).key().equals(row.group().key()) ? i : -1;
-    }
+    int same = groupWith(row.group().key());
     if (view != View.CAUSE
         || row.entry().isEmpty()
         || (same >= 0 && place(row, groups.get(same)) >= 0)) {
       return same;
     }
-    int fallback = same;
+
     return IntStream.range(0, groups.size())
         .filter(i -> !groups.get(i).key().online() && place(row, groups.get(i)) >= 0)
         .findFirst()
-        .orElse(fallback);
+        .orElse(same);
   }
 
   /** Where in this group the row's partition is; negative for its heading. */
@@ -246,59 +291,6 @@ final class PartitionTable {
     return chosen == null && group.key().online()
         ? Optional.of(false)
         : Optional.ofNullable(chosen);
-  }
-
-  /** How many partitions each group shows. Small groups leave their share to the larger ones. */
-  private int[] shares() {
-    int[] shown = new int[groups.size()];
-    List<Integer> withLogs = new ArrayList<>();
-    List<Integer> without = new ArrayList<>();
-    int left = lines - groups.size();
-    for (int i = 0; i < shown.length; i++) {
-      PartitionGroup group = groups.get(i);
-      Optional<Boolean> state = state(group);
-      shown[i] = state.orElse(false) ? group.entries().size() : 0;
-      if (left > 0 && (state.isEmpty() || (state.get() && view != View.NONE))) {
-        (state.isEmpty()
-                    && group.entries().get(0).decision.partition().replicas().stream()
-                        .allMatch(one -> one.latestLog().isEmpty())
-                ? without
-                : withLogs)
-            .add(i);
-      }
-    }
-    // Rows without any log end tell the least.
-    var unused = share(without, share(withLogs, left, shown), shown);
-    return shown;
-  }
-
-  /** Gives the lines that remain. */
-  private int share(List<Integer> sharing, int available, int[] shown) {
-    int left = available;
-    // Where there is too little for all, the first groups get it.
-    boolean scarce =
-        sharing.stream()
-                .mapToInt(i -> Math.min(LEAST_PREVIEW, groups.get(i).entries().size()))
-                .sum()
-            > left;
-    if (!scarce) {
-      sharing.sort(Comparator.comparingInt(i -> groups.get(i).entries().size()));
-    }
-    for (int done = 0; done < sharing.size(); done++) {
-      int i = sharing.get(done);
-      int size = groups.get(i).entries().size();
-      int share = scarce ? Math.min(left, LEAST_PREVIEW + 1) : left / (sharing.size() - done);
-      int preview = size <= share ? size : share < LEAST_PREVIEW ? 0 : share - 1;
-      left -= preview == 0 ? 0 : Math.min(size, share);
-      // An open group keeps its share, so that opening it does not move the rows above it.
-      shown[i] = Math.max(shown[i], preview);
-    }
-    return left;
-  }
-
-  /** Columns that the largest group's count takes. */
-  int countWidth() {
-    return countWidth;
   }
 
   List<TableRows.Row> rows() {
@@ -333,7 +325,12 @@ final class PartitionTable {
   }
 
   void move(int by) {
-    position = Math.max(0, Math.min(rows.size() - 1, position + by));
+    following = false;
+    moveTo(position + by);
+  }
+
+  private void moveTo(int row) {
+    position = Math.max(0, Math.min(rows.size() - 1, row));
     cursor = rows.isEmpty() ? Optional.empty() : Optional.of(rows.get(position));
   }
 

@@ -9,7 +9,6 @@ import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.LineInput;
 import dev.kafkarecovery.ui.TextScreen;
-import java.time.Clock;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
@@ -26,10 +25,10 @@ final class RecoveryTable {
   private boolean onSteps;
   private boolean offline = true;
 
-  RecoveryTable(Session session, PartitionTable partitions, Clock clock) {
+  RecoveryTable(Session session, PartitionTable partitions) {
     this.session = session;
     this.partitions = partitions;
-    pane = new TablePane(session.incident(), partitions, clock);
+    pane = new TablePane(session.incident(), partitions);
     steps = new StepsPane(() -> partitions.filter().isEmpty() ? session.steps() : List.of());
   }
 
@@ -63,6 +62,11 @@ final class RecoveryTable {
     } else {
       partitions.move(by);
     }
+  }
+
+  void goToNextStep() {
+    onSteps = false;
+    partitions.goToNextStep();
   }
 
   void home() {
@@ -107,9 +111,10 @@ final class RecoveryTable {
   /**
    * Gives the number of lines that it used.
    *
+   * @param extra how many of the lines come and go as the cursor moves
    * @param live whether what is shown is true now
    */
-  int draw(Canvas canvas, Optional<LineInput> filter, boolean live) {
+  int draw(Canvas canvas, int extra, Optional<LineInput> filter, boolean live) {
     int width = canvas.width();
     TextScreen.Line verdict =
         session
@@ -131,7 +136,8 @@ final class RecoveryTable {
         above < (partitions.rows().isEmpty() && filter.isEmpty() ? 3 : 2)
             ? 0
             : Math.min(
-                above, pane.draw(canvas.part(0, 0, width, above), filter, live, step().isEmpty()));
+                above,
+                pane.draw(canvas.part(0, 0, width, above), extra, filter, live, step().isEmpty()));
     for (String done : session.checks().done()) {
       if (y + wanted + 2 < canvas.height()) {
         canvas.put(3, y++, done, Role.DONE);

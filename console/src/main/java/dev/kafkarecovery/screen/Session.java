@@ -209,6 +209,11 @@ final class Session {
     sentence.ifPresent(any -> progress.seeNoCluster());
   }
 
+  /** Whether a saved snapshot is shown instead of a cluster. */
+  boolean saved() {
+    return setup.cluster().isEmpty();
+  }
+
   /** Whether what is shown is true now. */
   boolean live(Instant now, Duration old) {
     return setup.cluster().isPresent()
@@ -227,7 +232,7 @@ final class Session {
 
   /** The same in words, for the title. */
   String state(Instant now, Duration old) {
-    boolean saved = setup.cluster().isEmpty();
+    boolean saved = saved();
     String mode = !saved && connection.readOnly().isPresent() ? "read-only  " : "";
     if (incident.snapshot().isEmpty()) {
       return mode + (saved ? "no cluster" : "connecting");

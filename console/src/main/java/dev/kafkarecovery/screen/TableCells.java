@@ -1,37 +1,31 @@
 package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.Replica;
-import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.LeaderChoice;
-import dev.kafkarecovery.plan.ReplicaRanking;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.OverrideText;
-import dev.kafkarecovery.text.ReplicaText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.SituationText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.TextTable;
 import dev.kafkarecovery.text.Words;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
-import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.function.Function;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The content of the main table's rows, before it is fitted into columns. */
 final class TableCells {
@@ -44,97 +38,87 @@ final class TableCells {
   }
 
   /**
-   * A replica.
-   *
-   * @param end the log end, as it is or was last seen
-   */
-  record ReplicaCell(
-      int broker, boolean leads, String end, String epoch, String source, Role role) {
-    /** For a copy of the row. */
-    String text() {
-      return Stream.of((leads ? "●" : "") + broker, end, epoch, source)
-          .filter(part -> !part.isEmpty())
-          .collect(Collectors.joining(" "));
-    }
-  }
-
-  /**
    * One row.
    *
-   * @param remark a group's counts of failures, or a partition's failure or outcome
-   * @param briefLoss the loss without the brokers that could not be read
-   * @param replicas the new leader's first, then the newest
+   * @param phrases what runs across the columns: a group's heading, or a partition's failure or
+   *     outcome
+   * @param others the replicas besides the new leader, the one that decides the loss first
    */
   record Cells(
       TableRows.Row row,
       Cell mark,
       Cell name,
-      Cell remark,
-      List<ReplicaCell> replicas,
+      List<Cell> phrases,
+      ReplicaCells leader,
+      List<ReplicaCells> others,
       Cell size,
-      Cell leader,
       Cell loss,
-      Cell briefLoss,
       Cell step) {
-    static Cells plain(TableRows.Row row, Cell name, Cell remark) {
+    static Cells across(TableRows.Row row, Cell name, List<Cell> phrases, Cell size, Cell loss) {
       return new Cells(
-          row,
-          Cell.EMPTY,
-          name,
-          remark,
-          List.of(),
-          Cell.EMPTY,
-          Cell.EMPTY,
-          Cell.EMPTY,
-          Cell.EMPTY,
-          Cell.EMPTY);
+          row, Cell.EMPTY, name, phrases, ReplicaCells.NONE, List.of(), size, loss, Cell.EMPTY);
+    }
+
+    ReplicaCells other(int place) {
+      return place < others.size() ? others.get(place) : ReplicaCells.NONE;
+    }
+
+    /** How many other replicas there are from this place on. */
+    Cell hidden(int place) {
+      return place < others.size() ? new Cell("+" + (others.size() - place), Role.DIM) : Cell.EMPTY;
+    }
+
+    String phraseText() {
+      return phrases.stream().map(Cell::text).collect(Collectors.joining(" "));
     }
   }
 
-  private static final int LEADERS_WIDTH = 9;
+  private static final int WIDEST_STEP = 36;
 
   private final Incident incident;
   private final PartitionTable table;
-  private final Instant now;
 
-  TableCells(Incident incident, PartitionTable table, Instant now) {
+  TableCells(Incident incident, PartitionTable table) {
     this.incident = incident;
     this.table = table;
-    this.now = now;
   }
 
   Cells of(TableRows.Row row) {
     if (row.more() > 0) {
-      return Cells.plain(
-          row, new Cell("… %s more".formatted(Words.number(row.more())), Role.DIM), Cell.EMPTY);
+      return Cells.across(row, Cell.EMPTY, List.of(), Cell.EMPTY, Cell.EMPTY);
     }
     return row.partition().map(id -> partition(row, id)).orElseGet(() -> group(row));
   }
 
-  /** A row and, for a group, its partitions as plain text. */
+  /** A row and, for a group, its partitions as plain text, with all their columns. */
   List<String> text(TableRows.Row row) {
-    TextTable text = new TextTable();
-    Stream.of("PARTITION", "REPLICAS: broker, log end, epoch", "LEADER", "DATA LOSS", "NEXT STEP")
-        .forEach(title -> text.column(title, TextTable.Align.LEFT));
-    List<TableRows.Row> rows =
-        row.entry().isPresent()
-            ? List.of(row)
-            : Stream.concat(
-                    Stream.of(new TableRows.Row(row.group(), Optional.empty(), 0)),
-                    row.group().entries().stream()
-                        .map(entry -> new TableRows.Row(row.group(), Optional.of(entry), 0)))
-                .toList();
-    for (TableRows.Row one : rows) {
-      Cells cells = of(one);
-      text.row(
-          (one.heading() ? Words.number(one.group().entries().size()) + " " : "")
-              + cells.name().text(),
-          cells.replicas().stream().map(ReplicaCell::text).collect(Collectors.joining(", ")),
-          cells.leader().text(),
-          cells.loss().text(),
-          (cells.step().text() + " " + cells.remark().text()).strip());
+    List<String> lines = new ArrayList<>();
+    List<Cells> rows = new ArrayList<>();
+    if (row.entry().isPresent()) {
+      rows.add(of(row));
+    } else {
+      Cells heading = group(new TableRows.Row(row.group(), Optional.empty(), 0));
+      String loss = heading.loss().text();
+      lines.add(heading.phraseText() + (loss.isEmpty() ? "" : ". Data loss if elected: " + loss));
+      for (PartitionIndex.Entry entry : row.group().entries()) {
+        rows.add(of(new TableRows.Row(row.group(), Optional.of(entry), 0)));
+      }
     }
-    return text.lines();
+    List<Column> columns = new ArrayList<>(TableColumns.of(table.order()));
+    columns.add(Column.left("", cells -> new Cell(cells.phraseText(), Role.TEXT), Column.NEVER));
+    columns.removeIf(
+        column -> rows.stream().allMatch(cells -> column.cell().apply(cells).width() == 0));
+    TextTable text = new TextTable();
+    for (Column column : columns) {
+      String section = column.section().orElse("").toUpperCase(Locale.ROOT);
+      text.column(
+          section.isEmpty() ? column.title() : section + ": " + column.title(), column.align());
+    }
+    for (Cells cells : rows) {
+      text.row(columns.stream().map(one -> one.cell().apply(cells).text()).toArray(String[]::new));
+    }
+    lines.addAll(text.lines());
+    return lines;
   }
 
   /**
@@ -150,30 +134,34 @@ final class TableCells {
 
   private Cells group(TableRows.Row row) {
     PartitionGroup group = row.group();
-    Cell name =
-        new Cell(
-            group.key().topic().or(() -> group.key().cause().map(SituationText::cause)).orElse(""),
-            Role.STRONG);
+    String name =
+        "%s (%s)"
+            .formatted(
+                group
+                    .key()
+                    .topic()
+                    .or(() -> group.key().cause().map(SituationText::cause))
+                    .orElse("All"),
+                Words.number(group.entries().size()));
     if (group.key().online()) {
+      List<Cell> phrases = new ArrayList<>(List.of(new Cell(name, Role.STRONG)));
       int alarms = group.count(PartitionIndex.Profile::alarm);
-      return Cells.plain(
-          row,
-          name,
-          alarms == 0 ? Cell.EMPTY : new Cell("▲ " + StatusText.toCheck(alarms), Role.LOSS));
+      if (alarms > 0) {
+        phrases.add(new Cell("▲ " + StatusText.toCheck(alarms), Role.LOSS));
+      }
+      return Cells.across(row, Cell.EMPTY, phrases, Cell.EMPTY, Cell.EMPTY);
     }
-    NavigableSet<Integer> leaders = group.leaders();
     DataLoss loss = group.loss();
-    return new Cells(
+    List<Cell> phrases =
+        new ArrayList<>(
+            List.of(new Cell(name + ":", Role.STRONG), steps(group, loss), failures(group)));
+    phrases.remove(Cell.EMPTY);
+    return Cells.across(
         row,
         Cell.EMPTY,
-        name,
-        failures(group),
-        List.of(),
+        phrases,
         size(group.size() == 0 && group.entries().get(0).size < 0 ? -1 : group.size()),
-        new Cell(leaders(leaders), Role.TEXT),
-        loss(leaders.isEmpty(), loss, DecisionText::loss),
-        loss(leaders.isEmpty(), loss, DecisionText::briefLoss),
-        steps(group, loss));
+        loss(group.count(one -> one.leader().isPresent()) == 0, loss));
   }
 
   private static Cell failures(PartitionGroup group) {
@@ -205,7 +193,7 @@ final class TableCells {
     causes.forEach(
         (cause, parts) ->
             steps.merge(
-                step(cause, example(parts.get(0))),
+                step(cause),
                 parts.stream().mapToInt(PartitionGroup.Part::count).sum(),
                 Integer::sum));
     return steps.size() == 1
@@ -217,7 +205,7 @@ final class TableCells {
             Role.TEXT);
   }
 
-  private Cell step(Situation cause, Decision example) {
+  private Cell step(Situation cause) {
     Role role =
         cause.step() == Situation.Step.WAIT_FOR_MORE || cause.step() == Situation.Step.WAIT
             ? Role.WAITING
@@ -227,47 +215,34 @@ final class TableCells {
               case ELECT_NEWEST -> Role.TEXT;
               case UNDECIDED, NO_REPLICA -> Role.OFFLINE;
             };
-    return new Cell(SituationText.nextStep(cause, example, incident.recovery()), role);
-  }
-
-  private static String leaders(NavigableSet<Integer> leaders) {
-    if (leaders.isEmpty()) {
-      return "-";
-    }
-    String all = leaders.stream().map(String::valueOf).collect(Collectors.joining(", "));
-    return leaders.size() == 1 || all.length() <= LEADERS_WIDTH
-        ? all
-        : leaders.first() + " +" + (leaders.size() - 1);
+    return new Cell(SituationText.nextStep(cause, incident.recovery()), role);
   }
 
   private static Cell size(long bytes) {
     return new Cell(bytes < 0 ? Words.UNKNOWN : Words.size(bytes), Role.TEXT);
   }
 
-  private static Cell loss(boolean noLeader, DataLoss loss, Function<DataLoss, String> words) {
+  private static Cell loss(boolean noLeader, DataLoss loss) {
     return noLeader
         ? new Cell("-", Role.DIM)
-        : new Cell(words.apply(loss), loss.none() ? Role.DONE : Role.LOSS);
+        : new Cell(DecisionText.briefLoss(loss), loss.none() ? Role.DONE : Role.LOSS);
   }
 
   private Cells partition(TableRows.Row row, TopicPartition id) {
     Cell name = new Cell(id.toString(), Role.TEXT);
-    return incident
-        .decision(id)
-        .map(decision -> offline(row, name, decision))
-        .orElseGet(
-            () ->
-                Cells.plain(
-                    row,
-                    name,
-                    incident
-                        .ledAgain(id)
-                        .map(
-                            led ->
-                                led.alarm()
-                                    ? new Cell("▲ " + led.how(), Role.LOSS)
-                                    : new Cell(led.how(), Role.DONE))
-                        .orElse(Cell.EMPTY)));
+    Optional<Decision> decision = incident.decision(id);
+    if (decision.isPresent()) {
+      return offline(row, name, decision.get());
+    }
+    Optional<Cell> outcome =
+        incident
+            .ledAgain(id)
+            .map(
+                led ->
+                    led.alarm()
+                        ? new Cell("▲ " + led.how(), Role.LOSS)
+                        : new Cell(led.how(), Role.DONE));
+    return Cells.across(row, name, outcome.stream().toList(), Cell.EMPTY, Cell.EMPTY);
   }
 
   private Cells offline(TableRows.Row row, Cell name, Decision decision) {
@@ -296,71 +271,42 @@ final class TableCells {
     } else if (named.isPresent() || !note.isEmpty()) {
       step =
           new Cell(
-              named.map(OverrideText::origin).orElse("note") + (note.isEmpty() ? "" : ": " + note),
+              Text.cutWords(
+                  named.map(OverrideText::origin).orElse("note")
+                      + (note.isEmpty() ? "" : ": " + note),
+                  WIDEST_STEP),
               named.isPresent() ? Role.OVERRIDE : Role.DIM);
     } else {
-      step =
-          table.view() == PartitionTable.View.CAUSE
-              ? Cell.EMPTY
-              : step(Situation.of(decision), decision);
+      step = table.view() == PartitionTable.View.CAUSE ? Cell.EMPTY : step(Situation.of(decision));
     }
     DataLoss loss = incident.loss(decision);
+    int leader = chosen.orElse(-1);
+    List<ReplicaCells> others = new ArrayList<>();
+    for (Replica replica : ReplicaCells.others(decision, leader, loss)) {
+      others.add(replica(decision, replica, leader));
+    }
     return new Cells(
         row,
         mark,
         name,
-        remark,
-        replicas(decision, chosen.orElse(-1)),
+        remark.text().isEmpty() ? List.of() : List.of(remark),
+        decision
+            .partition()
+            .replica(leader)
+            .map(replica -> replica(decision, replica, leader))
+            .orElse(ReplicaCells.NO_LEADER),
+        others,
         size(PartitionIndex.size(decision.partition())),
-        new Cell(chosen.isEmpty() ? "-" : String.valueOf(chosen.getAsInt()), Role.TEXT),
-        loss(chosen.isEmpty(), loss, DecisionText::loss),
-        loss(chosen.isEmpty(), loss, DecisionText::briefLoss),
+        loss(chosen.isEmpty(), loss),
         step);
   }
 
-  private List<ReplicaCell> replicas(Decision decision, int leader) {
-    List<Replica> ranked = ReplicaRanking.rankSeen(decision.partition());
-    List<ReplicaCell> cells = new ArrayList<>(ranked.size());
-    for (Replica replica : ranked) {
-      boolean leads = replica.broker() == leader;
-      String source =
-          ReplicaText.source(
-              replica, Optional.ofNullable(incident.recovery().get(replica.broker())), now);
-      Optional<ReplicaLog> log = replica.latestLog();
-      Optional<Long> provisional =
-          Optional.ofNullable(incident.recovery().get(replica.broker()))
-              .filter(any -> log.isEmpty())
-              .map(one -> one.start().loadedEnds().get(decision.id()));
-      if (provisional.isPresent()) {
-        cells.add(
-            new ReplicaCell(
-                replica.broker(),
-                false,
-                Words.number(provisional.get()),
-                "",
-                "provisional",
-                Role.WAITING));
-        continue;
-      }
-      Role role =
-          leads
-              ? Role.STRONG
-              : replica.lastSeen().isPresent()
-                  ? Role.WAITING
-                  : log.isPresent() ? Role.TEXT : Role.DIM;
-      cells.add(
-          leads ? 0 : cells.size(),
-          new ReplicaCell(
-              replica.broker(),
-              leads,
-              log.map(known -> Words.number(known.endOffset())).orElse(Words.UNKNOWN),
-              log.filter(known -> known.lastEpoch() != ReplicaLog.NO_EPOCH)
-                  .map(known -> "e" + known.lastEpoch())
-                  .orElse(""),
-              source,
-              role));
-    }
-
-    return cells;
+  private ReplicaCells replica(Decision decision, Replica replica, int leader) {
+    return ReplicaCells.of(
+        decision.id(),
+        replica,
+        Optional.ofNullable(incident.recovery().get(replica.broker())),
+        ReplicaCells.leaderLog(decision.partition(), leader),
+        replica.broker() == leader);
   }
 }

@@ -1,167 +1,63 @@
 package dev.kafkarecovery.screen;
 
-import dev.kafkarecovery.terminal.Text;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.stream.Stream;
 
-/**
- * Where the columns of the main table are. As the window narrows, the loss is shortened, then the
- * leader and the next step go, then the replicas that matter least. No number is cut.
- *
- * @param slots the replicas' columns
- * @param size where the sizes end; negative, like {@code leader} and {@code step}, if the column is
- *     not shown
- * @param brief whether the loss is shown without its brokers
- */
-record TableColumns(
-    int nameWidth, List<Slot> slots, int size, int leader, int loss, int step, boolean brief) {
-  static final int NAME = 6;
-  private static final int LEAST_NAME = 12;
-  private static final int WIDEST_NAME = 54;
-  private static final int WIDEST_STEP = 36;
-  private static final int MOST_SLOTS = 8;
+/** The columns of the main table. One that is empty in every row is not shown. */
+final class TableColumns {
+  private static final int MOST_OTHERS = 7;
 
-  /** The widths of a replica's parts, and where it begins. */
-  record Slot(int x, int broker, int end, int rest) {
-    private static final Slot NONE = new Slot(0, 0, 0, 0);
+  // The drop order. Of the other replicas, the one that decides the loss is first and goes last.
+  private static final int STEP = 0;
+  private static final int EPOCHS = STEP + MOST_OTHERS;
 
-    int width() {
-      return broker + 1 + end + rest;
+  /** Names are shortened before this column or a later one is dropped. */
+  static final int LEADER_END = EPOCHS + 1;
+
+  private static final int DECIDING_REPLICA = LEADER_END + 1;
+
+  private TableColumns() {}
+
+  /** The first is the partition's name. */
+  static List<Column> of(PartitionIndex.Order order) {
+    List<Column> columns = new ArrayList<>();
+    String name = order == PartitionIndex.Order.NAME ? "PARTITION ▴" : "PARTITION";
+    columns.add(Column.left(name, TableCells.Cells::name, Column.NEVER));
+
+    columns.add(
+        Column.left("BROKER", row -> row.leader().broker(), Column.NEVER).opening("New leader"));
+    columns.add(Column.right("LOG END", row -> row.leader().end(), LEADER_END));
+    columns.add(Column.right("EPOCH", row -> row.leader().epoch(), EPOCHS));
+    for (int place = 0; place < MOST_OTHERS; place++) {
+      addOther(place, columns);
     }
-
-    private Slot widened(TableCells.ReplicaCell cell) {
-      return new Slot(
-          0,
-          Math.max(broker, 1 + String.valueOf(cell.broker()).length()),
-          Math.max(end, cell.end().length()),
-          Math.max(rest, Text.width(TableColumns.rest(cell))));
+    columns.add(hidden(MOST_OTHERS));
+    if (order == PartitionIndex.Order.SIZE) {
+      columns.add(Column.right("SIZE ▾", TableCells.Cells::size, Column.NEVER).opening(""));
     }
+    String loss = order == PartitionIndex.Order.LOSS ? "DATA LOSS ▾" : "DATA LOSS";
+    columns.add(Column.left(loss, TableCells.Cells::loss, Column.NEVER).opening("If elected"));
+    columns.add(Column.left("NEXT STEP", TableCells.Cells::step, STEP).opening(""));
+    return columns;
   }
 
-  /** What follows a log end. */
-  static String rest(TableCells.ReplicaCell cell) {
-    return (cell.epoch().isEmpty() ? "" : " " + cell.epoch())
-        + (cell.source().isEmpty() ? "" : " " + cell.source());
+  private static void addOther(int place, List<Column> columns) {
+    int drop = dropOrder(place);
+    columns.add(
+        Column.left("BROKER", row -> row.other(place).broker(), drop)
+            .opening(place == 0 ? "Other replicas" : "")
+            .or(hidden(place)));
+    columns.add(Column.right("LOG END", row -> row.other(place).end(), drop));
+    columns.add(Column.right("EPOCH", row -> row.other(place).epoch(), Math.min(drop, EPOCHS)));
   }
 
-  /** The replicas of a row that so many columns show. */
-  static List<TableCells.ReplicaCell> shown(List<TableCells.ReplicaCell> replicas, int slots) {
-    return replicas.subList(0, Math.min(slots, replicas.size()));
+  private static int dropOrder(int place) {
+    return place == 0 ? DECIDING_REPLICA : EPOCHS - place;
   }
 
-  /** The widest cells so far. They only grow, so that scrolling seldom moves the columns. */
-  static final class Needs {
-    private int name = "PARTITION ▴".length();
-    private int size = "SIZE ▾".length();
-    private int leader = "LEADER".length();
-    private int loss = "DATA LOSS ▾".length();
-    private int briefLoss = loss;
-    private int step = "NEXT STEP".length();
-    private int replicas = 1;
-
-    /** For each number of columns, their widths. */
-    private final Map<Integer, List<Slot>> slots = new HashMap<>();
-
-    /** Takes in these rows, and lays them out. */
-    TableColumns layout(List<TableCells.Cells> rows, boolean withSize, int width) {
-      for (TableCells.Cells row : rows) {
-        name =
-            row.row().entry().isPresent()
-                ? Math.max(name, Math.min(WIDEST_NAME, row.name().width()))
-                : name;
-        size = Math.max(size, row.size().width());
-        leader = Math.max(leader, row.leader().width());
-        loss = Math.max(loss, row.loss().width());
-        briefLoss = Math.max(briefLoss, row.briefLoss().width());
-        step = Math.max(step, Math.min(WIDEST_STEP, row.step().width()));
-        replicas = Math.max(replicas, Math.min(MOST_SLOTS, row.replicas().size()));
-      }
-      List<Slot> all = slots(rows, replicas);
-      List<Integer> sizes = withSize ? List.of(size) : List.of();
-      Optional<TableColumns> found =
-          place(width, name, all, sizes, List.of(leader), loss, List.of(step))
-              .or(() -> place(width, name, all, sizes, List.of(leader), briefLoss, List.of(step)))
-              .or(() -> place(width, name, all, sizes, List.of(), briefLoss, List.of(step)));
-      for (int count = replicas; found.isEmpty() && count >= Math.min(2, replicas); count--) {
-        found = place(width, name, slots(rows, count), sizes, List.of(), briefLoss, List.of());
-      }
-      for (int count = Math.min(2, replicas); found.isEmpty() && count >= 0; count--) {
-        List<Slot> few = slots(rows, count);
-        int room =
-            width
-                - NAME
-                - briefLoss
-                - 1
-                - few.stream().mapToInt(slot -> slot.width() + 1).sum()
-                - (withSize ? size + 1 : 0);
-        found =
-            room < LEAST_NAME && count > 0
-                ? found
-                : place(
-                    Math.max(width, width - room + LEAST_NAME),
-                    Math.min(name, Math.max(LEAST_NAME, room)),
-                    few,
-                    sizes,
-                    List.of(),
-                    briefLoss,
-                    List.of());
-      }
-      return found.orElseThrow();
-    }
-
-    private List<Slot> slots(List<TableCells.Cells> rows, int count) {
-      List<Slot> widths =
-          slots.computeIfAbsent(
-              count, any -> new ArrayList<>(Collections.nCopies(count, Slot.NONE)));
-      for (TableCells.Cells row : rows) {
-        List<TableCells.ReplicaCell> shown = shown(row.replicas(), count);
-        for (int i = 0; i < shown.size(); i++) {
-          widths.set(i, widths.get(i).widened(shown.get(i)));
-        }
-      }
-      return widths;
-    }
-
-    /** Empty if these columns do not fit. Each list has a width if that column is wanted. */
-    private Optional<TableColumns> place(
-        int width,
-        int names,
-        List<Slot> widths,
-        List<Integer> sizes,
-        List<Integer> leaders,
-        int losses,
-        List<Integer> steps) {
-      List<Integer> all = new ArrayList<>(List.of(names));
-      widths.forEach(slot -> all.add(slot.width()));
-      Stream.of(sizes, leaders, List.of(losses), steps).forEach(all::addAll);
-      int spare = width - NAME - all.stream().mapToInt(Integer::intValue).sum();
-      int gap = Math.min(width / 32, spare / (all.size() - 1));
-      if (gap < (steps.isEmpty() ? 1 : 2)) {
-        return Optional.empty();
-      }
-      int x = NAME + names + gap;
-      List<Slot> placed = new ArrayList<>();
-      for (Slot slot : widths) {
-        placed.add(new Slot(x, slot.broker(), slot.end(), slot.rest()));
-        x += slot.width() + gap;
-      }
-      int sizeAt = sizes.isEmpty() ? -1 : x + size;
-      x += sizes.isEmpty() ? 0 : size + gap;
-      int lossAt = x + (leaders.isEmpty() ? 0 : leader + gap);
-      return Optional.of(
-          new TableColumns(
-              names,
-              placed,
-              sizeAt,
-              leaders.isEmpty() ? -1 : x,
-              lossAt,
-              steps.isEmpty() ? -1 : lossAt + losses + gap,
-              losses < loss));
-    }
+  /** Counts the replicas from this place on. It goes when the replica before it does. */
+  private static Column hidden(int place) {
+    return Column.right(
+        "", row -> row.hidden(place), place == 0 ? Column.NEVER : dropOrder(place - 1));
   }
 }

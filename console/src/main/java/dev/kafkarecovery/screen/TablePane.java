@@ -9,23 +9,19 @@ import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.Frame;
 import dev.kafkarecovery.ui.LineInput;
-import java.time.Clock;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 
 /**
  * Draws the table of the main screen: each partition's replicas, who would lead, the loss and the
  * next step.
  */
 final class TablePane {
-  private static final int NAME = TableColumns.NAME;
 
   private final Incident incident;
   private final PartitionTable table;
-  private final Clock clock;
-  private TableColumns.Needs needs = new TableColumns.Needs();
+  private TableLayout columns = new TableLayout(List.of());
   private List<Integer> measured = List.of();
 
   /** The lines that wrapped headings take from the groups' previews. */
@@ -33,35 +29,36 @@ final class TablePane {
 
   private int firstRow;
 
-  TablePane(Incident incident, PartitionTable table, Clock clock) {
+  TablePane(Incident incident, PartitionTable table) {
     this.incident = incident;
     this.table = table;
-    this.clock = clock;
   }
 
   /**
    * Draws the rows around the cursor.
    *
+   * @param extra how many of the lines come and go as the cursor moves
    * @param filter what is being typed to filter the rows
    * @param live whether what is shown is true now
    * @param focused whether the cursor is here
    * @return the lines that it used
    */
-  int draw(Canvas canvas, Optional<LineInput> filter, boolean live, boolean focused) {
+  int draw(Canvas canvas, int extra, Optional<LineInput> filter, boolean live, boolean focused) {
     List<Integer> state = List.of(table.version(), canvas.width());
     if (!state.equals(measured)) {
       measured = state;
-      needs = new TableColumns.Needs();
+      columns = new TableLayout(TableColumns.of(table.order()));
       wrapped = 0;
     }
-    int height = Math.max(0, canvas.height() - 1);
-    Layout layout = layout(canvas.width(), height);
-    int extra = layout.rows().stream().mapToInt(row -> TableLines.height(row) - 1).sum();
-    if (extra > wrapped) {
-      wrapped = extra;
-      layout = layout(canvas.width(), height);
+    int head = incident.decisions().isEmpty() ? 1 : 2;
+    int height = Math.max(0, canvas.height() - head);
+    Layout layout = layout(canvas.width(), height, extra);
+    int taken = layout.rows().stream().mapToInt(row -> TableLines.height(row) - 1).sum();
+    if (taken > wrapped) {
+      wrapped = taken;
+      layout = layout(canvas.width(), height, extra);
     }
-    drawHead(canvas, filter, layout.columns());
+    drawHead(canvas.part(0, 0, canvas.width(), head), filter, layout.columns());
     List<List<TableLines.Block>> rows = layout.rows();
     int cursor = Math.min(table.position() - firstRow, rows.size() - 1);
     // Wrapped rows above the cursor must not push it out of the window.
@@ -70,7 +67,7 @@ final class TablePane {
         && rows.subList(top, cursor + 1).stream().mapToInt(TableLines::height).sum() > height) {
       top++;
     }
-    int y = 1;
+    int y = head;
     int next = top;
     for (;
         next < rows.size()
@@ -79,27 +76,23 @@ final class TablePane {
       drawRow(canvas, y, rows.get(next), focused && next == cursor);
       y += TableLines.height(rows.get(next));
     }
-    if (firstRow + next < table.rows().size() && y > 1) {
-      canvas.put(1, y - 1, "↓", Role.NOTICE);
+    if (firstRow + next < table.rows().size() && y > head) {
+      canvas.put(3, y - 1, "↓", Role.NOTICE);
     }
     return drawNothing(canvas, y + 1, live) ? y + 2 : y;
   }
 
-  private record Layout(List<List<TableLines.Block>> rows, TableColumns columns) {}
+  private record Layout(List<List<TableLines.Block>> rows, List<TableLayout.Placed> columns) {}
 
-  private Layout layout(int width, int height) {
-    table.fit(height - wrapped);
+  private Layout layout(int width, int height, int extra) {
+    table.fit(height - wrapped - extra, extra);
     firstRow = Frame.firstRow(firstRow, table.position(), table.rows().size(), height);
     int end = Math.min(table.rows().size(), firstRow + height);
-    TableCells content = new TableCells(incident, table, clock.instant());
+    TableCells content = new TableCells(incident, table);
     List<TableCells.Cells> window =
         table.rows().subList(Math.min(firstRow, end), end).stream().map(content::of).toList();
-    TableLines lines =
-        new TableLines(
-            needs.layout(window, table.order() == PartitionIndex.Order.SIZE, width),
-            width,
-            table.countWidth(),
-            Text.widest(window, cells -> cells.row().heading() ? cells.name().text() : ""));
+    window.forEach(columns::measure);
+    TableLines lines = new TableLines(columns.place(width), width);
     return new Layout(
         IntStream.range(0, window.size())
             .mapToObj(i -> lines.of(window.get(i), table.isOpen(firstRow + i)))
@@ -107,47 +100,44 @@ final class TablePane {
         lines.columns());
   }
 
-  private void drawHead(Canvas canvas, Optional<LineInput> filter, TableColumns columns) {
-    int end =
-        columns.size() >= 0
-            ? columns.size() - "SIZE ▾".length()
-            : columns.leader() >= 0 ? columns.leader() : columns.loss();
-    String selected =
-        table.selection().count() == 0 ? "" : Words.number(table.selection().count()) + " selected";
-    int room = end - 2 - Text.width(selected);
+  /** A rule with the titles of the sections, and below it the title of each column. */
+  private void drawHead(
+      Canvas canvas, Optional<LineInput> filter, List<TableLayout.Placed> placed) {
+    canvas.put(0, 0, "─".repeat(canvas.width()), Role.BORDER);
+    int taken = drawScope(canvas, filter);
+    for (TableLayout.Placed at : placed) {
+      Column column = at.column();
+      canvas.put(at.start(column.title()), 1, column.title(), Role.COLUMN_HEAD);
+      if (column.section().isEmpty()) {
+        continue;
+      }
+      canvas.put(at.x() - 2, 1, "│", Role.BORDER);
+      if (at.x() - 2 >= taken) {
+        String title = column.section().get();
+        canvas.put(at.x() - 2, 0, "┬", Role.BORDER);
+        canvas.put(at.x() - 1, 0, title.isEmpty() ? "" : " " + title + " ", Role.TITLE);
+      }
+    }
+  }
+
+  /** Says which partitions are shown and selected. Gives where that ends. */
+  private int drawScope(Canvas canvas, Optional<LineInput> filter) {
+    int x = TableLayout.MARGIN - 1;
+    int selected = table.selection().count();
+    if (selected > 0) {
+      x = canvas.put(x, 0, " %s selected ".formatted(Words.number(selected)), Role.SELECTED);
+    }
     if (filter.isPresent()) {
-      canvas.put(1, 0, "/", Role.KEY);
-      filter.get().draw(canvas.part(0, 0, room, 1), 2, 0);
-    } else if (!table.filter().isEmpty()) {
-      canvas.put(1, 0, Text.cut("/" + table.filter() + " (esc: all)", room - 1), Role.NOTICE);
-    } else {
-      canvas.put(
-          NAME,
-          0,
-          "PARTITION" + (table.order() == PartitionIndex.Order.NAME ? " ▴" : ""),
-          Role.COLUMN_HEAD);
-      int x = NAME + columns.nameWidth() + 1;
-      int start = columns.slots().isEmpty() ? x : columns.slots().get(0).x();
-      Stream.of("REPLICAS: broker, log end, epoch", "BROKER, LOG END, EPOCH", "REPLICAS")
-          .filter(title -> start + title.length() <= room && !columns.slots().isEmpty())
-          .findFirst()
-          .ifPresent(title -> canvas.put(start, 0, title, Role.COLUMN_HEAD));
+      Canvas input = canvas.part(x, 0, Text.width(filter.get().text()) + 5, 1);
+      input.clear();
+      input.put(1, 0, "/", Role.KEY);
+      filter.get().draw(input, 2, 0);
+      return x + input.width();
     }
-    canvas.putRight(end - 1, 0, selected, Role.SELECTED);
-    if (columns.size() >= 0) {
-      canvas.putRight(columns.size(), 0, "SIZE ▾", Role.COLUMN_HEAD);
+    if (!table.filter().isEmpty()) {
+      return canvas.put(x, 0, " /" + table.filter() + " (esc: all) ", Role.NOTICE);
     }
-    if (columns.leader() >= 0) {
-      canvas.put(columns.leader(), 0, "LEADER", Role.COLUMN_HEAD);
-    }
-    canvas.put(
-        columns.loss(),
-        0,
-        "DATA LOSS" + (table.order() == PartitionIndex.Order.LOSS ? " ▾" : ""),
-        Role.COLUMN_HEAD);
-    if (columns.step() >= 0) {
-      canvas.put(columns.step(), 0, "NEXT STEP", Role.COLUMN_HEAD);
-    }
+    return selected > 0 ? x : canvas.put(x, 0, " Partitions ", Role.TITLE);
   }
 
   private boolean drawNothing(Canvas canvas, int y, boolean live) {

@@ -16,6 +16,7 @@ public record Key(Kind kind, char character) implements Input {
     ENTER,
     ESCAPE,
     BACKSPACE,
+    TAB,
     UP,
     DOWN,
     RIGHT,
@@ -52,7 +53,7 @@ public record Key(Kind kind, char character) implements Input {
       case ESCAPE -> "esc";
       case PAGE_UP -> "pgup";
       case PAGE_DOWN -> "pgdn";
-      case ENTER, BACKSPACE, HOME, END, OTHER -> kind.name().toLowerCase(Locale.ROOT);
+      case ENTER, BACKSPACE, TAB, HOME, END, OTHER -> kind.name().toLowerCase(Locale.ROOT);
     };
   }
 }

@@ -82,7 +82,7 @@ public final class KeyDecoder {
     }
     switch (next) {
       case '\r', '\n' -> inputs.add(Key.of(Key.Kind.ENTER));
-      case '\t' -> inputs.add(Key.of(Key.Kind.OTHER));
+      case '\t' -> inputs.add(Key.of(Key.Kind.TAB));
       case 0x7f, 0x08 -> inputs.add(Key.of(Key.Kind.BACKSPACE));
       default ->
           inputs.add(next >= ' ' ? Key.of(next) : Key.ctrl((char) (next == 0 ? ' ' : next + 0x60)));

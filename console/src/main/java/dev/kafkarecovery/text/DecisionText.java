@@ -191,10 +191,14 @@ public final class DecisionText {
 
   private static void newest(Decision decision, List<String> sentences) {
     DataLoss loss = decision.loss();
+    boolean canReturn = !loss.none() && !decision.brokers().isEmpty();
+    if (canReturn) {
+      sentences.add(RestartAdvice.comesBack(decision));
+    }
     if (!decision.better().isEmpty()) {
       sentences.add(
-          "Wait for %s, which may have more records than any electable replica."
-              .formatted(Words.brokers(decision.better())));
+          "%s for %s, which may have more records than any electable replica."
+              .formatted(canReturn ? "Otherwise wait" : "Wait", Words.brokers(decision.better())));
     }
     sentences.add(
         "Broker %d has the newest log of the electable replicas."
@@ -241,8 +245,6 @@ public final class DecisionText {
     }
     if (loss.none()) {
       sentences.add("Electing it loses nothing: no other replica has more records.");
-    } else if (!decision.brokers().isEmpty()) {
-      sentences.add(RestartAdvice.comesBack(decision));
     }
     List<Integer> partly = decision.partly();
     if (!partly.isEmpty()) {

@@ -62,7 +62,7 @@ public final class PartitionReport {
   }
 
   /** A line for each cause: how many partitions, what electing all of them costs, the next step. */
-  public static TextTable summary(List<Decision> decisions) {
+  public static TextTable summary(List<Decision> decisions, Map<Integer, BrokerRecovery> recovery) {
     TextTable table =
         new TextTable()
             .column("PARTITIONS", Align.RIGHT)
@@ -74,8 +74,7 @@ public final class PartitionReport {
         decisions.stream().collect(Collectors.groupingBy(Situation::of));
     byCause.values().stream()
         .sorted(
-            Comparator.comparing((List<Decision> group) -> group.get(0).kind())
-                .thenComparing(group -> !group.get(0).loss().none())
+            Comparator.comparing((List<Decision> group) -> Situation.of(group.get(0)).step())
                 .thenComparing(group -> -group.size())
                 .thenComparing(group -> group.get(0).id()))
         .forEach(
@@ -99,7 +98,7 @@ public final class PartitionReport {
                           DataLoss.sum(group.stream().map(Decision::loss).toList())),
                   first.kind() == Kind.UNDECIDED
                       ? "--details shows why"
-                      : SituationText.nextStep(Situation.of(first), first.timeLeft()));
+                      : SituationText.nextStep(Situation.of(first), recovery));
             });
     return table;
   }

@@ -180,10 +180,10 @@ public final class ReplicaText {
         : "truncates " + DecisionText.records(loss, removed, "record");
   }
 
-  /** What follows a log end and epoch in the table: where they come from, or why there are none. */
-  public static String source(Replica replica, Optional<BrokerRecovery> recovery, Instant now) {
+  /** Where a log in the table comes from, or why there is none. */
+  public static String source(Replica replica, Optional<BrokerRecovery> recovery) {
     if (replica.lastSeen().isPresent()) {
-      return ago(replica.lastSeen().get(), now);
+      return "";
     }
     if (replica.onDisk()) {
       return replica.state() == Replica.State.ON_DISK ? "disk" : "damaged";

@@ -137,18 +137,6 @@ final class WaitAdvice {
                         coming.one("is", "are"),
                         time.apply(coming))));
     add.accept(
-        better,
-        () ->
-            List.of(
-                "Wait%s for %s: %s may have more in %s"
-                    .formatted(
-                        time.apply(better),
-                        better.names(),
-                        better.one("it", "they"),
-                        better.count()),
-                "Wait for %s if you can: %s may have more records than the new leaders of %s."
-                    .formatted(better.names(), better.one("it", "they"), better.count())));
-    add.accept(
         startable,
         () ->
             List.of(
@@ -173,6 +161,18 @@ final class WaitAdvice {
                     .formatted(unsaved.names(), unsaved.count()),
                 "Bring %s back first if you can, but run kafka-salvage collect before: a start truncates records that are not saved."
                     .formatted(unsaved.names())));
+    add.accept(
+        better,
+        () ->
+            List.of(
+                "Wait%s for %s: %s may have more in %s"
+                    .formatted(
+                        time.apply(better),
+                        better.names(),
+                        better.one("it", "they"),
+                        better.count()),
+                "Wait for %s if you can: %s may have more records than the new leaders of %s."
+                    .formatted(better.names(), better.one("it", "they"), better.count())));
     add.accept(
         partly,
         () ->

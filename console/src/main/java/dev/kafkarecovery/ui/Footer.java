@@ -10,23 +10,26 @@ import java.util.function.Predicate;
 /** The labelled keys of a screen, on one line, or on two in a tall window. */
 final class Footer {
   private static final int TALL = 30;
+  private static final int MOST_KEYS = 8;
 
   private final List<List<Binding>> lines;
 
-  /** Where not all keys fit, the minor ones go first, from the end. Then the first ones do. */
+  /**
+   * Minor keys go, from the end, until a few are left on one line. Where the others do not fit, the
+   * first ones go.
+   */
   Footer(List<Binding> bindings, int width, int height) {
     List<Binding> shown = new ArrayList<>(bindings);
     shown.removeIf(one -> one.label().isEmpty());
-    List<List<Binding>> wrapped = wrap(shown, width);
-    while (wrapped.size() > (height >= TALL ? 2 : 1)) {
-      int last = shown.size() - 1;
-      while (last > 0 && !shown.get(last).minor()) {
-        last--;
+    for (int i = shown.size() - 1; i >= 0; i--) {
+      if (shown.get(i).minor() && (shown.size() > MOST_KEYS || wrap(shown, width).size() > 1)) {
+        shown.remove(i);
       }
-      shown.remove(last);
-      wrapped = wrap(shown, width);
     }
-    lines = wrapped;
+    while (wrap(shown, width).size() > (height >= TALL ? 2 : 1)) {
+      shown.remove(0);
+    }
+    lines = wrap(shown, width);
   }
 
   private static List<List<Binding>> wrap(List<Binding> bindings, int width) {

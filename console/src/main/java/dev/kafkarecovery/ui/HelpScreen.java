@@ -11,7 +11,7 @@ public final class HelpScreen {
   private static final int KEYS = 16;
   private static final List<String> WORDS =
       List.of(
-          "●2 500 e3: broker 2, the new leader, has log end 500 and epoch 3.",
+          "▲ marks a log that is ahead of the new leader's. +1 is a hidden replica.",
           "✎ is another leader than the recommended one. ✖ is a failure.",
           "ISR: in-sync replicas. ELR: not in sync, but have all committed records.",
           "Epoch: the leader epoch. The log with the highest last epoch is the newest.",

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** The console in a real terminal, over a saved snapshot. */
 final class ConsoleIT {
   private static final String TITLE = "KAFKA RECOVERY";
-  private static final String GROUP = "last in sync on 3";
+  private static final String GROUP = "3 was last in sync";
 
   @TempDir private Path folder;
   private String command;

@@ -39,7 +39,7 @@ final class DiagnosisPaneTest {
         show(
             DiagnosisScenes.lostQuorum()
                 .with(List.of(partition("bar", 0).alive(1, "1:5").dead(4).isr(4).build())));
-    assertThat(console.text()).contains("quorum is lost", "press d", "last in sync on 4");
+    assertThat(console.text()).contains("quorum is lost", "press d", "4 was last in sync");
     assertThat(console.press("d").text()).contains("Metadata logs");
   }
 

@@ -97,11 +97,10 @@ class GoldenScreensTest {
   @CsvSource({"80,24", "100,30"})
   void numbers_and_unknown_losses_are_not_cut_off(int width, int height) {
     assertThat(Scene.DISKS.show(FOLDER, /* ascii= */ false).window(width, height).text())
-        .contains("20 records + unknown", "log damaged on 5", "keep 4 down, elect")
+        .contains("20 records + unknown", "log damaged", "keep 4 down, elect")
         .doesNotContainPattern("\\S…");
     assertThat(Scene.DISK_PARTITION.show(FOLDER, /* ascii= */ false).window(width, height).text())
-        .contains(
-            "12,000,000,100", "stopped, on disk", "truncates 90 records", "Broker 3: 1.1 TiB");
+        .contains("▲ 12,000,000,100", "stopped, on disk", "truncates 90 records");
   }
 
   @Test

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /** What is on the screen at some moment of an incident. */
 enum Scene {
   MAIN(),
-  GROUP("@sync on 102", "enter", "@ledger-3"),
+  GROUP("@102 was last", "enter", "@ledger-3"),
   PARTITION("@ledger-0", "enter"),
   DISKS(Scene::readDisks),
   DISK_PARTITION(
@@ -35,7 +35,7 @@ enum Scene {
         console
             .atNight()
             .press(
-                "@sync on 104",
+                "@104 was last",
                 "e",
                 "^u",
                 console.journal.resolveSibling("plan.json").toString(),
@@ -47,11 +47,11 @@ enum Scene {
         console.press("@audit-0");
       }),
   OTHER_LEADER("@ledger-0", "o", "up", "up"),
-  OTHER_LEADER_OF_GROUP("@sync on 104", "o"),
+  OTHER_LEADER_OF_GROUP("@104 was last", "o"),
   OVERRIDE_REASON("@ledger-0", "o", "up", "up", "enter"),
   LEADER_CHOSEN("@ledger-0", "o", "up", "up", "enter", "enter"),
-  LOST_BROKERS("@sync on 106", "b", " "),
-  BROKER_LOST("@sync on 106", "b", " ", "enter"),
+  LOST_BROKERS("@106 was last", "b", " "),
+  BROKER_LOST("@106 was last", "b", " ", "enter"),
   BEGIN_ANEW("/", "archive", "enter", "b", "enter", "b", "enter", "c"),
   REVIEW_WITHOUT_LOSS("c"),
   REVIEW_WITH_LOSS(
@@ -63,7 +63,7 @@ enum Scene {
                     new TopicPartition("payments.ledger", 3), Map.of("ledger-audit", 8_790_377L)),
                 Map.of(),
                 /* complete= */ true));
-        console.atNight().press(" ", "@sync on 102", " ", "c");
+        console.atNight().press(" ", "@102 was last", " ", "c");
       }),
   ELECTING(
       console -> {
@@ -82,7 +82,7 @@ enum Scene {
   HELP("?"),
   EVENTS("l"),
   EXPORT("e"),
-  QUIT("@sync on 102", "o", "up", "up", "enter", "enter", "q"),
+  QUIT("@102 was last", "o", "up", "up", "enter", "enter", "q"),
   CONNECTING(console -> {}),
   NOT_CONNECTED(console -> loseConnection(console)),
   STALE(
@@ -91,7 +91,7 @@ enum Scene {
         console.now = console.now.plusSeconds(75);
         loseConnection(console);
       }),
-  SAVED(console -> console.atNight().press("@sync on 102", "c")),
+  SAVED(console -> console.atNight().press("@102 was last", "c")),
   READ_ONLY(console -> console.atNight().press("c")),
   REPAIRS(Scene::electWithTwoLost),
   REPAIR_REVIEW(

@@ -40,7 +40,7 @@ class KeyDecoderTest {
             Key.of(' '),
             Key.of(Key.Kind.ENTER),
             Key.of(Key.Kind.ENTER),
-            Key.of(Key.Kind.OTHER),
+            Key.of(Key.Kind.TAB),
             Key.of(Key.Kind.BACKSPACE),
             Key.ctrl('c'),
             Key.ctrl('l'),

@@ -52,7 +52,7 @@ final class AdviceTest {
                 decisions,
                 Map.of(),
                 StartAdvice.of(Optional.of(snapshot), Map.of(), UnsavedRecords.NONE)),
-            PartitionReport.summary(decisions).lines(),
+            PartitionReport.summary(decisions, Map.of()).lines(),
             PartitionReport.reasons(decisions, Map.of()).lines(),
             Notice.sentences(
                 new WaitAdvice(

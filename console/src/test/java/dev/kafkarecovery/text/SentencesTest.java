@@ -99,7 +99,7 @@ class SentencesTest {
     clause(SituationText.cause(Situation.of(decision)));
     clause(DecisionText.loss(decision.loss()));
     if (decision.kind() != Kind.HAS_LEADER) {
-      clause(SituationText.nextStep(Situation.of(decision), decision.timeLeft()));
+      clause(SituationText.nextStep(Situation.of(decision), Map.of()));
     }
     assertThat(DecisionText.sentences(decision, RECOVERY))
         .isNotEmpty()
@@ -108,9 +108,9 @@ class SentencesTest {
 
   @ParameterizedTest
   @CsvSource({
-    "NOT_RESPONDING,replicas not responding",
-    "NOT_AUTHORIZED,no READ permission",
-    "FAILED,logs cannot be read"
+    "NOT_RESPONDING,Replicas are not responding",
+    "NOT_AUTHORIZED,READ permission is missing",
+    "FAILED,Logs cannot be read"
   })
   void what_keeps_logs_from_being_read_is_named(Observed.Reason reason, String cause) {
     PartitionState unread =
@@ -141,17 +141,14 @@ class SentencesTest {
         .contains("Bring broker 5 back first if you can", "Otherwise bring broker 4 back first");
   }
 
-  /** The console groups by cause, and shows the next step of the first one. */
+  /** Two groups must not have the same heading. */
   @Test
-  void partitions_with_one_cause_have_one_next_step() {
-    Map<String, String> steps = new HashMap<>();
+  void each_situation_has_words_of_its_own() {
+    Map<String, Situation> headings = new HashMap<>();
     for (Decision decision : decisions()) {
-      String step = SituationText.nextStep(Situation.of(decision), decision.timeLeft());
-      assertThat(
-              steps.merge(
-                  SituationText.cause(Situation.of(decision)), step, (first, next) -> first))
-          .as(SituationText.cause(Situation.of(decision)))
-          .isEqualTo(step);
+      Situation situation = Situation.of(decision);
+      String heading = SituationText.cause(situation) + SituationText.nextStep(situation, Map.of());
+      assertThat(headings.merge(heading, situation, (first, next) -> first)).isEqualTo(situation);
     }
   }
 

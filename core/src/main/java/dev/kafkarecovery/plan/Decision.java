@@ -15,6 +15,7 @@ import java.util.Set;
  * @param loss what electing {@code leader} now loses
  * @param brokers whose return helps most: those that were in sync last, and where nobody of them
  *     can return and no replica is up, any other
+ * @param stopped those of {@code brokers} that are not starting
  * @param partly brokers that are down and were not in sync last: they may have a part of what is
  *     lost, and remove it once another leads
  * @param better brokers besides {@code brokers} that are worth waiting for: they were last seen
@@ -31,6 +32,7 @@ public record Decision(
     OptionalInt leader,
     DataLoss loss,
     List<Integer> brokers,
+    List<Integer> stopped,
     List<Integer> partly,
     List<Integer> better,
     Observed<Duration> timeLeft,
@@ -54,6 +56,7 @@ public record Decision(
 
   public Decision {
     brokers = List.copyOf(brokers);
+    stopped = List.copyOf(stopped);
     partly = List.copyOf(partly);
     better = List.copyOf(better);
     keepDown = List.copyOf(keepDown);

@@ -106,6 +106,7 @@ public record RecoveryPlanner(
             last.leader(),
             last.loss(),
             last.brokers(),
+            last.stopped(),
             last.partly(),
             last.better(),
             time,
@@ -169,6 +170,7 @@ public record RecoveryPlanner(
         leader,
         loss,
         awaited,
+        stopped(awaited),
         loss.none() ? List.of() : partly(partition, loss),
         kind == Kind.NO_REPLICA
             ? partition.brokers(
@@ -183,6 +185,10 @@ public record RecoveryPlanner(
             ? partition.brokers(replica -> keepDown(replica.broker()))
             : List.of(),
         start(awaited));
+  }
+
+  private List<Integer> stopped(List<Integer> brokers) {
+    return recovery.isEmpty() ? brokers : brokers.stream().filter(id -> !comingBack(id)).toList();
   }
 
   private boolean keepDown(int broker) {

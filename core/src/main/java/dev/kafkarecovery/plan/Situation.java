@@ -4,6 +4,8 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -18,6 +20,7 @@ import java.util.stream.Collectors;
  * @param about the brokers that the cause names
  * @param evidence what is known of the logs that the partition waits for
  * @param actOn the brokers that the step names
+ * @param orWaitFor brokers to wait for, instead of electing, if the step cannot be taken
  */
 public record Situation(
     Decision.Kind kind,
@@ -25,12 +28,14 @@ public record Situation(
     List<Integer> about,
     Evidence evidence,
     Step step,
-    List<Integer> actOn) {
+    List<Integer> actOn,
+    List<Integer> orWaitFor) {
   /** Why a partition is offline, or what decides about it. */
   public enum Cause {
     IN_SYNC_UP,
     IN_SYNC_WITH_LESS,
     LAST_IN_SYNC,
+    NEWER_ON_DISK,
     SEEN_WITH_MORE,
     STARTING_WITH_MORE,
     LIVE_HAVE_ALL,
@@ -43,6 +48,9 @@ public record Situation(
     SILENT,
     LOGS_UNREADABLE,
     NEEDS_BROKER,
+    /** No replica is up, and none that has all committed records can return. */
+    NEEDS_STALE_BROKER,
+
     ALL_LOST,
     ONLINE
   }
@@ -70,29 +78,51 @@ public record Situation(
     }
   }
 
-  /** What to do now. */
+  /**
+   * What to do now, the best first: what prevents harm, what the operator can do without a loss,
+   * waiting, and last what may lose records.
+   */
   public enum Step {
+    STOP_FIRST,
     ELECT_WITHOUT_LOSS,
-    ELECT,
-    INSPECT,
-    WAIT,
-    WAIT_FOR_MORE,
     /** The start verdict is safe. */
     START,
-    /** The start verdict is unknown. */
-    START_IF_INTACT,
+    SAVE_FIRST,
     /** Something keeps the broker from starting. */
     FIX,
-    SAVE_FIRST,
-    START_OR_WAIT,
-    REPAIR,
-    KEEP_DOWN_AND_ELECT,
-    KEEP_DOWN,
     FIX_LOG,
-    STOP_FIRST,
     SUPPLY_DIRS,
+    REPAIR,
+    /** The start verdict is unknown. */
+    START_IF_INTACT,
+    WAIT,
+    WAIT_FOR_MORE,
+    INSPECT,
+    KEEP_DOWN_AND_ELECT,
+    ELECT,
+    KEEP_DOWN,
     RECREATE,
     NONE
+  }
+
+  /** Whether the partitions lose nothing if the brokers of the step return with their data. */
+  public boolean returnsWhole() {
+    return cause == Cause.LAST_IN_SYNC
+        || cause == Cause.NEWER_ON_DISK
+        || cause == Cause.NEEDS_BROKER;
+  }
+
+  /** Whether the step is an election and nothing else. */
+  public boolean elects() {
+    return step == Step.ELECT_WITHOUT_LOSS
+        || step == Step.ELECT
+        || step == Step.KEEP_DOWN_AND_ELECT;
+  }
+
+  /** Whether no step is known that is better than an election. */
+  public boolean allowsElection() {
+    boolean mayFail = step == Step.START_IF_INTACT || step == Step.REPAIR;
+    return elects() || (mayFail && kind == Decision.Kind.ELECT_NEWEST && orWaitFor.isEmpty());
   }
 
   public static Situation of(Decision decision) {
@@ -107,9 +137,18 @@ public record Situation(
       case NO_REPLICA ->
           decision.allLost()
               ? plain(decision, Cause.ALL_LOST, Step.RECREATE)
-              : waiting(decision, Cause.NEEDS_BROKER);
+              : orBetter(decision, waiting(decision, needed(decision)));
       case HAS_LEADER -> plain(decision, Cause.ONLINE, Step.NONE);
     };
+  }
+
+  private static Cause needed(Decision decision) {
+    PartitionState partition = decision.partition();
+    List<Integer> whole = partition.brokers(replica -> !DataLoss.lostRecords(partition, replica));
+    boolean hasAll =
+        partition.lastInSync().containsAll(decision.brokers())
+            && !Collections.disjoint(whole, decision.brokers());
+    return hasAll ? Cause.NEEDS_BROKER : Cause.NEEDS_STALE_BROKER;
   }
 
   private static Situation plain(Decision decision, Cause cause, Step step) {
@@ -118,29 +157,37 @@ public record Situation(
 
   private static Situation naming(
       List<Integer> brokers, Decision decision, Cause cause, Step step) {
-    return new Situation(decision.kind(), cause, brokers, Evidence.NOT_NEEDED, step, brokers);
+    return new Situation(
+        decision.kind(), cause, brokers, Evidence.NOT_NEEDED, step, brokers, List.of());
   }
 
-  /** A step that keeps a broker from doing harm comes before waiting for a better log. */
+  /**
+   * Waiting for a log that may be newer is better than an election. It is not better than the
+   * return of a broker that was in sync, which has all committed records.
+   */
   private static Situation orBetter(Decision decision, Situation otherwise) {
-    if (decision.better().isEmpty()
-        || !Set.of(
-                Step.START,
-                Step.START_IF_INTACT,
-                Step.FIX,
-                Step.SAVE_FIRST,
-                Step.ELECT,
-                Step.REPAIR,
-                Step.KEEP_DOWN_AND_ELECT)
-            .contains(otherwise.step())) {
+    if (decision.better().isEmpty()) {
       return otherwise;
     }
+    List<Integer> better = decision.better().stream().sorted().toList();
+    return switch (otherwise.step()) {
+      case START_IF_INTACT, FIX, REPAIR -> otherwise.orWaitFor(better);
+      case ELECT, KEEP_DOWN_AND_ELECT -> waitForMore(decision, better);
+      default -> otherwise;
+    };
+  }
+
+  private Situation orWaitFor(List<Integer> brokers) {
+    return new Situation(kind, cause, about, evidence, step, actOn, brokers);
+  }
+
+  private static Situation waitForMore(Decision decision, List<Integer> better) {
     boolean seen =
         decision.partition().replicas().stream()
             .anyMatch(
                 one -> one.lastSeen().isPresent() && decision.better().contains(one.broker()));
     return naming(
-        decision.better().stream().sorted().toList(),
+        better,
         decision,
         seen ? Cause.SEEN_WITH_MORE : Cause.STARTING_WITH_MORE,
         Step.WAIT_FOR_MORE);
@@ -152,7 +199,7 @@ public record Situation(
       return plain(decision, Cause.LIVE_HAVE_ALL, Step.ELECT_WITHOUT_LOSS);
     }
     if (!decision.brokers().isEmpty()) {
-      return waiting(decision, Cause.LAST_IN_SYNC);
+      return waiting(decision, newerOnDisk(decision) ? Cause.NEWER_ON_DISK : Cause.LAST_IN_SYNC);
     }
     PartitionState partition = decision.partition();
     List<Integer> emptied =
@@ -172,6 +219,18 @@ public record Situation(
         Step.ELECT);
   }
 
+  private static boolean newerOnDisk(Decision decision) {
+    PartitionState partition = decision.partition();
+    ReplicaLog elected = partition.log(decision.leader().orElseThrow()).orElseThrow();
+    for (int broker : decision.brokers()) {
+      Optional<Replica> read = partition.replica(broker).filter(one -> one.log().isKnown());
+      if (read.isEmpty() || !ReplicaRanking.hasMore(read.get(), elected)) {
+        return false;
+      }
+    }
+    return true;
+  }
+
   private static Situation waiting(Decision decision, Cause cause) {
     List<Replica> awaited =
         decision.brokers().stream()
@@ -185,8 +244,9 @@ public record Situation(
             .map(Replica::broker)
             .toList();
     BiFunction<Step, List<Integer>, Situation> next =
-        (step, brokers) ->
-            new Situation(decision.kind(), cause, decision.brokers(), evidence, step, brokers);
+        (what, brokers) ->
+            new Situation(
+                decision.kind(), cause, decision.brokers(), evidence, what, brokers, List.of());
     Optional<Integer> wiped = KeepDown.wipedLastLeader(decision.partition());
     if (wiped.isPresent()) {
       return next.apply(Step.STOP_FIRST, List.of(wiped.get()));
@@ -214,13 +274,10 @@ public record Situation(
           case SAVE -> Step.SAVE_FIRST;
           case KEEP_DOWN -> Step.KEEP_DOWN;
         };
-    boolean mayStart = start == Step.START || start == Step.START_IF_INTACT;
-    boolean otherIsStarting =
-        decision.kind() == Decision.Kind.NO_REPLICA && !decision.better().isEmpty();
-    if (!diskOffline && mayStart && otherIsStarting) {
-      return next.apply(Step.START_OR_WAIT, decision.better());
-    }
-    return next.apply(diskOffline ? Step.REPAIR : start, decision.brokers());
+    Step step = diskOffline ? Step.REPAIR : start;
+    // Nobody can start or fix a broker that is starting.
+    boolean onlyStopped = step != Step.SAVE_FIRST && !decision.stopped().isEmpty();
+    return next.apply(step, onlyStopped ? decision.stopped() : decision.brokers());
   }
 
   private static Cause undecided(PartitionState partition) {
@@ -250,11 +307,12 @@ public record Situation(
         && evidence == that.evidence
         && step == that.step
         && about.equals(that.about)
-        && actOn.equals(that.actOn);
+        && actOn.equals(that.actOn)
+        && orWaitFor.equals(that.orWaitFor);
   }
 
   @Override
   public int hashCode() {
-    return Objects.hash(kind, cause, about, evidence, step, actOn);
+    return Objects.hash(kind, cause, about, evidence, step, actOn, orWaitFor);
   }
 }

@@ -62,8 +62,9 @@ final class LogMemoryTest {
 
     assertThat(decision.leader()).hasValue(1);
     assertThat(decision.loss().lost()).hasValue(80);
-    assertThat(Situation.of(decision).step()).isEqualTo(Situation.Step.WAIT_FOR_MORE);
-    assertThat(Situation.of(decision).actOn()).containsExactly(2);
+    assertThat(Situation.of(decision).step()).isEqualTo(Situation.Step.START_IF_INTACT);
+    assertThat(Situation.of(decision).orWaitFor()).containsExactly(2);
+    assertThat(Situation.of(decision).allowsElection()).isFalse();
     assertThat(decision.partition().replica(2).orElseThrow().lastSeen().map(LastSeen::at))
         .hasValue(FIRST);
     assertThat(Divergence.of(decision.partition(), 1, decision.loss()).rewindTo(480)).hasValue(420);

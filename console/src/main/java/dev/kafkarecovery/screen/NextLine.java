@@ -1,0 +1,94 @@
+package dev.kafkarecovery.screen;
+
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.presenter.Incident;
+import dev.kafkarecovery.terminal.Canvas;
+import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.text.NextText;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The line above the table, with the best step for all offline partitions. The groups come in the
+ * order of their steps, so it is that of the first group for which something can be done.
+ *
+ * @param onTable whether the cursor is on the partitions
+ */
+record NextLine(Incident incident, PartitionTable table, boolean onTable, boolean readOnly) {
+  private static final String LABEL = "Next: ";
+
+  /** Gives the lines that it used. */
+  int draw(Canvas canvas) {
+    int width = canvas.width() - LABEL.length() - 2;
+    List<String> steps = steps();
+    if (steps.isEmpty()) {
+      return 0;
+    }
+    List<String> lines = Text.wrap(steps.get(0), width);
+    if (steps.size() > 1) {
+      List<String> both = Text.wrap(steps.get(0) + " Then " + steps.get(1), width);
+      lines = both.size() == lines.size() ? both : lines;
+    }
+    canvas.put(1, 0, LABEL, Role.KEY);
+    for (int y = 0; y < lines.size(); y++) {
+      canvas.put(1 + LABEL.length(), y, lines.get(y), Role.STRONG);
+    }
+    return lines.size();
+  }
+
+  /** The best step, and the one after it unless that is an election. */
+  List<String> steps() {
+    if (table.causes().isEmpty()) {
+      return List.of();
+    }
+    if (incident.snapshot().filter(seen -> seen.has(Gap.Kind.CONTROLLER)).isPresent()) {
+      return List.of(NextText.NO_CONTROLLER);
+    }
+    List<PartitionGroup> open = table.causes().stream().filter(PartitionGroup::open).toList();
+    if (open.isEmpty()) {
+      boolean stuck = table.causes().get(0).count(PartitionIndex.Profile::stuck) > 0;
+      return List.of(stuck ? NextText.CANNOT_LEAD : NextText.ELECTING);
+    }
+    Situation first = open.get(0).cause();
+    List<String> steps = new ArrayList<>(List.of(words(open.get(0), open, keys())));
+    for (PartitionGroup group : open) {
+      if (!sameStep(first, group.cause())) {
+        if (!group.cause().actOn().isEmpty() && !group.cause().elects()) {
+          steps.add(words(group, open, ""));
+        }
+        break;
+      }
+    }
+    return steps;
+  }
+
+  /** What has to be pressed before a key acts on the partitions of the next step. */
+  private String keys() {
+    return (table.selection().count() > 0 ? "esc, " : "")
+        + (onTable && table.atNextStep() ? "" : "tab, then ");
+  }
+
+  private String words(PartitionGroup group, List<PartitionGroup> all, String keys) {
+    Situation cause = group.cause();
+    if (cause.elects()) {
+      int electable = group.count(PartitionIndex.Profile::electable);
+      return NextText.election(cause, electable, group.loss(), keys + "c", readOnly);
+    }
+    int partitions = 0;
+    for (PartitionGroup other : all) {
+      partitions += other == group || sameStep(cause, other.cause()) ? other.entries().size() : 0;
+    }
+    return NextText.other(cause, partitions, keys, incident.recovery());
+  }
+
+  /** Whether one action on brokers serves both, with the same outcome. */
+  private static boolean sameStep(Situation one, Situation other) {
+    return one.equals(other)
+        || (one.step() == other.step()
+            && !one.actOn().isEmpty()
+            && one.actOn().equals(other.actOn())
+            && one.returnsWhole() == other.returnsWhole());
+  }
+}

@@ -1,0 +1,85 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Situation;
+import java.util.Map;
+
+/** The best next step of the whole incident: what to do, with which key, and what it costs. */
+public final class NextText {
+  public static final String NO_CONTROLLER =
+      "bring back a controller: nothing can be elected without one (d shows why).";
+  public static final String ELECTING = "wait for the elections that are under way.";
+  public static final String CANNOT_LEAD =
+      "wait for the leaders that you chose, or choose others (o): they cannot lead now.";
+
+  private NextText() {}
+
+  /**
+   * @param loss of electing these partitions now
+   * @param keys those that open their review
+   */
+  public static String election(
+      Situation situation, int partitions, DataLoss loss, String keys, boolean readOnly) {
+    String count = Words.count(partitions, "partition");
+    String elects = "%s %s %s".formatted(keys, readOnly ? "reviews" : "elects", count);
+    if (loss.none()) {
+      return elects + (readOnly ? " that can be elected" : "") + " without loss.";
+    }
+    String cost = "Data loss: %s.".formatted(DecisionText.loss(loss));
+    return switch (situation.step()) {
+      case ELECT_WITHOUT_LOSS -> "check the leaders that you chose (o). " + cost;
+      case KEEP_DOWN_AND_ELECT ->
+          "keep %s down; %s. %s".formatted(Words.brokers(situation.actOn()), elects, cost);
+      default -> elects + ". " + cost;
+    };
+  }
+
+  /**
+   * A step that is not an election.
+   *
+   * @param keys those that put the cursor on these partitions; empty if it is there
+   */
+  public static String other(
+      Situation situation, int partitions, String keys, Map<Integer, BrokerRecovery> recovery) {
+    String brokers = Words.brokers(situation.actOn());
+    String count = Words.count(partitions, "partition");
+    String its = situation.actOn().size() == 1 ? "its" : "their";
+    String whole = "no loss in " + count;
+    String stale = count + " can then be elected, with an unknown loss";
+    String ifIntact =
+        situation.returnsWhole() ? "%s if %s data is intact".formatted(whole, its) : stale;
+    String wait = SituationText.waitFor(situation.actOn(), recovery) + " for " + brokers;
+    return switch (situation.step()) {
+      case START ->
+          "start %s (f shows how): %s."
+              .formatted(brokers, situation.returnsWhole() ? whole : stale);
+      case START_IF_INTACT -> "check and start %s (f): %s.".formatted(brokers, ifIntact);
+      case FIX -> "fix %s (f shows how): %s.".formatted(brokers, ifIntact);
+      case WAIT -> "%s: %s.".formatted(wait, ifIntact);
+      case WAIT_FOR_MORE -> "%s, which may reduce the loss in %s.".formatted(wait, count);
+      case SAVE_FIRST ->
+          "salvage %s before a start (f shows how): %s waiting."
+              .formatted(brokers, are(partitions));
+      case REPAIR ->
+          "repair the log directories of %s (f): %s waiting.".formatted(brokers, are(partitions));
+      case FIX_LOG ->
+          "keep %s down and fix %s logs (f): %s waiting.".formatted(brokers, its, are(partitions));
+      case KEEP_DOWN ->
+          "keep %s down (f shows why): %s waiting.".formatted(brokers, are(partitions));
+      case STOP_FIRST ->
+          "stop %s before you start another: it lost the records of %s.".formatted(brokers, count);
+      case SUPPLY_DIRS ->
+          "add the other log directories of %s (r): %s not in those read."
+              .formatted(brokers, are(partitions));
+      case RECREATE ->
+          "%sc creates empty replicas for %s: all their records are lost.".formatted(keys, count);
+      case INSPECT, ELECT_WITHOUT_LOSS, ELECT, KEEP_DOWN_AND_ELECT, NONE ->
+          "inspect %s (%s).".formatted(count, keys.isEmpty() ? "the box below says why" : "tab");
+    };
+  }
+
+  private static String are(int partitions) {
+    return Words.count(partitions, "partition") + " " + Words.are(partitions);
+  }
+}

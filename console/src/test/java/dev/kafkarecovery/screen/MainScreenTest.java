@@ -1,0 +1,117 @@
+package dev.kafkarecovery.screen;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.StartAdvice;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What the main screen puts first, and what it never hides. */
+final class MainScreenTest {
+  @TempDir Path folder;
+
+  private ConsoleRig show(Scene scene) {
+    return scene.show(folder, /* ascii= */ false);
+  }
+
+  @Test
+  void the_cursor_and_the_next_line_go_from_the_best_step_to_the_one_after_it() {
+    ConsoleRig console = show(Scene.MAIN);
+    assertThat(console.row("Next:")).startsWith(" Next: c elects 2 partitions");
+    console.press("c", "y", "escape");
+    assertThat(console.row("Next:")).contains("broker 106", "2 partitions");
+    assertThat(console.row("▶")).contains("start 106");
+  }
+
+  @Test
+  void the_keys_of_the_next_line_elect_its_partitions_from_anywhere() {
+    ConsoleRig console = show(Scene.BY_SIZE).press("v", "@orders.events (", " ");
+    assertThat(console.row("Next:")).contains("esc, tab, then c elects 2");
+    console.press("escape", "tab", "c", "y");
+    assertThat(console.cluster.elections().stream().flatMap(Collection::stream))
+        .extracting(TopicPartition::toString)
+        .containsExactlyInAnyOrder("billing.invoices-0", "billing.invoices-1");
+  }
+
+  @Test
+  void starting_the_in_sync_broker_comes_before_waiting_for_a_stale_one() {
+    PartitionState partition =
+        partition("orders.archive", 0).alive(1, "0:100").dead(3).onDisk(4, "0:170").isr(4).build();
+    Situation situation = whileThreeLoads(partition);
+    assertThat(situation.step()).isEqualTo(Situation.Step.START);
+    assertThat(situation.actOn()).containsExactly(4);
+    assertThat(situation.allowsElection()).isFalse();
+  }
+
+  @Test
+  void a_broker_that_is_starting_is_not_to_be_started() {
+    PartitionState partition =
+        partition("orders", 0).alive(1, "0:100").dead(3).onDisk(4, "0:170").elr(3, 4).build();
+    assertThat(whileThreeLoads(partition).actOn()).containsExactly(4);
+  }
+
+  private static Situation whileThreeLoads(PartitionState partition) {
+    BrokerRecovery loading =
+        new BrokerRecovery(
+            3,
+            BrokerRecovery.State.RECOVERING,
+            OptionalInt.of(9),
+            OptionalInt.of(10),
+            Observed.known(Duration.ofMinutes(31)),
+            0,
+            "");
+    RecoveryPlanner planner =
+        new RecoveryPlanner(Set.of(), Map.of(3, loading), Map.of(4, StartAdvice.Step.START));
+    return Situation.of(planner.decide(partition));
+  }
+
+  @Test
+  void a_narrow_window_keeps_the_replica_that_decides_the_loss_and_counts_the_others() {
+    ConsoleRig console = show(Scene.ALL_LED).window(80, 24);
+    console.cluster.put(
+        partition("clicks.history.of.the.last.thirty.days", 2)
+            .alive(1, "0:50")
+            .alive(2, "0:40")
+            .dead(5)
+            .onDisk(4, "0:1000")
+            .isr(4));
+    console.look();
+    assertThat(console.row("4 disk")).contains("▲ 1,000", "+2", "950 records");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"80,24", "100,30", "120,35", "200,40"})
+  void no_line_is_blank_while_a_group_is_folded(int width, int height) {
+    ConsoleRig console = show(Scene.MAIN).window(width, height);
+    for (int moves = 0; moves < 8; moves++) {
+      assertThat(console.text()).containsPattern("… \\d+ more\n|▸");
+      // A preview takes two lines at least.
+      assertThat(console.text().lines().filter(String::isBlank)).hasSizeLessThan(2);
+      console.press("down");
+    }
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void the_footer_has_eight_keys_at_most(Scene scene) {
+    List<String> lines = show(scene).window(200, 50).text().lines().toList();
+    assertThat(lines.get(lines.size() - 1).strip().split(" {2}", -1)).hasSizeLessThan(9);
+  }
+}
