@@ -12,6 +12,7 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.PlanFileText;
@@ -26,12 +27,12 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Exports and imports plans, and saves snapshots. */
@@ -43,7 +44,7 @@ public final class FilePrompts {
   private final Incident incident;
   private final Path snapshotFolder;
   private boolean withReview;
-  private boolean onlySelected;
+  private int scope;
 
   public FilePrompts(Desk desk, Path snapshotFolder) {
     this.desk = desk;
@@ -52,26 +53,50 @@ public final class FilePrompts {
     this.snapshotFolder = snapshotFolder;
   }
 
-  /** Offers the plan for all offline partitions, or at a key for the selected ones. */
+  /** A plan that can be written, and which elections it has. */
+  private record Offer(PlanFileText.Scope scope, RecoveryPlan plan) {}
+
+  /**
+   * Offers a plan without the elections that have a better alternative, unless the operator
+   * selected them or chose their leader. A key changes that to the selected ones, or all.
+   */
   public void exportPlan(Collection<TopicPartition> selected) {
-    export(
-        incident.plan(incident.decisions().stream().map(Decision::id).toList()),
-        Optional.of(incident.plan(selected)).filter(plan -> !plan.elections().isEmpty()));
+    Set<TopicPartition> wanted = new HashSet<>(selected);
+    List<TopicPartition> advised = new ArrayList<>();
+    for (Decision decision : incident.decisions()) {
+      if (Situation.of(decision).allowsElection()
+          || wanted.contains(decision.id())
+          || incident.override(decision).isPresent()) {
+        advised.add(decision.id());
+      }
+    }
+    RecoveryPlan all = incident.plan(incident.decisions().stream().map(Decision::id).toList());
+    RecoveryPlan first = incident.plan(advised);
+    RecoveryPlan part = incident.plan(selected);
+    List<Offer> offers = new ArrayList<>();
+    if (first.elections().size() < all.elections().size()) {
+      offers.add(new Offer(PlanFileText.Scope.ADVISED, first));
+    }
+    offers.add(new Offer(PlanFileText.Scope.ALL, all));
+    if (!part.elections().isEmpty()) {
+      offers.add(1, new Offer(PlanFileText.Scope.SELECTED, part));
+    }
+    export(offers, all.elections().size());
   }
 
   void export(RecoveryPlan plan) {
-    export(plan, Optional.empty());
+    export(List.of(new Offer(PlanFileText.Scope.REVIEWED, plan)), plan.elections().size());
   }
 
-  private void export(RecoveryPlan whole, Optional<RecoveryPlan> part) {
-    if (whole.elections().isEmpty()) {
+  private void export(List<Offer> offers, int electable) {
+    if (electable == 0) {
       app.say("No replica can be elected, so there is no plan.");
       return;
     }
-    onlySelected = false;
+    scope = 0;
     List<Decision> decisions = List.copyOf(incident.decisions());
     Instant seenAt = incident.snapshot().orElseThrow().takenAt();
-    Supplier<RecoveryPlan> chosen = () -> part.filter(any -> onlySelected).orElse(whole);
+
     List<Binding> options =
         new ArrayList<>(
             List.of(
@@ -80,23 +105,32 @@ public final class FilePrompts {
                     "Markdown review",
                     "write the review beside the plan, or do not",
                     () -> withReview = !withReview)));
-    part.ifPresent(
-        any ->
-            options.add(
-                Binding.of(
-                    Key.ctrl('o'),
-                    "all or selected",
-                    "write only the selected partitions, or all",
-                    () -> onlySelected = !onlySelected)));
+    if (offers.size() > 1) {
+      options.add(
+          Binding.of(
+              Key.ctrl('o'),
+              "which elections",
+              "write the advised elections, only the selected ones, or all",
+              () -> scope = (scope + 1) % offers.size()));
+    }
     app.open(
         PromptScreen.forFile(
             app,
             "Write a plan",
-            () -> PlanFileText.offer(chosen.get().elections().size(), decisions.size(), withReview),
+            () ->
+                PlanFileText.offer(
+                    offers.get(scope).scope(),
+                    offers.get(scope).plan().elections().size(),
+                    electable,
+                    decisions.size(),
+                    withReview),
             PLAN,
             options,
             file -> {
-              RecoveryPlan plan = chosen.get();
+              RecoveryPlan plan = offers.get(scope).plan();
+              if (plan.elections().isEmpty()) {
+                throw new FileException(PlanFileText.NONE_ADVISED);
+              }
               Path review =
                   file.resolveSibling(
                       String.valueOf(file.getFileName()).replaceFirst("\\.json$", "") + ".md");

@@ -11,6 +11,17 @@ import java.util.stream.Collectors;
 /** Messages about writing a plan file. */
 public final class PlanFileText {
 
+  public static final String NONE_ADVISED =
+      "No election is advised now. Press ^o to write them all the same.";
+
+  /** Which elections an exported plan has. */
+  public enum Scope {
+    ADVISED,
+    SELECTED,
+    REVIEWED,
+    ALL
+  }
+
   private PlanFileText() {}
 
   public static String dryRun(int partitions) {
@@ -29,13 +40,23 @@ public final class PlanFileText {
   }
 
   /** What the console is about to write. */
-  public static String offer(int partitions, int offline, boolean withReview) {
-    return "%s of %s%s%s. Nothing is overwritten."
+  public static String offer(
+      Scope scope, int partitions, int electable, int offline, boolean withReview) {
+    String which =
+        switch (scope) {
+          case ADVISED ->
+              ". Left out: %s that the console advises against (^o changes that)"
+                  .formatted(Words.count(electable - partitions, "election"));
+          case SELECTED -> ": only the selected ones";
+          case REVIEWED -> ": those of this review";
+          case ALL -> partitions < offline ? ": all that have a leader to elect" : "";
+        };
+    return "%s of %s%s.%s Nothing is overwritten."
         .formatted(
             Words.number(partitions),
             Words.count(offline, "offline partition"),
-            partitions < offline ? " (those with a leader to elect)" : "",
-            withReview ? ", with the review in a .md file of the same name" : "");
+            which,
+            withReview ? " Its review goes in a .md file of the same name." : "");
   }
 
   /** Empty if an import replaces no override. */

@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What keys do, as claims. */
 class KeysTest {
   /** The group of ten partitions that were in sync on 102 last. */
-  private static final String[] LEDGER = {"@sync on 102"};
+  private static final String[] LEDGER = {"@102 was last"};
 
   private static final TopicPartition FIRST = new TopicPartition("payments.ledger", 0);
 
@@ -143,7 +143,7 @@ class KeysTest {
   @Test
   void partitions_that_the_filter_hides_are_counted_where_they_are_selected() {
     ConsoleRig console = ledger(" ", "/", "billing", "enter");
-    assertThat(console.row("DATA LOSS")).contains("/billing", "10 selected");
+    assertThat(console.row("/billing")).contains("/billing", "10 selected");
     assertThat(console.press("n").text()).contains("Note for 10 partitions");
   }
 
@@ -205,13 +205,15 @@ class KeysTest {
     console.press("c", "y", "escape", "down");
     console.look();
     assertThat(console.row("▶")).contains("✖", "the cluster refused it");
-    assertThat(console.press("c", "y", "escape").row("back online")).contains("1 back online");
+    assertThat(console.press("c", "y", "escape").row("Back online")).contains("(1)");
   }
 
   @Test
-  void the_report_reviews_what_is_left() {
+  void the_report_reviews_what_is_left_and_has_no_better_step() {
     ConsoleRig console = show(Scene.REPORT).press("c");
-    assertThat(console.text()).contains("Elect 30 leaders").doesNotContain("billing.invoices-0");
+    assertThat(console.text())
+        .contains("Elect 2 leaders", "billing.invoices-1", "audit-0")
+        .doesNotContain("billing.invoices-0");
   }
 
   @Test
@@ -236,7 +238,7 @@ class KeysTest {
     ConsoleRig console = show(Scene.MAIN);
     console.cluster.put(partition("__consumer_offsets", 7).alive(101, "1:9").dead(102).elr(102));
     console.look();
-    console.window(80, 24).press(" ", "@sync on 102", " ", "c");
+    console.window(80, 24).press(" ", "@102 was last", " ", "c");
     assertThat(console.text())
         .contains("enter elect", "^d lossless only", "^o offsets first")
         .contains("^e export", "esc cancel");
@@ -247,9 +249,9 @@ class KeysTest {
 
   @Test
   void a_lost_broker_is_not_waited_for() {
-    assertThat(show(Scene.MAIN).window(140, 40).row("sync on 106"))
+    assertThat(show(Scene.MAIN).window(140, 40).row("106 was last"))
         .contains("start 106 if intact, or elect");
-    assertThat(show(Scene.BROKER_LOST).window(140, 40).row("106 is lost")).endsWith(" elect");
+    assertThat(show(Scene.BROKER_LOST).window(140, 40).row("106 is lost")).contains("): elect ");
   }
 
   @Test
@@ -330,7 +332,7 @@ class KeysTest {
   @Test
   void the_loss_is_that_of_the_chosen_leader() {
     ConsoleRig console = show(Scene.LEADER_CHOSEN);
-    assertThat(console.row("▶")).contains("✎", "●101", "173 records");
+    assertThat(console.row("▶")).contains("✎", "│ 101", "105 newer", "173 records");
     assertThat(console.press("c").row("ledger-0")).contains("101", "173 records");
   }
 
@@ -338,7 +340,7 @@ class KeysTest {
   void leaders_and_notes_go_into_a_plan_and_come_back() throws IOException {
     String plan = folder.resolve("plan.json").toString();
     ConsoleRig console = show(Scene.LEADER_CHOSEN).press("n", "Ann said so", "enter");
-    console.press("e", "^u", plan, "enter", "q");
+    console.press("e", "^o", "^u", plan, "enter", "q");
     assertThat(console.status()).hasValue(0);
     assertThat(PlanFile.read(Path.of(plan)).elections())
         .hasSize(31)
@@ -351,8 +353,20 @@ class KeysTest {
     Files.writeString(Path.of(plan), written);
     other.press("i", plan, "enter");
     assertThat(other.text()).contains("Imported 31 of 31 elections from " + plan);
-    assertThat(other.row("ledger-0")).contains("✔", "●101", "plan's choice: Ann said so");
+    assertThat(other.row("ledger-0")).contains("✔", "│ 101", "plan's choice: Ann said so");
     assertThat(other.press("q").status()).hasValue(0);
+  }
+
+  @Test
+  void a_plan_leaves_out_what_is_advised_against_unless_it_is_selected() {
+    Path plan = folder.resolve("plan.json");
+    ConsoleRig console = show(Scene.MAIN).press("@ledger-1", " ", "e");
+    assertThat(console.text()).contains("4 of 33", "27 elections");
+    console.press("^u", plan.toString(), "enter");
+    assertThat(PlanFile.read(plan).elections())
+        .extracting(one -> one.id().toString())
+        .containsExactlyInAnyOrder(
+            "billing.invoices-0", "billing.invoices-1", "audit-0", "payments.ledger-1");
   }
 
   @Test
