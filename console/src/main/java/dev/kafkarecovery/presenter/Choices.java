@@ -207,6 +207,9 @@ public final class Choices {
 
   /** The same elections in the plan, where its author had read logs that are unread now. */
   List<PlannedElection> betterKnown(List<PlannedElection> now) {
+    if (planned.isEmpty()) {
+      return List.of();
+    }
     return now.stream()
         .flatMap(
             one ->

@@ -120,14 +120,28 @@ public final class Elections {
             app,
             page,
             proposal.consent(),
-            Optional::empty,
+            page::incomplete,
             options(proposal),
             () -> apply(draft.workflow().orElseThrow())));
-    draft
-        .workflow()
-        .ifPresent(
-            workflow ->
-                desk.jobs().start(() -> page.worded(workflow.withClients()), Runnable::run));
+    Runnable addClients =
+        () ->
+            draft
+                .workflow()
+                .ifPresent(
+                    workflow ->
+                        desk.jobs()
+                            .start(() -> page.worded(workflow.withClients()), Runnable::run));
+    if (page.incomplete().isEmpty()) {
+      addClients.run();
+      return;
+    }
+    desk.jobs()
+        .start(
+            () -> page.worded(proposal),
+            show -> {
+              show.run();
+              addClients.run();
+            });
   }
 
   private List<Binding> options(Proposal proposal) {

@@ -457,9 +457,13 @@ public final class Incident {
 
   /** The decisions about those of these partitions that are offline and not being changed. */
   List<Decision> idle(Collection<TopicPartition> ids) {
-    return ids.stream()
-        .filter(id -> !isBeingElected(id))
-        .flatMap(id -> decision(id).stream())
-        .toList();
+    List<Decision> idle = new ArrayList<>(ids.size());
+    for (TopicPartition id : ids) {
+      Decision decision = decisions.get(id);
+      if (decision != null && !isBeingElected(id)) {
+        idle.add(decision);
+      }
+    }
+    return idle;
   }
 }

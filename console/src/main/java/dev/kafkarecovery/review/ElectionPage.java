@@ -26,6 +26,9 @@ import java.util.stream.Stream;
 public final class ElectionPage implements Page {
   private static final int MIN_ROWS = 4;
 
+  /** A larger review opens before its warnings are known, since finding them takes a while. */
+  private static final int WORDED_AT_ONCE = 10_000;
+
   private record Item(String mark, Role role, Notice notice) {}
 
   private final App app;
@@ -43,7 +46,8 @@ public final class ElectionPage implements Page {
 
   private Proposal proposal;
   private ProposalText text;
-  private List<Item> items;
+  private List<Item> items = List.of();
+  private boolean hasWarnings;
 
   /** On a notice; beyond the last one, it scrolls the table. */
   private int cursor;
@@ -81,7 +85,10 @@ public final class ElectionPage implements Page {
             .toList();
     this.proposal = proposal;
     text = words.apply(proposal);
-    items = items(text);
+    if (rows.size() <= WORDED_AT_ONCE) {
+      items = items(text);
+      hasWarnings = true;
+    }
     decision = text.decision();
     harmless = proposal.newReplicas().isEmpty() && proposal.lossy() == 0;
     prompt = text.prompt();
@@ -98,7 +105,13 @@ public final class ElectionPage implements Page {
       proposal = latest;
       text = said;
       items = listed;
+      hasWarnings = true;
     };
+  }
+
+  /** Present until the warnings are shown; see {@link #worded}. Nothing may be confirmed before. */
+  public Optional<String> incomplete() {
+    return hasWarnings ? Optional.empty() : Optional.of("Looking for warnings…");
   }
 
   private List<Item> items(ProposalText said) {

@@ -114,4 +114,20 @@ final class MainScreenTest {
     List<String> lines = show(scene).window(200, 50).text().lines().toList();
     assertThat(lines.get(lines.size() - 1).strip().split(" {2}", -1)).hasSizeLessThan(9);
   }
+
+  @Test
+  void a_large_review_cannot_be_confirmed_before_its_warnings_are_shown() {
+    ConsoleRig console = show(Scene.ALL_LED);
+    for (int i = 0; i <= 10_000; i++) {
+      console.cluster.put(partition("orders", i).alive(1, "0:5").dead(3).isr(3));
+    }
+    console.look();
+    console.hold();
+    console.press("c", "elect 10001", "enter");
+    assertThat(console.text()).contains("Elect 10,001 leaders").doesNotContain("▲", "here:");
+    console.release();
+    console.text();
+    assertThat(console.text()).contains("▲", "here:");
+    assertThat(console.cluster.elections()).isEmpty();
+  }
 }

@@ -5,7 +5,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  */
 public final class LeaderChoices {
   private final Map<TopicPartition, LeaderChoice> choices = new HashMap<>();
-  private final Set<TopicPartition> unrecorded = new HashSet<>();
+  private final Set<TopicPartition> unrecorded = new LinkedHashSet<>();
 
   /** Takes a choice from a journal, if the partition is still in that outage. */
   public void resume(LeaderChoice choice, PartitionState now, LogMemory logs) {

@@ -110,29 +110,17 @@ public final class ElectionWorkflow extends LeaderWorkflow {
     List<PlannedElection> ready = new ArrayList<>();
     List<ElectionResult> unsent = new ArrayList<>();
     List<PlannedElection> overLimit = new ArrayList<>();
-    for (PlannedElection election : plan.elections()) {
-      Optional<Decision> decision = Optional.ofNullable(byId.get(election.id()));
-      Optional<PartitionState> partition = decision.map(Decision::partition);
-      DataLoss loss =
-          decision
-              .map(one -> one.lossIfElected(election.leader(), plan.declaredLost()))
-              .orElse(DataLoss.UNKNOWN);
-      // One that is waited for is checked when the wait is over.
-      boolean awaited = wait.partitions().contains(election.id());
-      Optional<ElectionResult> result =
-          ElectionResult.ifNotToBeSent(
-                  election, plan, snapshot.clusterId(), Optional.empty(), partition, loss)
-              .filter(any -> !awaited);
-      if (result.isPresent()) {
-        unsent.add(result.get());
-        continue;
-      }
-      PlannedElection current =
-          PlannedElection.of(partition.orElseThrow(), election.leader(), loss, election.note());
-      if (maxLoss.stream().allMatch(current.loss()::atMost)) {
-        ready.add(current);
-      } else if (!awaited) {
-        overLimit.add(current);
+    List<Checked> checked =
+        plan.elections().parallelStream()
+            .map(one -> check(one, Optional.ofNullable(byId.get(one.id())), plan, snapshot, wait))
+            .toList();
+    for (Checked one : checked) {
+      if (one.unsent().isPresent()) {
+        unsent.add(one.unsent().get());
+      } else if (maxLoss.isEmpty() || one.election().loss().atMost(maxLoss.getAsLong())) {
+        ready.add(one.election());
+      } else if (!wait.partitions().contains(one.election().id())) {
+        overLimit.add(one.election());
       }
     }
     return new Proposal(
@@ -146,6 +134,34 @@ public final class ElectionWorkflow extends LeaderWorkflow {
         Optional.empty(),
         salvageDirectory,
         Map.of());
+  }
+
+  /** An election with its present loss, or why it is not to be sent. */
+  private record Checked(PlannedElection election, Optional<ElectionResult> unsent) {}
+
+  private static Checked check(
+      PlannedElection election,
+      Optional<Decision> decision,
+      RecoveryPlan plan,
+      ClusterSnapshot snapshot,
+      BrokerWait wait) {
+    Optional<PartitionState> partition = decision.map(Decision::partition);
+    DataLoss loss =
+        decision
+            .map(one -> one.lossIfElected(election.leader(), plan.declaredLost()))
+            .orElse(DataLoss.UNKNOWN);
+    // One that is waited for is checked when the wait is over.
+    if (!wait.partitions().contains(election.id())) {
+      Optional<ElectionResult> unsent =
+          ElectionResult.ifNotToBeSent(
+              election, plan, snapshot.clusterId(), Optional.empty(), partition, loss);
+      if (unsent.isPresent()) {
+        return new Checked(election, unsent);
+      }
+    }
+    return new Checked(
+        PlannedElection.of(partition.orElseThrow(), election.leader(), loss, election.note()),
+        Optional.empty());
   }
 
   /** See {@link Proposal#reviewed}. */

@@ -194,12 +194,11 @@ public record Proposal(
    */
   public Proposal reviewed(LeaderChoices choices) {
     Map<TopicPartition, LeaderChoice.Named> earlier = new HashMap<>();
-    plan.elections()
-        .forEach(
-            one ->
-                choices
-                    .review(state(one), one.leader())
-                    .ifPresent(named -> earlier.put(one.id(), named)));
+    List<PartitionState> states = plan.elections().parallelStream().map(this::state).toList();
+    for (int i = 0; i < states.size(); i++) {
+      PlannedElection one = plan.elections().get(i);
+      choices.review(states.get(i), one.leader()).ifPresent(named -> earlier.put(one.id(), named));
+    }
     return new Proposal(
         snapshot,
         plan,
