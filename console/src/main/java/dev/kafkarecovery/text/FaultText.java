@@ -1,4 +1,5 @@
 package dev.kafkarecovery.text;
+import dev.kafkarecovery.cluster.Broker;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ErrorLog;
@@ -59,20 +60,34 @@ final class FaultText {
     List<Integer> order = new ArrayList<>(partition.replicas());
     order.remove(intact);
     order.add(0, intact);
-    List<String> commands = new ArrayList<>();
     if (cancel) {
       order.removeAll(partition.reassignment().adding());
+    }
+    String found =
+        "%s, and intact on broker %d. Only that batch was verified there, so first copy the partition's folder on broker %d, and replace that replica before it leads again."
+            .formatted(fault, intact, partition.leader());
+    // Kafka's tool refuses a list with a broker that is not live, even if it only reorders it.
+    List<Integer> down = new ArrayList<>(order);
+    down.removeIf(id -> health.cluster().broker(id).filter(Broker::live).isPresent());
+    if (!down.isEmpty()) {
+      return "%s Kafka's tools cannot move the leadership while %s %s down. Leave any reassignment as it is, and check again when that has changed"
+          .formatted(found, Words.brokers(down), Words.are(down.size()));
+    }
+    if (!cancel && partition.reassignment().removing().contains(partition.leader())) {
+      found += " Its reassignment will then complete, and delete that folder.";
+    }
+    List<String> commands = new ArrayList<>();
+    if (cancel) {
+
       commands.add(reassign(server, partition.id(), order, "--cancel --preserve-throttles"));
     }
     commands.add(reassign(server, partition.id(), order, "--execute --additional"));
     commands.add(
         "kafka-leader-election.sh --bootstrap-server %s --election-type preferred --topic=%s --partition %d"
             .formatted(server, Words.shell(partition.id().topic()), partition.id().partition()));
-    return "%s, and intact on broker %d. Only that batch was verified there, so first copy the partition's folder on broker %d, and replace that replica before it leads again. %s (add each tool's client properties if the cluster needs them): %s"
+    return "%s %s (add each tool's client properties if the cluster needs them): %s"
         .formatted(
-            fault,
-            intact,
-            partition.leader(),
+            found,
             cancel
                 ? "Cancel its reassignment, which would delete the intact copy, and move the leadership"
                 : "Move the leadership",

@@ -197,6 +197,26 @@ final class LiveBrokerFaultTest {
         .doesNotContain("--cancel");
   }
 
+  @Test
+  void no_commands_are_printed_that_a_stopped_replica_would_break_half_way() {
+    rig.cluster.put(
+        partition("orders", 0)
+            .alive(1, "0:100")
+            .alive(3, "0:10")
+            .alive(2, "0:100")
+            .dead(4)
+            .leader(1)
+            .isr(1, 2)
+            .reassigning(List.of(3), List.of(2)));
+    kafka.corrupt.put(
+        1,
+        new BatchCheck(
+            new TopicPartition("orders", 0), 20, /* corrupt= */ true, OptionalLong.empty()));
+    assertThat(details("REASSIGNMENTS_STALLED", 3, ""))
+        .contains("offset 20", "broker 4")
+        .doesNotContain("--cancel", "--execute");
+  }
+
   private String limits() {
     return rig.tools
         .run(RepairCommand::new, "check", "--output=json")

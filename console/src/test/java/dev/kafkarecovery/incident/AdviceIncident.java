@@ -182,7 +182,8 @@ final class AdviceIncident {
       cluster.await(
           "somebody else's election",
           () -> {
-            // With ZooKeeper, an older client would keep asking a broker that was the controller.
+            // With ZooKeeper, a client that was created earlier would keep asking a broker that was
+            // the controller.
             try (Admin admin =
                 Admin.create(Map.of("bootstrap.servers", cluster.lab.address(STEADY)))) {
               admin.electLeaders(ElectionType.UNCLEAN, Set.copyOf(lastInSync)).partitions().get();

@@ -25,7 +25,7 @@ import java.util.Set;
 public record FaultSearch(RecoveryContext context, ErrorLog logs) {
   /** Begins the limit that names the logs which a search could not finish. */
   public static final String NOT_VERIFIED =
-      "Not ruled out: a corrupt batch on the leader. Time or READ permission was lacking for";
+      "Not ruled out: a corrupt batch on the leader. The search did not finish for";
 
   /**
    * Verifies the leaders' whole logs. Gives the offset of the first corrupt batch of each, if it
