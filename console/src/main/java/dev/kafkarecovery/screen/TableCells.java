@@ -207,14 +207,12 @@ final class TableCells {
 
   private Cell step(Situation cause) {
     Role role =
-        cause.step() == Situation.Step.WAIT_FOR_MORE || cause.step() == Situation.Step.WAIT
-            ? Role.WAITING
-            : switch (cause.kind()) {
-              case ELECT_IN_SYNC, HAS_LEADER -> Role.DONE;
-              case AWAIT_BROKER -> Role.WAITING;
-              case ELECT_NEWEST -> Role.TEXT;
-              case UNDECIDED, NO_REPLICA -> Role.OFFLINE;
-            };
+        switch (cause.step()) {
+          case ELECT_WITHOUT_LOSS, START -> Role.DONE;
+          case WAIT, WAIT_FOR_MORE -> Role.WAITING;
+          case STOP_FIRST, INSPECT, RECREATE -> Role.OFFLINE;
+          default -> Role.TEXT;
+        };
     return new Cell(SituationText.nextStep(cause, incident.recovery()), role);
   }
 
@@ -298,7 +296,7 @@ final class TableCells {
         others,
         size(PartitionIndex.size(decision.partition())),
         loss(chosen.isEmpty(), loss),
-        step);
+        remark.text().isEmpty() ? step : Cell.EMPTY);
   }
 
   private ReplicaCells replica(Decision decision, Replica replica, int leader) {
