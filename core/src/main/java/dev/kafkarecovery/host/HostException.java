@@ -7,22 +7,30 @@ package dev.kafkarecovery.host;
 public final class HostException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
-  private final boolean portClosed;
+  /** The failures that a caller treats differently. */
+  enum Kind {
+    /** A shell was obtained, and the port that it was to connect to refused. */
+    PORT_CLOSED,
+    /** The server closed the connection during the login, as an overloaded one does. */
+    LOGIN_DROPPED,
+    OTHER
+  }
+
+  private final Kind kind;
 
   /**
    * @param clause the cause, and what to do about it
    */
   public HostException(String clause) {
-    this(clause, /* portClosed= */ false);
+    this(clause, Kind.OTHER);
   }
 
-  HostException(String clause, boolean portClosed) {
+  HostException(String clause, Kind kind) {
     super(clause);
-    this.portClosed = portClosed;
+    this.kind = kind;
   }
 
-  /** Whether a shell was obtained, and the port that it was to connect to refused. */
-  boolean portClosed() {
-    return portClosed;
+  Kind kind() {
+    return kind;
   }
 }

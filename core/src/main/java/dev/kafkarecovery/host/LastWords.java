@@ -13,6 +13,10 @@ final class LastWords {
   private static final Pattern SECRET =
       Pattern.compile("(?i)((?:password|secret|token)[\\w.-]*=|bearer |://[^\\s/:]+:)[^\\s@]+");
 
+  private static final Pattern DROPPED =
+      Pattern.compile("_exchange_identification|Connection (closed|reset) by");
+  private static final Pattern REFUSED = Pattern.compile("open failed|Permission denied");
+
   private final ShellCommand command;
   private final Thread reader;
   private volatile String text = "";
@@ -51,6 +55,14 @@ final class LastWords {
    */
   boolean connectionRefused() {
     return text.toLowerCase(Locale.ROOT).contains("connection refused");
+  }
+
+  /**
+   * Whether it ended as OpenSSH does when a server drops it. A jump host that cannot reach its
+   * target also says "open failed".
+   */
+  boolean connectionDropped() {
+    return DROPPED.matcher(text).find() && !REFUSED.matcher(text).find();
   }
 
   static String lineOf(String text) {

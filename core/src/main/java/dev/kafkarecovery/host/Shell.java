@@ -9,12 +9,9 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
@@ -32,9 +29,6 @@ final class Shell implements AutoCloseable {
 
   /** The length of standard error and the exit status, before the mark. */
   private static final int NUMBERS = 12;
-
-  /** OpenSSH drops logins at random once ten are under way. */
-  private static final Map<ShellCommand, Semaphore> LOGINS = new ConcurrentHashMap<>();
 
   private static final ScheduledThreadPoolExecutor WATCHDOG = watchdog();
 
@@ -82,18 +76,19 @@ final class Shell implements AutoCloseable {
 
   /** Logs in, or throws a {@link HostException}. */
   static Shell open(ShellCommand command) {
-    Semaphore logins = LOGINS.computeIfAbsent(command, any -> new Semaphore(6));
-    logins.acquireUninterruptibly();
+    Shell shell = new Shell(command);
     try {
-      Shell shell = new Shell(command);
       var unused =
           shell.exchange(
               "LC_ALL=C TZ=UTC0; export LC_ALL TZ; exec 3>&1; " + shell.echoMark(), 0, MAX_BANNER);
-      shell.ready = true;
-      return shell;
-    } finally {
-      logins.release();
+    } catch (HostException e) {
+      boolean dropped = !shell.hung && shell.lastWords.connectionDropped();
+      throw dropped
+          ? new HostException(String.valueOf(e.getMessage()), HostException.Kind.LOGIN_DROPPED)
+          : e;
     }
+    shell.ready = true;
+    return shell;
   }
 
   /** In two parts, so that a terminal's echo of the command is not taken for the reply. */
@@ -144,7 +139,11 @@ final class Shell implements AutoCloseable {
               0,
               MAX_BANNER);
     } catch (HostException e) {
-      throw new HostException(String.valueOf(e.getMessage()), lastWords.connectionRefused());
+      throw new HostException(
+          String.valueOf(e.getMessage()),
+          lastWords.connectionRefused()
+              ? HostException.Kind.PORT_CLOSED
+              : HostException.Kind.OTHER);
     }
   }
 

@@ -36,6 +36,9 @@ public final class ShellHost implements Host, AutoCloseable {
   /** Reads begin at multiples of this. */
   static final int BLOCK = 256 * 1024;
 
+  /** One for all hosts, since a command does not show which bastion it passes. */
+  private static final Logins LOGINS = new Logins();
+
   private final ShellPool shells;
   private final Tunnel tunnel;
   private final Semaphore turns = new Semaphore(3, /* fair= */ true);
@@ -43,7 +46,7 @@ public final class ShellHost implements Host, AutoCloseable {
 
   /** Connects to nothing yet. */
   public ShellHost(ShellCommand command) {
-    shells = new ShellPool(command);
+    shells = new ShellPool(command, LOGINS);
     tunnel = new Tunnel(command, 0);
   }
 

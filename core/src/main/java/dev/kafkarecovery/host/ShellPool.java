@@ -13,12 +13,14 @@ final class ShellPool implements AutoCloseable {
   private record Failure(String clause, Deadline retry) {}
 
   private final ShellCommand command;
+  private final Logins logins;
   private final Deque<Shell> idle = new ConcurrentLinkedDeque<>();
   private volatile Optional<Failure> failure = Optional.empty();
   private volatile boolean closed;
 
-  ShellPool(ShellCommand command) {
+  ShellPool(ShellCommand command, Logins logins) {
     this.command = command;
+    this.logins = logins;
   }
 
   /** An idle shell, or else a new one. The caller closes it or gives it back. */
@@ -38,7 +40,7 @@ final class ShellPool implements AutoCloseable {
       throw new HostException(recent.map(Failure::clause).orElse("the shell is closed"));
     }
     try {
-      return Shell.open(command);
+      return logins.run(() -> Shell.open(command));
     } catch (HostException e) {
       failure = Optional.of(new Failure(String.valueOf(e.getMessage()), Deadline.after(RETRY)));
       throw e;

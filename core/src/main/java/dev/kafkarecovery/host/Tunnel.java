@@ -42,7 +42,7 @@ public final class Tunnel implements AutoCloseable {
    * @param spare how many shells are logged in ahead, from the first connection on
    */
   public Tunnel(ShellCommand command, int spare) {
-    this.shells = new ShellPool(command);
+    this.shells = new ShellPool(command, new Logins());
     this.spare = spare;
   }
 
@@ -97,7 +97,7 @@ public final class Tunnel implements AutoCloseable {
       open(host, port).close();
       return Attempt.ACCEPTED;
     } catch (HostException e) {
-      return e.portClosed() ? Attempt.REFUSED : Attempt.FAILED;
+      return e.kind() == HostException.Kind.PORT_CLOSED ? Attempt.REFUSED : Attempt.FAILED;
     }
   }
 
