@@ -1,12 +1,16 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.text.ConnectionText;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.RecoveryText;
+import dev.kafkarecovery.text.StartText;
+import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.Frame;
@@ -46,27 +50,31 @@ final class DiagnosisPane {
   }
 
   /** The key that shows everything that could not be read, and why. */
-  static Binding binding(App app, Incident incident) {
+  static Binding binding(App app, Session session) {
     return Binding.of(
         'd',
         "",
         "diagnosis: what cannot be reached or read, and why",
-        () -> {
-          List<String> lines = new ArrayList<>();
-          incident
-              .snapshot()
-              .ifPresent(
-                  snapshot -> lines.addAll(GapText.sentences(snapshot, /* complete= */ true)));
-          new TreeMap<>(incident.recovery())
-              .values()
-              .forEach(one -> RecoveryText.problem(one).ifPresent(lines::add));
-          app.open(
-              TextScreen.of(
-                  app,
-                  "Diagnosis",
-                  lines.isEmpty()
-                      ? List.of("The last snapshot recorded no connection or permission problem.")
-                      : lines));
-        });
+        () -> app.open(TextScreen.of(app, "Diagnosis", details(session))));
+  }
+
+  private static List<String> details(Session session) {
+    Incident incident = session.incident();
+    List<String> lines = new ArrayList<>();
+    session.failure().map(ConnectionText::details).ifPresent(lines::addAll);
+    if (incident.snapshot().isPresent()) {
+      lines.addAll(GapText.sentences(incident.snapshot().get(), /* complete= */ true));
+    } else {
+      if (lines.isEmpty()) {
+        lines.add(session.address().isEmpty() ? StartText.NO_CLUSTER : StatusText.NO_METADATA);
+      }
+      lines.addAll(session.progress().stopped().problems());
+    }
+    for (BrokerRecovery broker : new TreeMap<>(incident.recovery()).values()) {
+      RecoveryText.problem(broker).ifPresent(lines::add);
+    }
+    return lines.isEmpty()
+        ? List.of("The last snapshot recorded no connection or permission problem.")
+        : lines;
   }
 }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.finding.Repair;
@@ -18,6 +19,7 @@ import dev.kafkarecovery.presenter.Repairs;
 import dev.kafkarecovery.presenter.ReportKeeper;
 import dev.kafkarecovery.presenter.RestoreStep;
 import dev.kafkarecovery.presenter.StepRow;
+import dev.kafkarecovery.text.ConnectionText;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.ResultText;
@@ -56,7 +58,7 @@ final class Session {
   private final RestoreStep restore;
   private final OrderStep orders;
   private final ProgressMonitor progress;
-  private Optional<String> trouble = Optional.empty();
+  private Optional<ClusterException> trouble = Optional.empty();
   private Optional<Screen> leaving = Optional.empty();
 
   /**
@@ -194,10 +196,16 @@ final class Session {
 
   /** What keeps the cluster from being seen; empty if it is seen. */
   Optional<String> trouble() {
+    return trouble.map(ConnectionText::summary);
+  }
+
+  /** The same in full. */
+  Optional<ClusterException> failure() {
     return trouble;
   }
 
-  void trouble(Optional<String> sentence) {
+  void trouble(Optional<ClusterException> failure) {
+    Optional<String> sentence = failure.map(ConnectionText::summary);
     if (trouble.isPresent() && sentence.isEmpty()) {
       app.say("");
     }
@@ -205,7 +213,7 @@ final class Session {
     if (trouble.isEmpty() && incident.snapshot().isPresent()) {
       sentence.ifPresent(app::say);
     }
-    trouble = sentence;
+    trouble = failure;
     sentence.ifPresent(any -> progress.seeNoCluster());
   }
 

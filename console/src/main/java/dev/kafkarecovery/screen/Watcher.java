@@ -45,7 +45,7 @@ final class Watcher implements Runnable {
   private Optional<Memory.Resumed> resumed = Optional.empty();
 
   private final Consumer<Look> seen;
-  private final Consumer<String> failed;
+  private final Consumer<ClusterException> failed;
   private Map<TopicPartition, PartitionState> offline = Map.of();
 
   Watcher(
@@ -53,7 +53,7 @@ final class Watcher implements Runnable {
       ConsoleProgram.Setup setup,
       Function<String, RecoveryContext> contexts,
       Consumer<Look> seen,
-      Consumer<String> failed) {
+      Consumer<ClusterException> failed) {
     this.cluster = cluster;
     settings = setup.settings();
     disks = setup.disks();
@@ -69,7 +69,7 @@ final class Watcher implements Runnable {
         try {
           look();
         } catch (ClusterException e) {
-          failed.accept(String.valueOf(e.getMessage()));
+          failed.accept(e);
         }
         Thread.sleep(settings.refresh().toMillis());
       }

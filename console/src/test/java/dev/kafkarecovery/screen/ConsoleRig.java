@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerRecovery.State;
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Gap;
@@ -276,7 +277,7 @@ class ConsoleRig implements Display {
     Thread.currentThread().interrupt();
   }
 
-  private void fail(String trouble) {
+  private void fail(ClusterException trouble) {
     app.post(() -> session.trouble(Optional.of(trouble)));
     Thread.currentThread().interrupt();
   }

@@ -139,11 +139,9 @@ final class Shell implements AutoCloseable {
               0,
               MAX_BANNER);
     } catch (HostException e) {
-      throw new HostException(
-          String.valueOf(e.getMessage()),
-          lastWords.connectionRefused()
-              ? HostException.Kind.PORT_CLOSED
-              : HostException.Kind.OTHER);
+      throw lastWords.connectionRefused()
+          ? new HostException("the connection was refused", HostException.Kind.PORT_CLOSED)
+          : e;
     }
   }
 

@@ -34,7 +34,7 @@ public final class Tunnel implements AutoCloseable {
   private final int spare;
   private final AtomicInteger opening = new AtomicInteger();
   private final Set<Shell> connected = ConcurrentHashMap.newKeySet();
-  private final Map<String, String> failures = new ConcurrentHashMap<>();
+  private final Map<String, HostException> failures = new ConcurrentHashMap<>();
 
   /**
    * Connects to nothing yet.
@@ -79,7 +79,13 @@ public final class Tunnel implements AutoCloseable {
 
   /** Why the last connection to this address failed; empty if it did not. */
   public Optional<String> failure(String host, int port) {
-    return Optional.ofNullable(failures.get(host + ":" + port));
+    return Optional.ofNullable(failures.get(host + ":" + port)).map(Throwable::getMessage);
+  }
+
+  /** Whether the last connection to this {@code host:port} found nothing listening there. */
+  public boolean refused(String address) {
+    HostException failure = failures.get(address);
+    return failure != null && failure.kind() == HostException.Kind.PORT_CLOSED;
   }
 
   /** What became of an attempt to connect. */
@@ -140,7 +146,7 @@ public final class Tunnel implements AutoCloseable {
       failures.remove(host + ":" + port);
       return shell;
     } catch (HostException e) {
-      failures.put(host + ":" + port, String.valueOf(e.getMessage()));
+      failures.put(host + ":" + port, e);
       throw e;
     }
   }

@@ -2,12 +2,14 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterException.Kind;
+import dev.kafkarecovery.cluster.ClusterException.Result;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.host.Tunnel;
 import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -339,7 +341,7 @@ final class BrokerClient implements AutoCloseable {
     return Optional.ofNullable(peers.get(address)).orElseThrow();
   }
 
-  private static <T> ClusterException nobody(Map<String, Observed.Unknown<T>> failures) {
+  private <T> ClusterException nobody(Map<String, Observed.Unknown<T>> failures) {
     if (allFor(Reason.UNSUPPORTED, failures)) {
       return new ClusterException(
           Kind.CONNECTION,
@@ -347,12 +349,24 @@ final class BrokerClient implements AutoCloseable {
               .formatted(String.join(", ", failures.keySet())));
     }
     boolean refused = allFor(Reason.NOT_AUTHORIZED, failures);
-    return new ClusterException(
-        refused ? Kind.AUTHORIZATION : Kind.CONNECTION,
-        "no broker could be reached: "
-            + failures.entrySet().stream()
-                .map(entry -> entry.getKey() + ": " + entry.getValue().detail())
-                .collect(Collectors.joining("; ")));
+    List<ClusterException.Attempt> attempts = new ArrayList<>();
+    failures.forEach((address, why) -> attempts.add(attempt(address, why)));
+    return new ClusterException(refused ? Kind.AUTHORIZATION : Kind.CONNECTION, attempts);
+  }
+
+  private ClusterException.Attempt attempt(String address, Observed.Unknown<?> why) {
+    if (why.reason() == Reason.UNREACHABLE
+        && tunnel().filter(one -> one.refused(address)).isPresent()) {
+      return new ClusterException.Attempt(address, Result.REFUSED, "refuses connections");
+    }
+    Result result =
+        switch (why.reason()) {
+          case UNREACHABLE -> Result.NO_CONNECTION;
+          case NOT_RESPONDING -> Result.NO_RESPONSE;
+          case NOT_AUTHORIZED -> Result.LOGIN_REJECTED;
+          default -> Result.FAILED;
+        };
+    return new ClusterException.Attempt(address, result, why.detail());
   }
 
   private static <T> boolean allFor(Reason reason, Map<String, Observed.Unknown<T>> failures) {

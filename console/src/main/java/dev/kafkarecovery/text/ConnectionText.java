@@ -1,0 +1,64 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterException.Attempt;
+import dev.kafkarecovery.cluster.ClusterException.Result;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/** Why the cluster cannot be seen. */
+public final class ConnectionText {
+  private ConnectionText() {}
+
+  /** One line, however many addresses were tried. */
+  public static String summary(ClusterException failure) {
+    List<Attempt> attempts = failure.attempts();
+    if (attempts.isEmpty()) {
+      return String.valueOf(failure.getMessage());
+    }
+    Map<Result, Integer> counts = new EnumMap<>(Result.class);
+    attempts.forEach(one -> counts.merge(one.result(), 1, Integer::sum));
+    String total = counts.size() == 1 ? " of " + attempts.size() : "";
+    List<String> parts = new ArrayList<>();
+    counts.forEach((result, count) -> parts.add(count + total + " " + verb(result, count == 1)));
+    return "No broker answers: %s (d shows details)".formatted(String.join(", ", parts));
+  }
+
+  private static String verb(Result result, boolean one) {
+    return switch (result) {
+      case REFUSED -> (one ? "refuses" : "refuse") + " connections";
+      case NO_CONNECTION -> "cannot be reached";
+      case NO_RESPONSE -> (one ? "does" : "do") + " not respond";
+      case LOGIN_REJECTED -> (one ? "rejects" : "reject") + " the login";
+      case FAILED -> (one ? "fails" : "fail") + " with an error";
+    };
+  }
+
+  /** The first reason that the summary does not give. It may be a mistake in the options. */
+  public static Optional<String> firstReason(ClusterException failure) {
+    return failure.attempts().stream()
+        .filter(one -> one.result() != Result.REFUSED && one.result() != Result.NO_RESPONSE)
+        .findFirst()
+        .map(ConnectionText::line);
+  }
+
+  /** Each address with its reason. */
+  public static List<String> details(ClusterException failure) {
+    if (failure.attempts().isEmpty()) {
+      return List.of(String.valueOf(failure.getMessage()));
+    }
+    List<String> lines = new ArrayList<>();
+    lines.add("No broker answers. The console keeps trying these addresses:");
+    failure.attempts().forEach(one -> lines.add("- " + line(one)));
+    return lines;
+  }
+
+  private static String line(Attempt attempt) {
+    return attempt.detail().contains(attempt.address())
+        ? DecisionText.capital(attempt.detail())
+        : attempt.address() + ": " + attempt.detail();
+  }
+}
