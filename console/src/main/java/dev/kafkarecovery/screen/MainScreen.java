@@ -94,7 +94,7 @@ final class MainScreen extends Screen {
             .unless(this::noSnapshot));
     bindings.add(session.progress().binding());
 
-    bindings.add(DiagnosisPane.binding(app, incident).unless(this::noSnapshot));
+    bindings.add(DiagnosisPane.binding(app, session));
     bindings.add(
         Binding.of('?', "all keys", "this help", () -> app.open(HelpScreen.of(app, this))));
     bindings.add(Binding.of('q', "quit", "quit", session::quit));
