@@ -1,5 +1,6 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -9,8 +10,10 @@ import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.AdviceLine;
+import dev.kafkarecovery.text.ConnectionText;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.OutageText;
 import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.ShellWord;
@@ -23,7 +26,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
-import java.util.stream.Stream;
 
 /** What is known about the brokers that are down: on a screen of its own, and while none serves. */
 record DownBrokersPane(App app, Session session) {
@@ -140,50 +142,62 @@ record DownBrokersPane(App app, Session session) {
   /** The main screen before any broker has answered. */
   void drawWithoutCluster(Canvas canvas) {
     StoppedCluster stopped = session.progress().stopped();
+    OutageText outage = new OutageText(stopped, text().recovery(), text().advice());
+    int width = canvas.width() - 2;
+    List<TextScreen.Line> above = connection(width);
+    outage.next().ifPresent(next -> add(above, next, Role.STRONG, width));
+    List<TextScreen.Line> below = new ArrayList<>();
+    List<String> problems = stopped.problems();
+    if (!problems.isEmpty()) {
+      String first = problems.get(0);
+      String more = " d shows %d more.".formatted(problems.size() - 1);
+      add(below, problems.size() == 1 ? first : first + more, Role.WAITING, width);
+    }
+    outage.summary().forEach(sentence -> add(below, sentence, Role.TEXT, width));
+    if (!stopped.brokers().isEmpty()) {
+      add(below, "f shows each broker's verdict and its reasons.", Role.NOTICE, width);
+    } else if (problems.isEmpty() && session.trouble().isPresent()) {
+      add(below, session.progress().hint(), Role.NOTICE, width);
+    }
     BrokersPane brokers =
         new BrokersPane(
             session.incident(),
             session.progress().brokers(),
             session.progress()::needsSource,
-            any -> Optional.empty());
-    int above = brokers.height(Math.max(3, canvas.height() / 3));
-    if (above > 0) {
-      brokers.draw(canvas.part(0, 1, canvas.width(), above), /* withCursor= */ true);
+            outage::note);
+    int y = put(canvas, 2, above) + 1;
+    int rows = brokers.height(Math.max(3, canvas.height() - y - below.size() - 2));
+    if (rows > 0) {
+      brokers.draw(canvas.part(0, y, canvas.width(), rows), /* withCursor= */ true);
     }
+    var unused = put(canvas, y + rows, below);
+  }
+
+  private List<TextScreen.Line> connection(int width) {
     List<TextScreen.Line> lines = new ArrayList<>();
-    Text.wrap(
-            session.address().isEmpty()
-                ? StartText.NO_CLUSTER
-                : "Connecting to %s ...".formatted(session.address()),
-            canvas.width() - 4)
-        .forEach(line -> lines.add(TextScreen.Line.of(line)));
-    session
-        .trouble()
-        .ifPresent(
-            why ->
-                Text.wrap(why + " Retrying ...", canvas.width() - 4)
-                    .forEach(line -> lines.add(new TextScreen.Line(line, Role.WAITING))));
-    if (above > 0 || !stopped.problems().isEmpty()) {
-      lines.add(TextScreen.Line.of(""));
-      lines.addAll(
-          wrap(
-              Stream.concat(
-                      session.incident().recovery().values().stream()
-                          .filter(one -> !one.comingBack())
-                          .map(StartText::line),
-                      session.incident().starts(session.options()).order(stopped).stream())
-                  .map(AdviceLine::of)
-                  .toList(),
-              canvas.width() - 4));
-    } else if (session.trouble().isPresent()) {
-      lines.add(TextScreen.Line.of(""));
-      lines.add(
-          new TextScreen.Line(
-              "If the brokers are down, press p to read their logs and disks.", Role.NOTICE));
+    Optional<ClusterException> failure = session.failure();
+    if (failure.isPresent()) {
+      add(lines, ConnectionText.summary(failure.get()), Role.OFFLINE, width);
+      ConnectionText.firstReason(failure.get())
+          .ifPresent(reason -> add(lines, reason, Role.TEXT, width));
+    } else if (session.address().isEmpty()) {
+      add(lines, StartText.NO_CLUSTER, Role.TEXT, width);
+    } else {
+      String address = Text.cut(session.address(), Math.max(1, width - 20));
+      add(lines, "Connecting to %s ...".formatted(address), Role.TEXT, width);
     }
-    int top = above == 0 ? 3 : above + 2;
+    return lines;
+  }
+
+  private static void add(List<TextScreen.Line> lines, String sentence, Role role, int width) {
+    Text.wrap(sentence, width).forEach(part -> lines.add(new TextScreen.Line(part, role)));
+  }
+
+  /** Returns the row below the lines. */
+  private static int put(Canvas canvas, int top, List<TextScreen.Line> lines) {
     for (int y = 0; y < lines.size() && top + y < canvas.height(); y++) {
-      canvas.put(2, top + y, lines.get(y).text(), lines.get(y).role());
+      canvas.put(1, top + y, lines.get(y).text(), lines.get(y).role());
     }
+    return top + lines.size();
   }
 }

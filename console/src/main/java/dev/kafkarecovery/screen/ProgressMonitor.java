@@ -28,6 +28,7 @@ final class ProgressMonitor {
   private boolean selected;
   private StoppedCluster stopped = StoppedCluster.NONE;
   private boolean searching;
+  private boolean searched;
 
   ProgressMonitor(App app, Incident incident, ProgressSources sources, Jobs jobs) {
     this.app = app;
@@ -54,6 +55,7 @@ final class ProgressMonitor {
           sources::stopped,
           found -> {
             searching = false;
+            searched = true;
             if (incident.snapshot().isEmpty()) {
               stopped = found;
               absent = found.brokers();
@@ -66,6 +68,14 @@ final class ProgressMonitor {
   /** What is known before any broker has answered. */
   StoppedCluster stopped() {
     return stopped;
+  }
+
+  /** What to say while no broker is known. */
+  String hint() {
+    boolean hasSource = sources.editor().filter(ProgressSources.Editor::any).isPresent();
+    return hasSource && !searched
+        ? "Looking for the brokers' logs and disks ..."
+        : "If the brokers are down, press p to read their logs and disks.";
   }
 
   /** The last snapshot, or else one of the brokers that the sources tell of. */

@@ -54,45 +54,9 @@ public record StartText(
   public List<AdviceLine> withoutCluster(StoppedCluster stopped) {
     List<AdviceLine> lines = new ArrayList<>();
     recovery.values().forEach(broker -> lines.add(AdviceLine.of(line(broker))));
-    order(stopped).forEach(sentence -> lines.add(AdviceLine.of(sentence)));
+    OutageText outage = new OutageText(stopped, recovery, advice);
+    outage.details().forEach(sentence -> lines.add(AdviceLine.of(sentence)));
     lines.addAll(all());
-    return lines;
-  }
-
-  /** The hosts that could not be read, and the start order while no broker serves. */
-  public List<String> order(StoppedCluster stopped) {
-    List<String> lines = new ArrayList<>(stopped.problems());
-    if (stopped.brokers().isEmpty() && lines.isEmpty()) {
-      lines.add("The options name no broker: write them as ID=VALUE, such as --broker-log 3=FILE.");
-    }
-    if (stopped.brokers().size() < 2) {
-      return lines;
-    }
-    List<String> order = new ArrayList<>();
-    stopped.behind().entrySet().stream()
-        .filter(one -> mayBeOrdered(one.getKey()))
-        .sorted(Map.Entry.comparingByValue())
-        .forEach(
-            one ->
-                order.add(
-                    "broker %d (%s)"
-                        .formatted(
-                            one.getKey(),
-                            one.getValue() == 0
-                                ? "no log is behind"
-                                : "behind in " + Words.count(one.getValue(), "partition"))));
-    String brokers =
-        stopped.behind().size() < 2
-            ? "the broker that stopped last, then the others. Their disks (--log-dirs) would show which has the newest logs"
-            : String.join(", then ", order);
-    if (!brokers.isEmpty()) {
-      lines.add(
-          "Start order: a majority of the controllers, or ZooKeeper; then %s.".formatted(brokers));
-      lines.add(
-          "Once the first broker serves, run this again: only then can the others be shown to be safe to start.");
-    }
-    lines.add(
-        "Where unclean.leader.election.enable is true, Kafka elects whichever starts first. Start none on an empty disk.");
     return lines;
   }
 

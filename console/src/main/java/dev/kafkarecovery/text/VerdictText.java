@@ -23,7 +23,30 @@ public final class VerdictText {
       "A start truncates records that an unclean election left only there, and with an empty disk it can make other replicas truncate.";
   private static final String SUPPLY_DISK = "--broker-shell or --log-dirs does that. " + COST;
 
+  static final String COST_WITHOUT_CLUSTER =
+      "Until a broker serves, no start can be shown to be safe. A start truncates records that an unclean election left only on its disk: if there may have been one, copy the disk first.";
+
   private VerdictText() {}
+
+  /** Whether the disk shows no risk, and only a cluster to compare it with is missing. */
+  static boolean onlyUncompared(StartAdvice advice) {
+    StartVerdict verdict = advice.outcome();
+    return !advice.faulty()
+        && verdict.has(StartRisk.Kind.NO_CLUSTER)
+        && verdict.without(StartRisk.Kind.NO_CLUSTER).kind() == StartVerdict.Kind.SAFE;
+  }
+
+  /** The verdict in a few words, for a broker's row while no broker answers. */
+  static String withoutCluster(StartAdvice advice) {
+    StartVerdict verdict = advice.outcome();
+    return switch (verdict.kind()) {
+      case SAFE -> "safe to start";
+      case SAVE_FIRST -> "SAVE FIRST";
+      case KEEP_DOWN -> "KEEP IT DOWN";
+      case UNKNOWN ->
+          onlyUncompared(advice) ? "unknown if safe to start" : "CHECK BEFORE A START (f)";
+    };
+  }
 
   /** One line for all brokers of which nothing is known. */
   static String notCompared(List<Integer> brokers) {

@@ -1,0 +1,79 @@
+package dev.kafkarecovery.startup;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerRecovery.State;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.plan.StartAdvice;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * What is left to do while no broker answers. It orders the starts, and replaces no verdict.
+ *
+ * @param controllersNeeded nothing shows that the controllers, or ZooKeeper, run
+ * @param running brokers that were started already
+ * @param awaited of those that have begun to load their logs, the one that will be done first
+ * @param order the brokers to start, those with the newest logs first
+ * @param held brokers whose verdict speaks against a start
+ */
+public record StartSequence(
+    boolean controllersNeeded,
+    List<Integer> running,
+    Optional<BrokerRecovery> awaited,
+    List<Integer> order,
+    List<Integer> held) {
+
+  public static StartSequence of(
+      StoppedCluster stopped,
+      Map<Integer, BrokerRecovery> recovery,
+      Map<Integer, StartAdvice> advice) {
+    List<Integer> running = new ArrayList<>();
+    List<BrokerRecovery> loading = new ArrayList<>();
+    List<Integer> order = new ArrayList<>();
+    List<Integer> held = new ArrayList<>();
+    for (Broker broker : stopped.brokers()) {
+      BrokerRecovery known = recovery.get(broker.id());
+      StartAdvice one = advice.get(broker.id());
+      if (one != null && one.step().compareTo(StartAdvice.Step.SAVE) >= 0) {
+        held.add(broker.id());
+      } else if (known != null && runs(known)) {
+        running.add(broker.id());
+        if (known.state() == State.RECOVERING || known.state() == State.LOADED) {
+          loading.add(known);
+        }
+      } else {
+        order.add(broker.id());
+      }
+    }
+    order.sort(Comparator.comparing(id -> stopped.behind().getOrDefault(id, Integer.MAX_VALUE)));
+    // A broker loads its logs only after it has reached the controllers. One that has loaded them
+    // and does not serve may have lost them since.
+    boolean controllersRan = loading.stream().anyMatch(one -> one.state() == State.RECOVERING);
+    return new StartSequence(
+        !controllersRan,
+        running,
+        loading.stream().min(Comparator.comparing(StartSequence::timeLeft)),
+        order,
+        held);
+  }
+
+  private static boolean runs(BrokerRecovery broker) {
+    if (broker.comingBack() || broker.state() == State.SERVING) {
+      return true;
+    }
+    boolean holdsLock =
+        broker.start().verdict().filter(one -> one.has(StartRisk.Kind.RUNNING)).isPresent();
+    return holdsLock && !broker.willNotStart() && broker.state() != State.SHUTTING_DOWN;
+  }
+
+  private static Duration timeLeft(BrokerRecovery broker) {
+    return broker.state() == State.LOADED
+        ? Duration.ZERO
+        : broker.timeLeft().asOptional().orElse(Duration.ofDays(365));
+  }
+}
