@@ -53,7 +53,7 @@ final class CollectRun {
   int call(Environment environment, Path directory) throws InterruptedException {
     Output output = new Output(environment, Output.Format.table);
     connection.properties();
-    BrokerDisks disks = connection.disks();
+    BrokerDisks disks = connection.disks(environment);
     boolean mayBeSaved = ConfigFile.of(command).anyClusterHasShell();
     if (!mayBeSaved) {
       requireDisks(disks);

@@ -35,7 +35,7 @@ record ConfiguredSources(
   @Override
   public SourceTrial tryOut(SourceAddresses source, List<Broker> brokers)
       throws InterruptedException {
-    return connection.tryOut(source, brokers);
+    return connection.tryOut(environment, source, brokers);
   }
 
   @Override

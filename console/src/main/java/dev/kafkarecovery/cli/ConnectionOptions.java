@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.files.PathsFolder;
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.kafka.AddOnClient;
 import dev.kafkarecovery.kafka.AddOns;
@@ -184,7 +185,7 @@ final class ConnectionOptions {
   }
 
   Cluster open(Environment environment) {
-    return open(environment, disks());
+    return open(environment, disks(environment));
   }
 
   Cluster open(Environment environment, BrokerDisks disks) {
@@ -193,29 +194,56 @@ final class ConnectionOptions {
   }
 
   /** The disks of stopped brokers. */
-  BrokerDisks disks() {
-    return disks(BrokerDisks.Running.REFUSED, hosts);
+  BrokerDisks disks(Environment environment) {
+    return disks(environment, BrokerDisks.Running.REFUSED, hosts);
   }
 
   /** The same, and the metadata logs of running nodes, and the disks of those that are watched. */
-  BrokerDisks disksIncludingRunning() {
+  BrokerDisks disksIncludingRunning(Environment environment) {
     return disks(
-        tellsOfRecovery() ? BrokerDisks.Running.ACCEPTED : BrokerDisks.Running.FOR_METADATA, hosts);
+        environment,
+        tellsOfRecovery() ? BrokerDisks.Running.ACCEPTED : BrokerDisks.Running.FOR_METADATA,
+        hosts);
   }
 
-  private BrokerDisks disks(BrokerDisks.Running running, HostOptions through) {
+  private BrokerDisks disks(
+      Environment environment, BrokerDisks.Running running, HostOptions through) {
     List<String> names =
-        Stream.of(address().split(",", -1))
-            .map(one -> one.strip().replaceAll("^\\w+://|:\\d+$|[\\[\\]]", ""))
-            .filter(name -> !name.isEmpty())
-            .distinct()
-            .toList();
+        addresses().stream().map(one -> one.replaceAll(":\\d+$|[\\[\\]]", "")).distinct().toList();
     try {
       var unused = through.logs();
-      return new BrokerDisks(logDirs, running, through.shells(), names);
+      BrokerDisks disks = new BrokerDisks(logDirs, running, through.shells(), names);
+      disks.knownPaths().expect(ports());
+      disks.knownPaths().resume(pathsFolder(environment).read());
+      return disks;
     } catch (InvalidOptionException e) {
       throw new UsageException(String.valueOf(e.getMessage()), e);
     }
+  }
+
+  /** Each {@code host:port} of {@code --bootstrap-server}. */
+  private List<String> addresses() {
+    return Stream.of(address().split(",", -1))
+        .map(one -> one.strip().replaceFirst("^\\w+://", ""))
+        .filter(one -> !one.isEmpty())
+        .toList();
+  }
+
+  private List<Integer> ports() {
+    List<Integer> ports = new ArrayList<>();
+    for (String address : addresses()) {
+      Matcher parts = ADDRESS.matcher(address);
+      if (parts.matches()) {
+        ports.add(Integer.valueOf(parts.group(1)));
+      }
+    }
+    return ports;
+  }
+
+  /** Where the paths of this cluster's brokers are remembered. */
+  PathsFolder pathsFolder(Environment environment) {
+    return new PathsFolder(
+        Journals.stateFolder(environment).resolve("paths"), Set.copyOf(addresses()));
   }
 
   /** The logs of live brokers, from the same sources as those of stopped ones. */
@@ -234,14 +262,15 @@ final class ConnectionOptions {
   }
 
   /** Reads through a source that is not in use yet. */
-  SourceTrial tryOut(SourceAddresses source, List<Broker> brokers) throws InterruptedException {
+  SourceTrial tryOut(Environment environment, SourceAddresses source, List<Broker> brokers)
+      throws InterruptedException {
     HostOptions trial = hosts.copy();
     trial.use(source);
     try (BrokerShells shells = trial.shells()) {
       BrokerDisks disks =
           source.kind() == SourceAddresses.Kind.SHELL && !hosts.any()
               ? new BrokerDisks(List.of(), BrokerDisks.Running.ACCEPTED, shells, List.of())
-              : disks(BrokerDisks.Running.ACCEPTED, trial);
+              : disks(environment, BrokerDisks.Running.ACCEPTED, trial);
       return SourceTrial.inspect(
           source, new StartInspector(trial.logs(), disks, StartInspector.Clusters.NONE), brokers);
     }

@@ -136,7 +136,7 @@ public final class ConsoleCommand implements Callable<Integer> {
     Optional<ClusterSnapshot> saved = Optional.ofNullable(snapshotFile).map(SnapshotFile::read);
     Theme colours = theme(theme, "--theme");
     ConsoleSettings settings = settings();
-    BrokerDisks disks = connection.disksIncludingRunning();
+    BrokerDisks disks = connection.disksIncludingRunning(environment);
     Optional<String> refusal =
         saved.isPresent()
             ? Optional.of("This is a saved snapshot: nothing can be elected.")
@@ -150,6 +150,14 @@ public final class ConsoleCommand implements Callable<Integer> {
                             directory ->
                                 new SalvageTarget(
                                     directory, /* folderPerRun= */ true, election.withoutSalvage)));
+    disks
+        .knownPaths()
+        .onChange(
+            paths -> {
+              if (contexts.readOnly().apply(paths.clusterId()).isEmpty()) {
+                connection.pathsFolder(environment).write(paths, environment.clock().instant());
+              }
+            });
     Optional<Cluster> cluster =
         saved.isPresent() || connection.withoutCluster()
             ? Optional.empty()

@@ -105,7 +105,9 @@ final class RecoveryRun {
   private int onCluster(ConfigFile config) throws InterruptedException {
     Duration timeLimit = request.timeLimit();
     BrokerDisks disks =
-        mode.choosesLeaders() ? connection.disks() : connection.disksIncludingRunning();
+        mode.choosesLeaders()
+            ? connection.disks(environment)
+            : connection.disksIncludingRunning(environment);
     DownBrokers down = new DownBrokers(environment, connection, disks, output);
     if (connection.withoutCluster()) {
       report.told(down.alone());

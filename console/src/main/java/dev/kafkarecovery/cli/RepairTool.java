@@ -93,7 +93,9 @@ final class RepairTool {
   int check(Environment environment) throws InterruptedException {
     Output output = output(environment);
     BrokerDisks disks =
-        connection.tellsOfRecovery() ? connection.disksIncludingRunning() : connection.disks();
+        connection.tellsOfRecovery()
+            ? connection.disksIncludingRunning(environment)
+            : connection.disks(environment);
     DownBrokers down = new DownBrokers(environment, connection, disks, output);
     if (connection.withoutCluster()) {
       warnings.addAll(down.alone().sentences());
@@ -236,7 +238,7 @@ final class RepairTool {
     Output output = output(environment);
     OperationRunner runner =
         new OperationRunner(environment, output, change.yes(), dryRun() || what.isEmpty());
-    BrokerDisks disks = connection.disks();
+    BrokerDisks disks = connection.disks(environment);
     try (Cluster cluster = connection.open(environment, disks)) {
       RecoveryContext context = runner.admit(context(environment, cluster, salvage, output));
       if (what.isPresent()) {

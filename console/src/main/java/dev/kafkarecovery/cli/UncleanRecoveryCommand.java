@@ -151,7 +151,8 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
   private int rankMetadataLogs(
       Duration timeLimit, Output output, JsonReport report, ElectionOutput elections)
       throws InterruptedException {
-    if (!new MetadataLogsRun(connection.disksIncludingRunning(), timeLimit, output, report)
+    if (!new MetadataLogsRun(
+            connection.disksIncludingRunning(environment), timeLimit, output, report)
         .show()) {
       elections.failed();
     }

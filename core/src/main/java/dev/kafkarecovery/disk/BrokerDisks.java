@@ -249,6 +249,16 @@ public final class BrokerDisks {
         && brokers.stream().anyMatch(one -> !one.live() && finder.hasShell(one.id()));
   }
 
+  /** What running nodes have shown of their paths. */
+  public KnownPaths knownPaths() {
+    return finder.known();
+  }
+
+  /** Looks at a broker's host again, since its process now shows where its files are. */
+  public void started(int broker) {
+    finder.searchAgain(broker);
+  }
+
   /** Tells where the live brokers have their log directories. */
   public void hint(Map<Integer, List<String>> directories) {
     finder.hint(directories);
@@ -260,6 +270,7 @@ public final class BrokerDisks {
    */
   public void locate(Collection<Broker> brokers, Duration timeLimit) throws InterruptedException {
     Deadline end = Deadline.after(timeLimit);
+    finder.known().expect(brokers.stream().map(Broker::port).toList());
     List<CompletableFuture<BrokerSite>> searches = new ArrayList<>();
     for (Broker broker : brokers) {
       if (broker.live()) {
@@ -446,6 +457,7 @@ public final class BrokerDisks {
   public void check(String id) {
     if (!id.equals(clusterId)) {
       clusterId = id;
+      finder.known().clusterAnswered(id);
       all()
           .filter(disk -> disk.directory().host().remote())
           .forEach(disk -> finder.forget(disk.broker()));

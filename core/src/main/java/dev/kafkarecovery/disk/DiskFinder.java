@@ -2,6 +2,7 @@ package dev.kafkarecovery.disk;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterPaths;
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.host.PerBroker;
@@ -25,6 +26,9 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** Finds brokers' log directories behind their shells. Each search has a thread of its own. */
@@ -70,6 +74,10 @@ final class DiskFinder {
   private record Search(
       CompletableFuture<Found> result, Deadline retry, Optional<CompletableFuture<Found>> before) {}
 
+  /** How long a host without directories waits for what the processes on the others show. */
+  private static final Duration OTHER_HOSTS = Duration.ofSeconds(5);
+
+  private final KnownPaths known = new KnownPaths();
   private final BrokerShells shells;
   private final List<String> bootstrapHosts;
   private final Taker taker;
@@ -105,6 +113,32 @@ final class DiskFinder {
   /** Where the live brokers have their directories. */
   void hint(Map<Integer, List<String>> directories) {
     liveDirectories = Map.copyOf(directories);
+    known.reported(directories);
+  }
+
+  KnownPaths known() {
+    return known;
+  }
+
+  /** Repeats a search soon, since there may be more to find. Its result stands until then. */
+  void searchAgain(int broker) {
+    searches.computeIfPresent(
+        broker,
+        (id, last) ->
+            new Search(
+                last.result().thenApply(found -> new Found(found.site(), /* complete= */ false)),
+                last.retry(),
+                last.before()));
+  }
+
+  /** The first process that is seen shows where the other nodes' files may be. */
+  private Map<Integer, ClusterPaths.Node> running(ShellHost host) {
+    boolean first = known.paths().nodes().stream().allMatch(node -> node.configFile().isEmpty());
+    Map<Integer, ClusterPaths.Node> running = known.running(host);
+    if (first && !running.isEmpty()) {
+      searches.keySet().forEach(this::searchAgain);
+    }
+    return running;
   }
 
   boolean lacksHint() {
@@ -143,6 +177,7 @@ final class DiskFinder {
 
   private Found search(Broker broker, List<String> typed) {
     int id = broker.id();
+    known.expect(List.of(broker.port()));
     ShellCommand command = shells.command(id).orElseThrow();
     ShellHost host =
         command.needsHost() && broker.host().isEmpty()
@@ -150,15 +185,34 @@ final class DiskFinder {
             : shells.host(command.of(id, broker.host()));
     List<String> patterns = patterns(id, typed);
     boolean exact = named.containsKey(id) && typed.stream().noneMatch(one -> one.contains("*"));
-    Map<Path, Integer> all = exact ? Map.of() : survey(host, patterns);
-    List<Path> found =
-        exact
-            ? patterns.stream().map(Path::of).toList()
-            : all.keySet().stream().filter(one -> Objects.equals(all.get(one), id)).toList();
+    ClusterPaths.Node process = running(host).get(id);
+    Map<Path, Integer> all = Map.of();
+    List<Path> found;
+    if (exact) {
+      found = patterns.stream().map(Path::of).toList();
+    } else if (process != null && typed.isEmpty()) {
+      found = process.directories().stream().map(Path::of).toList();
+    } else {
+      all = survey(host, patterns);
+      found =
+          all.entrySet().stream()
+              .filter(one -> one.getValue() == id)
+              .map(Map.Entry::getKey)
+              .toList();
+    }
     // A pattern can match a copy, so only a directory that is spelt out counts as named.
     boolean spelledOut = !typed.isEmpty() && typed.stream().noneMatch(one -> one.contains("*"));
-    List<Path> configFiles = configFiles(host, patterns);
-    List<Path> directories = used(new BrokerSite(host, found, "", spelledOut, configFiles), id);
+    BrokerSite.Hints hints;
+    if (process != null) {
+      hints = BrokerSite.Hints.ofRunning(process);
+    } else {
+      // Known paths count only on a host where meta.properties shows the node.
+      boolean confirmed = all.containsValue(id);
+      hints =
+          withConfigFiles(
+              confirmed ? known.hints(id, all.values()) : BrokerSite.Hints.NONE, host, patterns);
+    }
+    List<Path> directories = used(new BrokerSite(host, found, "", spelledOut, hints), id);
     String problem = "";
     if (directories.isEmpty()) {
       problem =
@@ -182,7 +236,7 @@ final class DiskFinder {
       }
     }
     List<Path> given = spelledOut || !found.isEmpty() ? found : directories;
-    return new Found(new BrokerSite(host, given, problem, spelledOut, configFiles), complete);
+    return new Found(new BrokerSite(host, given, problem, spelledOut, hints), complete);
   }
 
   /** The directories to read: each once, and no copy that the configuration does not name. */
@@ -198,18 +252,21 @@ final class DiskFinder {
     }
   }
 
-  /** The configuration files in the usual places, and beside the directories to look for. */
-  private static List<Path> configFiles(ShellHost host, List<String> patterns) {
+  /** Adds the configuration files in the usual places, and beside the directories to look for. */
+  private static BrokerSite.Hints withConfigFiles(
+      BrokerSite.Hints hints, ShellHost host, List<String> patterns) {
     Set<String> places = new LinkedHashSet<>(CONFIGURATIONS);
+    hints.configFiles().forEach(file -> places.add(file.toString()));
     for (String pattern : patterns) {
       if (!USUAL.contains(pattern)) {
         places.add(Path.of(pattern).resolveSibling("server.properties").toString());
       }
     }
     try {
-      return host.existing(places);
+      return new BrokerSite.Hints(
+          host.existing(places), hints.overridden(), hints.logFiles(), /* running= */ false);
     } catch (IOException e) {
-      return List.of();
+      return hints;
     }
   }
 
@@ -218,13 +275,9 @@ final class DiskFinder {
       return typed.stream().map(one -> one.replace("{id}", Integer.toString(broker))).toList();
     }
     Set<String> patterns = new LinkedHashSet<>(USUAL);
-    // Only a number that is the live broker's ID can differ between hosts.
     liveDirectories.forEach(
         (live, paths) ->
-            paths.forEach(
-                path -> {
-                  patterns.add(path.replaceAll("(?<!\\d)" + live + "(?!\\d)", "*"));
-                }));
+            paths.forEach(path -> patterns.add(KnownPaths.replaceId(path, live, "*"))));
     return List.copyOf(patterns);
   }
 
@@ -239,12 +292,18 @@ final class DiskFinder {
     return directories;
   }
 
-  /** The node ID in each of these directories that has one. */
-  private static Map<Path, Integer> survey(ShellHost host, List<String> patterns) {
+  /**
+   * The node ID in each of these directories that has one; unless they were named, in the known
+   * ones too.
+   */
+  private Map<Path, Integer> survey(ShellHost host, List<String> patterns) {
     Map<Path, Integer> found = new TreeMap<>();
     try {
-      Stream<String> configured =
-          patterns.containsAll(USUAL) ? configured(host, CONFIGURATIONS).stream() : Stream.empty();
+      Stream<String> configured = Stream.empty();
+      if (patterns.containsAll(USUAL)) {
+        configured = configured(host, CONFIGURATIONS).stream();
+        found.putAll(known.directories(host));
+      }
       for (Path meta :
           host.existing(
               Stream.concat(patterns.stream(), configured)
@@ -282,14 +341,43 @@ final class DiskFinder {
   private Map<String, CompletableFuture<Set<Integer>>> surveyAll(
       ShellCommand command, int broker, List<String> patterns) {
     Map<String, CompletableFuture<Set<Integer>>> surveys = new LinkedHashMap<>();
-    for (String name : command.needsHost() ? bootstrapHosts : List.of("")) {
+    List<String> names = command.needsHost() ? bootstrapHosts : List.of("");
+    CountDownLatch unseen = new CountDownLatch(names.size());
+    for (String name : names) {
       surveys.put(
           name,
           CompletableFuture.supplyAsync(
-              () -> Set.copyOf(survey(shells.host(command.of(broker, name)), patterns).values()),
+              () -> nodesOn(() -> shells.host(command.of(broker, name)), patterns, unseen),
               BrokerDisks::startInBackground));
     }
     return surveys;
+  }
+
+  /**
+   * The nodes with directories on a host.
+   *
+   * @param unseen counts the hosts whose processes are still to be looked at
+   */
+  private Set<Integer> nodesOn(
+      Supplier<ShellHost> login, List<String> patterns, CountDownLatch unseen) {
+    ShellHost host;
+    try {
+      host = login.get();
+      var unused = running(host);
+    } finally {
+      unseen.countDown();
+    }
+    ClusterPaths before = known.paths();
+    Map<Path, Integer> found = survey(host, patterns);
+    if (found.isEmpty()) {
+      try {
+        var unused = unseen.await(OTHER_HOSTS.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+      found = known.paths().equals(before) ? found : survey(host, patterns);
+    }
+    return Set.copyOf(found.values());
   }
 
   /** The brokers that the options name. */

@@ -6,9 +6,12 @@ import java.io.StringReader;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The few settings of a node's {@code server.properties} that advice depends on. The file holds
@@ -20,6 +23,7 @@ import java.util.Set;
  * @param logDirs the value of {@code log.dirs}
  * @param complete false if it also has a variable or a relative path, which only the node can
  *     resolve
+ * @param ports of its listeners, bound and advertised
  */
 public record NodeConfig(
     Path file,
@@ -28,15 +32,25 @@ public record NodeConfig(
     String roles,
     List<Path> directories,
     String logDirs,
-    boolean complete) {
+    boolean complete,
+    Set<Integer> ports) {
+  private static final Pattern PORT = Pattern.compile(":(\\d{1,5})\\s*(?:,|$)");
+  private static final String DEFAULT_LISTENER = "PLAINTEXT://:9092";
+
   /** Empty if the file cannot be read, as is common, or names no absolute directory. */
   static Optional<NodeConfig> read(Host host, Path file) {
+    return read(host, file, Map.of());
+  }
+
+  /** The same with the settings of {@code --override}. */
+  static Optional<NodeConfig> read(Host host, Path file, Map<String, String> overrides) {
     Properties settings = new Properties();
     try {
       settings.load(new StringReader(new DiskFile(host, file).text(1 << 20)));
     } catch (IOException | IllegalArgumentException e) {
       return Optional.empty();
     }
+    settings.putAll(overrides);
     String roles = settings.getProperty("process.roles", "").strip();
     String logDirs = settings.getProperty("log.dirs", settings.getProperty("log.dir", ""));
     String named = logDirs;
@@ -67,7 +81,19 @@ public record NodeConfig(
             roles,
             List.copyOf(directories),
             logDirs,
-            complete));
+            complete,
+            ports(settings)));
+  }
+
+  private static Set<Integer> ports(Properties settings) {
+    String listeners =
+        settings.getProperty("listeners", DEFAULT_LISTENER)
+            + ","
+            + settings.getProperty("advertised.listeners", "");
+    return PORT.matcher(listeners)
+        .results()
+        .map(port -> Integer.valueOf(port.group(1)))
+        .collect(Collectors.toUnmodifiableSet());
   }
 
   public boolean zooKeeper() {

@@ -83,7 +83,10 @@ public record NodeLayout(
   /** The one configuration that names a directory of the node, or else the node and a directory. */
   private static Optional<NodeConfig> config(BrokerSite site, int node, Located given)
       throws IOException {
-    Set<Path> files = new LinkedHashSet<>(site.configFiles());
+    if (site.hints().overridden()) {
+      return Optional.empty();
+    }
+    Set<Path> files = new LinkedHashSet<>(site.hints().configFiles());
     for (Path directory : site.directories()) {
       BESIDE.forEach(
           name -> files.add(directory.toAbsolutePath().normalize().resolveSibling(name)));

@@ -10,12 +10,14 @@ import java.time.Instant;
 import java.time.LocalDateTime;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeParseException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
@@ -118,6 +120,37 @@ public final class ShellHost implements Host, AutoCloseable {
         .map(name -> Path.of(name).normalize())
         .distinct()
         .toList();
+  }
+
+  /** The processes that have this argument; none without {@code /proc} or {@code grep}. */
+  public List<HostProcess> processes(String argument) {
+    String mark = UUID.randomUUID().toString();
+    String script =
+        "for f in $(grep -lsF -e %s /proc/[0-9]*/cmdline); do printf '%%s\\000' \"${f%%/*}\"; cat \"$f\"; printf %s; done"
+            .formatted(ShellCommand.quote(argument), mark);
+    List<HostProcess> found = new ArrayList<>();
+    for (String entry : run(script, 0).text().split(mark, -1)) {
+      List<String> words = List.of(entry.split("\0", -1));
+      if (words.contains(argument)) {
+        found.add(new HostProcess(Path.of(words.get(0)), words.subList(1, words.size())));
+      }
+    }
+    return found;
+  }
+
+  /** The files with this name that a process has open; none if it is another user's. */
+  public List<Path> openFiles(HostProcess process, String name) {
+    String script =
+        "ls -l %s | grep -F -e %s || :"
+            .formatted(quote(process.folder().resolve("fd")), ShellCommand.quote("/" + name));
+    List<Path> files = new ArrayList<>();
+    for (String line : run(script, 0).text().lines().toList()) {
+      String target = line.substring(line.indexOf(" -> ") + 1).replaceFirst("^-> ", "");
+      if (target.matches("/[ -~]*") && target.endsWith("/" + name)) {
+        files.add(Path.of(target));
+      }
+    }
+    return files;
   }
 
   /** What is in a directory down to this depth, as {@code ./name}, with the errors on the way. */

@@ -71,6 +71,9 @@ final class DiskInspection {
       disks.reload(node);
       suffix = "";
     }
+    if (now.running() && last.isPresent() && !last.get().running()) {
+      disks.started(node);
+    }
     last = Optional.of(now);
     return now;
   }

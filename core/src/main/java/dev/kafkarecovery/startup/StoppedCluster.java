@@ -37,6 +37,7 @@ public record StoppedCluster(
     Deadline end = Deadline.after(timeLimit);
     Map<Integer, String> hosts = new TreeMap<>();
     Stream.concat(named.stream(), disks.nodes().stream()).forEach(id -> hosts.put(id, ""));
+    boolean noneNamed = hosts.isEmpty();
     List<String> problems = new ArrayList<>();
     for (Map.Entry<String, CompletableFuture<Set<Integer>>> host : disks.discover().entrySet()) {
       String name =
@@ -44,9 +45,10 @@ public record StoppedCluster(
       try {
         Set<Integer> found = host.getValue().get(end.remainingMs(), TimeUnit.MILLISECONDS);
         found.forEach(id -> hosts.put(id, host.getKey()));
-        if (found.isEmpty() && hosts.isEmpty()) {
+        if (found.isEmpty() && noneNamed) {
           problems.add(
-              name + " has no log directory in the usual places: name it with --log-dirs.");
+              name
+                  + " shows no running broker, and no log directory in the usual places: name it with --log-dirs.");
         }
       } catch (ExecutionException e) {
         DebugLog.failure("reading a stopped broker's host", e);
