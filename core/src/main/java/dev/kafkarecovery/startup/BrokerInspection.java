@@ -61,6 +61,7 @@ final class BrokerInspection implements AutoCloseable {
   private volatile Optional<BrokerRecovery> latest = Optional.empty();
   private Optional<LogFeed> feed = Optional.empty();
   private List<String> loggedDirectories = List.of();
+  private boolean lockSeen;
   private Set<Cause> stuckOn = Set.of();
   private OptionalLong logOwner = OptionalLong.empty();
 
@@ -141,7 +142,7 @@ final class BrokerInspection implements AutoCloseable {
     try {
       while (true) {
         Optional<DiskCheck> checked = disk;
-        Optional<BrokerRecovery> read = byLog(checked);
+        Optional<BrokerRecovery> read = byLog(checked).map(byLog -> unlessEnded(byLog, checked));
         if (read.isPresent()) {
           tellDisk(read.get());
           latest = Optional.of(withDisk(read.get(), checked));
@@ -153,6 +154,29 @@ final class BrokerInspection implements AutoCloseable {
     } finally {
       feed.ifPresent(LogFeed::close);
     }
+  }
+
+  /** A broker holds its lock while it loads logs. Once the lock was seen, its absence counts. */
+  private BrokerRecovery unlessEnded(BrokerRecovery byLog, Optional<DiskCheck> checked) {
+    boolean locked = checked.filter(DiskCheck::running).isPresent();
+    lockSeen |= locked;
+    boolean loading =
+        byLog.state() == BrokerRecovery.State.RECOVERING
+            || byLog.state() == BrokerRecovery.State.LOADED;
+    if (locked || !lockSeen || !loading) {
+      return byLog;
+    }
+    // It may have been restarted since the lock was looked at, so it does not count as down.
+    String detail = "its process seems to have ended while it was starting";
+    return new BrokerRecovery(
+        broker.id(),
+        BrokerRecovery.State.UNKNOWN,
+        OptionalInt.empty(),
+        OptionalInt.empty(),
+        Observed.unknown(Reason.RECOVERING, detail),
+        byLog.restarts(),
+        detail,
+        byLog.start());
   }
 
   private void tellDisk(BrokerRecovery byLog) {
