@@ -45,16 +45,19 @@ public final class OutageText {
                 .formatted(broker.broker()));
       }
       String time = broker.timeLeft().asOptional().map(one -> Words.about(one) + " ").orElse("");
+      String wait = "wait %sfor broker %d to recover its logs".formatted(time, broker.broker());
+      boolean otherMayStart = sequence.order().stream().anyMatch(this::onlyUncompared);
       return Optional.of(
-          "wait %sfor broker %d to recover its logs".formatted(time, broker.broker()));
+          otherMayStart
+              ? wait + ". Starting another may be faster, but is not known to be safe"
+              : wait);
     }
     if (!sequence.running().isEmpty()) {
       return Optional.of(
-          "%s %s started. Check that %s, runs, and see d"
+          "%s %s, but no answer has come. Check the controllers, or ZooKeeper, and the connection (d)"
               .formatted(
                   Words.brokers(sequence.running()),
-                  sequence.running().size() == 1 ? "was" : "were",
-                  CONTROLLERS));
+                  sequence.running().size() == 1 ? "runs" : "run"));
     }
     if (sequence.order().isEmpty()) {
       return sequence.held().stream().findFirst().map(this::clause);
@@ -70,9 +73,14 @@ public final class OutageText {
     return one == null || one.verdict().has(StartRisk.Kind.BEING_READ);
   }
 
+  private boolean onlyUncompared(int broker) {
+    StartAdvice one = advice.get(broker);
+    return one != null && VerdictText.onlyUncompared(one);
+  }
+
   private String clause(int broker) {
     StartAdvice one = Objects.requireNonNull(advice.get(broker));
-    return VerdictText.onlyUncompared(one)
+    return onlyUncompared(broker)
         ? "follow the start order. No start is known to be safe"
         : VerdictText.clause(broker, one.step()) + " (f shows why)";
   }
@@ -80,8 +88,14 @@ public final class OutageText {
   /** The verdict on a stopped broker and how new its logs are, for its row. */
   public Optional<String> note(int broker) {
     StartAdvice one = advice.get(broker);
-    if (one == null || sequence.running().contains(broker)) {
+    if (one == null) {
       return Optional.empty();
+    }
+    if (sequence.running().contains(broker)) {
+      return Optional.of("its process runs, but has not answered");
+    }
+    if (beingRead(broker)) {
+      return Optional.of("its disk is being read");
     }
     String verdict = VerdictText.withoutCluster(one);
     return Optional.of(ranked(broker) ? logs(broker) + "; " + verdict : verdict);

@@ -33,7 +33,8 @@ public final class VerdictText {
     StartVerdict verdict = advice.outcome();
     return !advice.faulty()
         && verdict.has(StartRisk.Kind.NO_CLUSTER)
-        && verdict.without(StartRisk.Kind.NO_CLUSTER).kind() == StartVerdict.Kind.SAFE;
+        && verdict.unsaved().isEmpty()
+        && verdict.without(StartRisk.Kind.NO_CLUSTER).risks().isEmpty();
   }
 
   /** The verdict in a few words, for a broker's row while no broker answers. */
@@ -44,7 +45,7 @@ public final class VerdictText {
       case SAVE_FIRST -> "SAVE FIRST";
       case KEEP_DOWN -> "KEEP IT DOWN";
       case UNKNOWN ->
-          onlyUncompared(advice) ? "unknown if safe to start" : "CHECK BEFORE A START (f)";
+          onlyUncompared(advice) ? "unknown if safe to start" : "unknown if safe: read f";
     };
   }
 

@@ -16,7 +16,9 @@ import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.review.ConsentScreen;
+import dev.kafkarecovery.startup.StoppedCluster;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Depth;
 import dev.kafkarecovery.terminal.Display;
@@ -53,6 +55,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Consumer;
 
 /**
  * The console on a fake cluster, without a terminal: takes keys, gives what is on the screen. Its
@@ -71,6 +74,9 @@ class ConsoleRig implements Display {
 
   final App app;
   final Session session;
+
+  /** What the sources tell of while no broker answers. */
+  StoppedCluster stopped = StoppedCluster.NONE;
 
   /** Where removed records are saved. */
   Optional<Path> salvage = Optional.empty();
@@ -141,7 +147,18 @@ class ConsoleRig implements Display {
                             new SalvageTarget(
                                 directory, /* folderPerRun= */ true, /* bestEffort= */ false)),
                     ExecutionSettings.DEFAULT),
-            listener -> Optional.empty(),
+            new ProgressSources() {
+              @Override
+              public Optional<RecoveryWatch> apply(
+                  Consumer<Map<Integer, BrokerRecovery>> listener) {
+                return Optional.empty();
+              }
+
+              @Override
+              public StoppedCluster stopped() {
+                return stopped;
+              }
+            },
             new Traits(Depth.TRUE_COLOUR, ascii),
             new Theme(Map.of(), Map.of()),
             new ConsoleSettings(
@@ -278,7 +295,11 @@ class ConsoleRig implements Display {
   }
 
   private void fail(ClusterException trouble) {
-    app.post(() -> session.trouble(Optional.of(trouble)));
+    app.post(
+        () -> {
+          session.trouble(Optional.of(trouble));
+          session.incident().recovery(Map.copyOf(recovery));
+        });
     Thread.currentThread().interrupt();
   }
 

@@ -1,0 +1,171 @@
+package dev.kafkarecovery.screen;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerRecovery.State;
+import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterException.Attempt;
+import dev.kafkarecovery.cluster.ClusterException.Result;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.startup.StoppedCluster;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The first screen while no broker answers, at 80x24. */
+final class TotalOutageTest {
+  @TempDir private Path folder;
+  private ConsoleRig console;
+  private final List<Attempt> attempts = new ArrayList<>();
+  private final Map<Integer, Integer> behind = new TreeMap<>();
+
+  @BeforeEach
+  void open() {
+    console = new ConsoleRig(folder, /* live= */ true, "", /* ascii= */ false).window(80, 24);
+    for (int id = 1; id <= 4; id++) {
+      attempts.add(new Attempt("b%d:9092".formatted(id), Result.REFUSED, "refuses connections"));
+    }
+  }
+
+  /** A stopped broker whose disk was read. */
+  private void down(int broker, int partitionsBehind, StartRisk.Kind... risks) {
+    StartVerdict verdict = StartVerdict.of(StartRisk.Kind.NO_CLUSTER, "no broker answers");
+    verdict = verdict.with(Stream.of(risks).map(kind -> StartRisk.of(kind, "why")).toList());
+    behind.put(broker, partitionsBehind);
+    console.recovery.put(
+        broker,
+        new BrokerRecovery(
+            broker,
+            State.UNKNOWN,
+            OptionalInt.empty(),
+            OptionalInt.empty(),
+            Observed.unknown(Observed.Reason.NOT_REQUESTED, ""),
+            /* restarts= */ 0,
+            "",
+            new BrokerStart(
+                List.of(),
+                Map.of(),
+                List.of(),
+                /* diskChecked= */ true,
+                /* pending= */ false,
+                Optional.of(verdict),
+                Optional.empty())));
+  }
+
+  private void look() {
+    console.stopped =
+        new StoppedCluster(
+            console.recovery.keySet().stream()
+                .map(id -> new Broker(id, "b" + id, 0, "", Broker.State.FENCED))
+                .toList(),
+            behind,
+            List.of());
+    console.cluster.before(
+        FakeCluster.Call.SNAPSHOT,
+        () -> {
+          throw new ClusterException(ClusterException.Kind.CONNECTION, attempts);
+        });
+    console.look();
+  }
+
+  @Test
+  void refused_addresses_take_one_line_and_d_lists_them_without_metadata() {
+    look();
+
+    assertThat(console.row("No broker")).contains("4 of 4");
+    assertThat(console.text()).doesNotContain("b4:9092");
+    assertThat(console.press("d").text()).contains("b1:9092", "b2:9092", "b3:9092", "b4:9092");
+  }
+
+  @Test
+  void reason_that_the_operator_can_correct_is_not_hidden() {
+    attempts.set(2, new Attempt("b3:9092", Result.LOGIN_REJECTED, "SCRAM-SHA-512 failed"));
+    look();
+
+    assertThat(console.row("No broker")).contains("3 refuse", "1 rejects");
+    assertThat(console.row("b3:9092")).contains("SCRAM-SHA-512");
+  }
+
+  @Test
+  void start_order_leaves_out_a_recovering_broker_and_the_controllers() {
+    down(1, 5);
+    down(2, 0);
+    console.coming(3, State.RECOVERING, 700, Duration.ofMinutes(4));
+    look();
+
+    assertThat(console.row("Next:")).contains("4 min", "broker 3");
+    assertThat(console.row("│ 3")).contains("50 %");
+    assertThat(console.row("Start order")).contains("2, 1").doesNotContain("3", "controllers");
+  }
+
+  @Test
+  void broker_that_has_not_begun_to_load_logs_may_lack_the_controllers() {
+    down(1, 0);
+    down(2, 0);
+    console.coming(3, State.STARTING, 1_400, Duration.ofMinutes(4));
+    look();
+
+    assertThat(console.row("Next:")).doesNotContain("4 min");
+    assertThat(console.row("Start order")).contains("controllers").doesNotContain("3");
+  }
+
+  @Test
+  void each_row_keeps_its_verdict_and_a_broker_to_keep_down_is_not_in_the_order() {
+    down(1, 0, StartRisk.Kind.DATA_MISSING);
+    down(2, 12_345, StartRisk.Kind.DIRECTORIES_UNCONFIRMED);
+    down(4, 20_000);
+    look();
+
+    assertThat(console.row("│ 1")).contains("KEEP IT DOWN");
+    assertThat(console.row("│ 2")).contains("down  ", "12,345", "unknown", "read f");
+    assertThat(console.row("│ 4")).contains("down  ", "20,000", "unknown");
+    assertThat(console.row("Next:")).contains("check", "broker 2");
+    assertThat(console.text()).contains("brokers 2, 4.");
+  }
+
+  @Test
+  void caveat_that_would_not_forbid_a_start_still_leads_to_the_reasons() {
+    down(1, 0, StartRisk.Kind.SEGMENTS_NOT_VERIFIED);
+    down(2, 3);
+    look();
+
+    assertThat(console.row("│ 1")).contains("read f");
+    assertThat(console.row("│ 2")).doesNotContain("read f");
+  }
+
+  @Test
+  void broker_whose_disk_was_not_compared_comes_last() {
+    down(1, 0);
+    down(2, 7);
+    down(4, 0);
+    behind.remove(1);
+    look();
+
+    assertThat(console.text().replaceAll("\\s+", " ")).contains("4, 2, 1.");
+  }
+
+  @Test
+  void thirty_brokers_leave_room_for_the_order_and_its_cost() {
+    for (int id = 1; id <= 30; id++) {
+      down(id, 30 - id);
+    }
+    look();
+
+    assertThat(console.text()).contains("Next:", "30, 29", "22 more", "truncates", "empty disk");
+  }
+}
