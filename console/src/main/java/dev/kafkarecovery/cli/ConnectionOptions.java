@@ -267,12 +267,20 @@ final class ConnectionOptions {
     HostOptions trial = hosts.copy();
     trial.use(source);
     try (BrokerShells shells = trial.shells()) {
+      boolean shell = source.kind() == SourceAddresses.Kind.SHELL;
+      // Without metadata, only the bootstrap hosts can tell which brokers there are.
+      boolean discover = shell && brokers.isEmpty();
       BrokerDisks disks =
-          source.kind() == SourceAddresses.Kind.SHELL && !hosts.any()
+          shell && !discover && !hosts.any()
               ? new BrokerDisks(List.of(), BrokerDisks.Running.ACCEPTED, shells, List.of())
               : disks(environment, BrokerDisks.Running.ACCEPTED, trial);
-      return SourceTrial.inspect(
-          source, new StartInspector(trial.logs(), disks, StartInspector.Clusters.NONE), brokers);
+      StoppedCluster found = discover ? stopped(disks) : StoppedCluster.NONE;
+      SourceTrial read =
+          SourceTrial.inspect(
+              source,
+              new StartInspector(trial.logs(), disks, StartInspector.Clusters.NONE),
+              discover ? found.brokers() : brokers);
+      return new SourceTrial(source, read.readings(), found.problems());
     }
   }
 

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.progress.SourceAddresses;
 import dev.kafkarecovery.progress.SourceTrial;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
@@ -44,7 +45,7 @@ public final class SourceText {
   public static List<String> readings(List<SourceTrial> trials) {
     boolean shell =
         trials.stream().allMatch(trial -> trial.addresses().kind() == SourceAddresses.Kind.SHELL);
-    List<String> lines =
+    List<String> readings =
         trials.stream()
             .flatMap(trial -> trial.readings().stream())
             .sorted(
@@ -54,6 +55,8 @@ public final class SourceText {
                     .thenComparingInt(BrokerRecovery::broker))
             .map(one -> reading(one, shell))
             .toList();
+    List<String> lines = new ArrayList<>(readings);
+    trials.forEach(trial -> lines.addAll(trial.problems()));
     return lines.isEmpty() ? List.of("These addresses match no broker of this cluster.") : lines;
   }
 

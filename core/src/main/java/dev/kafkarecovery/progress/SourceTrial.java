@@ -16,13 +16,22 @@ import java.util.concurrent.ExecutorCompletionService;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 
-/** One reading from addresses that a user has just entered. */
-public record SourceTrial(SourceAddresses addresses, List<BrokerRecovery> readings) {
+/**
+ * One reading from addresses that a user has just entered.
+ *
+ * @param problems sentences about hosts on which no broker was found
+ */
+public record SourceTrial(
+    SourceAddresses addresses, List<BrokerRecovery> readings, List<String> problems) {
   /** A broker that is recovering its logs can be very slow to answer. */
   public static final Duration LIMIT = Duration.ofSeconds(30);
 
   /** Once one broker has answered, the others get at most this long. */
   private static final Duration STRAGGLERS = Duration.ofSeconds(2);
+
+  public SourceTrial(SourceAddresses addresses, List<BrokerRecovery> readings) {
+    this(addresses, readings, List.of());
+  }
 
   /** Whether any broker reported its state. */
   public boolean works() {

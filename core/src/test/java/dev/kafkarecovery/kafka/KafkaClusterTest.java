@@ -2,6 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.Answer.Status;
@@ -15,6 +16,9 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.host.ShellCommand;
+import dev.kafkarecovery.host.Shells;
+import dev.kafkarecovery.host.Tunnel;
 import dev.kafkarecovery.kafka.FakePort.Listener;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -323,6 +327,29 @@ final class KafkaClusterTest {
     assertUnreachable(FakePort.SILENT, "no response within 5 s");
     assertUnreachable(
         FakePort.says(new byte[] {0, 0, 0, 8, 0x7f, 0, 0, 1, 2, 3, 4, 5}), "cannot be parsed");
+  }
+
+  @Test
+  void closed_port_behind_a_tunnel_is_told_apart_from_a_failed_login() throws Exception {
+    assertThat(resultThrough(Shells.PLAIN)).isEqualTo(ClusterException.Result.REFUSED);
+    assertThat(resultThrough("sh -c 'echo bastion: Connection refused >&2'"))
+        .isEqualTo(ClusterException.Result.NO_CONNECTION);
+  }
+
+  private static ClusterException.Result resultThrough(String command) throws Exception {
+    Properties properties = new Properties();
+    properties.setProperty("bootstrap.servers", "127.0.0.1:" + FakePort.refusing());
+    try (Tunnel tunnel = new Tunnel(ShellCommand.parse(command), 0)) {
+      tunnel.attachTo(properties);
+      try (KafkaCluster cluster =
+          KafkaCluster.open(properties, Optional.empty(), Clock.systemUTC())) {
+        ClusterException failure =
+            catchThrowableOfType(
+                ClusterException.class, () -> cluster.snapshot(Targets.ALL_OFFLINE, LIMIT));
+        assertThat(failure.getMessage()).doesNotContain("/dev/tcp");
+        return failure.attempts().get(0).result();
+      }
+    }
   }
 
   private void assertUnreachable(Listener listener, String clause) throws Exception {
