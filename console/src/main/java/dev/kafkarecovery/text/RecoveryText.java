@@ -3,6 +3,7 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -41,6 +42,15 @@ public final class RecoveryText {
     }
     if (recovery.filter(known -> known.sourceFailed() && !known.comingBack()).isPresent()) {
       return "state unknown";
+    }
+    boolean runs =
+        recovery
+            .filter(known -> known.state() == BrokerRecovery.State.UNKNOWN)
+            .flatMap(known -> known.start().verdict())
+            .filter(verdict -> verdict.has(StartRisk.Kind.RUNNING))
+            .isPresent();
+    if (runs) {
+      return "process runs";
     }
     return recovery
         .filter(known -> known.comingBack() || shuttingDown)
