@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.startup.StartSequence;
 import dev.kafkarecovery.startup.StoppedCluster;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +18,9 @@ public final class OutageText {
   private static final String UNCLEAN =
       "Where unclean.leader.election.enable is true, Kafka elects whichever starts first. Start none on an empty disk.";
   private static final int BROKERS_NAMED = 8;
+
+  /** Longer than a start with little to recover. */
+  private static final Duration LONG_WAIT = Duration.ofMinutes(2);
 
   private final StoppedCluster stopped;
   private final Map<Integer, StartAdvice> advice;
@@ -46,18 +50,18 @@ public final class OutageText {
       }
       String time = broker.timeLeft().asOptional().map(one -> Words.about(one) + " ").orElse("");
       String wait = "wait %sfor broker %d to recover its logs".formatted(time, broker.broker());
+      boolean longWait =
+          broker.timeLeft().asOptional().filter(one -> one.compareTo(LONG_WAIT) > 0).isPresent();
       boolean otherMayStart = sequence.order().stream().anyMatch(this::onlyUncompared);
       return Optional.of(
-          otherMayStart
+          longWait && otherMayStart
               ? wait + ". Starting another may be faster, but is not known to be safe"
               : wait);
     }
     if (!sequence.running().isEmpty()) {
       return Optional.of(
-          "%s %s, but no answer has come. Check the controllers, or ZooKeeper, and the connection (d)"
-              .formatted(
-                  Words.brokers(sequence.running()),
-                  sequence.running().size() == 1 ? "runs" : "run"));
+          "wait for %s to answer. If that takes long, check the controllers, or ZooKeeper, and the connection (d)"
+              .formatted(Words.brokers(sequence.running())));
     }
     if (sequence.order().isEmpty()) {
       return sequence.held().stream().findFirst().map(this::clause);
@@ -92,7 +96,7 @@ public final class OutageText {
       return Optional.empty();
     }
     if (sequence.running().contains(broker)) {
-      return Optional.of("its process runs, but has not answered");
+      return Optional.of("it has not answered");
     }
     if (beingRead(broker)) {
       return Optional.of("its disk is being read");

@@ -149,6 +149,16 @@ final class TotalOutageTest {
   }
 
   @Test
+  void broker_that_holds_its_lock_is_neither_down_nor_to_be_started() {
+    down(1, 0, StartRisk.Kind.RUNNING);
+    down(2, 0);
+    look();
+
+    assertThat(console.row("│ 1")).contains("runs").doesNotContain("down");
+    assertThat(console.row("Start order")).contains("broker 2").doesNotContain("1");
+  }
+
+  @Test
   void broker_whose_disk_was_not_compared_comes_last() {
     down(1, 0);
     down(2, 7);
