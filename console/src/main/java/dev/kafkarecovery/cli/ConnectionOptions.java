@@ -169,6 +169,10 @@ final class ConnectionOptions {
     return load(commandConfig, "--command-config");
   }
 
+  boolean namesCluster() {
+    return bootstrapServer != null;
+  }
+
   /** Whether there is no cluster to ask, but disks, logs or ports of single brokers. */
   boolean withoutCluster() {
     return bootstrapServer == null && (!logDirs.isEmpty() || tellsOfRecovery());

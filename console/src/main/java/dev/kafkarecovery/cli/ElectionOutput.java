@@ -248,8 +248,8 @@ final class ElectionOutput {
         .report()
         .ifPresent(
             incident ->
-                output.line(
-                    Journals.writeReport(context.log(), incident, connection, output).status()));
+                output.lines(
+                    Journals.writeReport(context.log(), incident, connection, output).result()));
     findings.ifPresent(
         found -> {
           // The released JSON has no place for findings.

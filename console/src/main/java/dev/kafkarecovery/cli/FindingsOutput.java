@@ -10,6 +10,7 @@ import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.repair.FindingSummary;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.RemedyScript;
+import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.text.TextTable;
 import dev.kafkarecovery.text.TextTable.Align;
@@ -127,10 +128,11 @@ record FindingsOutput(Findings findings, String connection) {
     }
     output.line(FindingText.verdict(findings.summaries()));
     if (details) {
+      findings.report().ifPresent(report -> output.lines(new ReportText(report, "").records()));
       FindingText.limit(findings).ifPresent(output::line);
       FindingText.leftOut(findings).ifPresent(output::line);
     }
-    for (StartAdvice advice : findings.offline().starts().values()) {
+    for (StartAdvice advice : findings.offline().withoutLost().starts().values()) {
       VerdictText.beforeElections(advice).ifPresent(output::line);
     }
     next().forEach(output::line);

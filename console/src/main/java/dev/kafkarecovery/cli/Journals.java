@@ -6,11 +6,14 @@ import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.history.Declarations;
 import dev.kafkarecovery.history.IncidentHistory;
 import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.history.ParsedJournals;
 import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.text.OrderText;
 import dev.kafkarecovery.text.ReportText;
+import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.IncidentLog;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -30,6 +33,38 @@ final class Journals {
         stateFolder(environment),
         Path.of(System.getProperty("java.io.tmpdir")),
         environment.clock());
+  }
+
+  /**
+   * The journals of a cluster, without asking one for its ID.
+   *
+   * @param clusterId empty for the only cluster with an incident, in the chosen journal if any
+   */
+  static IncidentLog withIncident(JournalStore store, String clusterId) {
+    if (!clusterId.isEmpty()) {
+      return new IncidentLog(store, clusterId);
+    }
+    List<IncidentLog> logs = new ArrayList<>();
+    List<String> incidents = new ArrayList<>();
+    for (String id : ParsedJournals.clusters(store)) {
+      IncidentLog log = new IncidentLog(store, id);
+      Optional<IncidentReport> report = log.report();
+      if (report.isPresent()) {
+        logs.add(log);
+        incidents.add("%s (%s)".formatted(id, Words.moment(report.get().begunAt())));
+      }
+    }
+    if (logs.isEmpty()) {
+      throw new UsageException(
+          "no incident is recorded in %s: name a journal with --journal, or a cluster with --bootstrap-server"
+              .formatted(store.chosen().orElse(store.folder())));
+    }
+    if (logs.size() > 1) {
+      throw new UsageException(
+          "the journals have incidents of several clusters. Choose one with --from-journals=ID: "
+              + String.join(", ", incidents));
+    }
+    return logs.get(0);
   }
 
   /** What could not be read of the journals, and a chosen one that does not exist. */

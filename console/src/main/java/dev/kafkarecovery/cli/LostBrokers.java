@@ -13,7 +13,8 @@ final class LostBrokers {
       split = "(?<=\\d)[,\\h]+",
       converter = BrokerId.class,
       hideParamSyntax = true,
-      description = "Brokers that will not come back with their data.")
+      description =
+          "Brokers that will not come back. Records on disks that can be read are still saved.")
   private Set<Integer> ids = Set.of();
 
   Set<Integer> ids() {

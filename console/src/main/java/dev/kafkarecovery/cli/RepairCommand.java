@@ -377,16 +377,25 @@ public final class RepairCommand implements Callable<Integer> {
   @Command(
       name = "report",
       description = "Prints the incident report, with the repairs and a new check.",
-      customSynopsis = "${bin}kafka-repair report" + OPTIONS)
+      customSynopsis =
+          "${bin}kafka-repair report%n         (--bootstrap-server <host:port,...> | --from-journals) [options]")
   int report(
       @Option(
               names = "--topic",
               paramLabel = "<topic>",
               description = "Print only this topic's summary, for its owners.")
           @Nullable String topic,
+      @Option(
+              names = "--from-journals",
+              arity = "0..1",
+              fallbackValue = "",
+              paramLabel = "<cluster-id>",
+              description =
+                  "Ask no cluster, as without --bootstrap-server. The ID is needed if the journals have incidents of several.")
+          @Nullable String fromJournals,
       @Mixin RepairTool run)
       throws InterruptedException {
-    return run.report(environment, topic);
+    return run.report(environment, topic, fromJournals);
   }
 
   @Command(

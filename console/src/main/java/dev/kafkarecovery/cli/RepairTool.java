@@ -16,15 +16,16 @@ import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.finding.Repaired;
 import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.history.IncidentReport;
-import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.text.FindingText;
+import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.SalvageTarget;
 import java.nio.file.Path;
@@ -120,7 +121,11 @@ final class RepairTool {
           "%s on %s"
               .formatted(Words.count(found.health().partitions().size(), "partition"), name()));
       warnings.addAll(
-          down.beside(recovery, found.offline(), connection.asTyped(journal)).sentences());
+          down.beside(recovery, found.offline().withoutLost(), connection.asTyped(journal))
+              .sentences());
+      List<String> declared = LostBrokerText.declared(found.offline());
+      warnings.addAll(declared);
+      output.lines(declared);
       show(found, output, /* details= */ true);
       return finish(
           output,
@@ -133,46 +138,60 @@ final class RepairTool {
 
   /**
    * @param topic the only one to print; null for all
+   * @param fromJournals a cluster ID, or empty for the only one; null to ask the cluster, if any
    */
-  int report(Environment environment, @Nullable String topic) throws InterruptedException {
+  int report(Environment environment, @Nullable String topic, @Nullable String fromJournals)
+      throws InterruptedException {
+    if (fromJournals != null || !connection.namesCluster()) {
+      Contexts contexts = change.contexts(environment, journal);
+      IncidentLog log =
+          Journals.withIncident(contexts.journals(), fromJournals == null ? "" : fromJournals);
+      clusterId = log.clusterId();
+      Journals.notices(log).forEach(new Output(environment, format)::error);
+      return print(
+          log, log.report(), topic, contexts.readOnly().apply(clusterId).isEmpty(), environment);
+    }
     Output output = new Output(environment, format);
     try (Cluster cluster = connection.open(environment)) {
       RecoveryContext context = context(environment, cluster, Optional.empty(), output);
       Findings found = new RepairCheck(context).confirmed();
       recall(context, found, found.health().downBrokers(), output);
-      Optional<IncidentReport> report =
-          context
-              .report()
-              .map(
-                  one ->
-                      one.checked(
-                          new RepairHistory.LastCheck(
-                              found.health().cluster().takenAt(), found.summaries())));
-      if (report.isEmpty()) {
-        output.error(
-            "No incident of %s is in this user's journals. Name a journal with --journal."
-                .formatted(name()));
-        return ExitStatus.FAILED;
-      }
-      if (topic != null) {
-        return reportOn(topic, report.get(), environment);
-      }
-      ReportText text = new ReportText(report.get(), name());
-      switch (format) {
-        case table -> output.lines(text.summary());
-        case markdown ->
-            new Output(environment, Output.Format.table).lines(text.markdown().lines().toList());
-        case json -> output.rawDocument(report.get().json());
-      }
-      if (context.readOnly().isEmpty()) {
-        Journals.writeReport(
-            context.log(),
-            report.get(),
-            connection,
-            format == Output.Format.table ? output : Output.withoutResults(environment));
-      }
-      return ExitStatus.FINE;
+      Optional<IncidentReport> report = context.report().map(one -> one.checked(found.asCheck()));
+      return print(context.log(), report, topic, context.readOnly().isEmpty(), environment);
     }
+  }
+
+  private int print(
+      IncidentLog log,
+      Optional<IncidentReport> report,
+      @Nullable String topic,
+      boolean write,
+      Environment environment) {
+    Output output = new Output(environment, format);
+    if (report.isEmpty()) {
+      output.error(
+          "No incident of %s is in this user's journals. Name a journal with --journal."
+              .formatted(name()));
+      return ExitStatus.FAILED;
+    }
+    if (topic != null) {
+      return reportOn(topic, report.get(), environment);
+    }
+    ReportText text = new ReportText(report.get(), name());
+    switch (format) {
+      case table -> output.lines(text.summary(List.of()));
+      case markdown ->
+          new Output(environment, Output.Format.table).lines(text.markdown().lines().toList());
+      case json -> output.rawDocument(report.get().json());
+    }
+    if (write) {
+      Journals.writeReport(
+          log,
+          report.get(),
+          connection,
+          format == Output.Format.table ? output : Output.withoutResults(environment));
+    }
+    return ExitStatus.FINE;
   }
 
   private int reportOn(String topic, IncidentReport whole, Environment environment) {

@@ -7,11 +7,15 @@ import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Kind;
+import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.history.NetResult;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.RepairText;
+import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.time.Deadline;
@@ -40,7 +44,20 @@ public final class Checks {
     }
   }
 
-  private record Checked(Findings findings, List<Step> steps, List<String> done, String verdict) {
+  /**
+   * What the incident has cost.
+   *
+   * @param remarks what the sums do not cover, and since when applications can write
+   * @param finished whether no repair is left
+   */
+  public record Result(NetResult net, List<String> remarks, boolean finished) {}
+
+  private record Checked(
+      Findings findings,
+      List<Step> steps,
+      List<String> done,
+      String verdict,
+      Optional<Result> result) {
     long count(Kind<?> kind) {
       return findings.evidence(kind).size();
     }
@@ -54,6 +71,7 @@ public final class Checks {
   private Optional<String> trouble = Optional.empty();
   private Deadline rest = Deadline.after(Duration.ZERO);
   private boolean checking;
+  private boolean comparedDisks;
 
   public Checks(Desk desk, ErrorLog errorLog) {
     this.errorLog = errorLog;
@@ -109,7 +127,7 @@ public final class Checks {
               () -> {
                 last = Optional.of(checked);
                 trouble = Optional.empty();
-                desk.incident().unsaved(checked.findings().offline().unsaved());
+                takeUnsaved(checked.findings().offline().unsaved());
                 listeners.forEach(Runnable::run);
               });
     } catch (RuntimeException e) {
@@ -117,6 +135,14 @@ public final class Checks {
       desk.jobs().post(() -> trouble = Optional.of(RunText.cause(e)));
     }
     return Ticker.SYSTEM.since(begun);
+  }
+
+  /** A check that ran before any disk was read does not replace what the console resumed with. */
+  private void takeUnsaved(UnsavedRecords unsaved) {
+    comparedDisks |= !unsaved.equals(UnsavedRecords.NONE);
+    if (comparedDisks) {
+      desk.incident().unsaved(unsaved);
+    }
   }
 
   private static Checked worded(Findings findings) {
@@ -134,7 +160,32 @@ public final class Checks {
                 .map(RepairHistory.Entry::result)
                 .filter(RepairResult::success)
                 .toList()),
-        FindingText.verdict(findings.summaries()));
+        FindingText.verdict(findings.summaries()),
+        resultOf(findings));
+  }
+
+  private static Optional<Result> resultOf(Findings findings) {
+    Optional<IncidentReport> report =
+        findings.has(ReplicaCheck.OFFLINE) ? Optional.empty() : findings.report();
+    if (report.isEmpty() || report.get().topics().isEmpty()) {
+      return Optional.empty();
+    }
+    ReportText text = new ReportText(report.get(), "");
+    NetResult net = report.get().net();
+    List<String> remarks = new ArrayList<>();
+    if (net.remote() > 0) {
+      remarks.add("Copy the remote segments before Kafka deletes them: l lists their offsets.");
+    }
+    remarks.addAll(text.limits());
+    if (findings.applicationsWork()) {
+      text.writable().ifPresent(remarks::add);
+    }
+    return Optional.of(new Result(net, remarks, findings.finished()));
+  }
+
+  /** Empty while partitions are offline, and without an incident. */
+  public Optional<Result> result() {
+    return last.flatMap(Checked::result);
   }
 
   /** Empty before the first check. */
@@ -216,8 +267,13 @@ public final class Checks {
     if (!clear) {
       return new TextScreen.Line(recent.get().verdict(), Role.WAITING);
     }
-    String more =
-        FindingText.limit(recent.get().findings()).orElse("l shows whether records were lost.");
-    return new TextScreen.Line(recent.get().verdict() + " " + more, Role.DONE);
+    List<String> sentences = new ArrayList<>(List.of(recent.get().verdict()));
+    FindingText.limit(recent.get().findings()).ifPresent(sentences::add);
+    Optional<NetResult> net = recent.get().result().map(Result::net);
+    if (net.isPresent() && !net.get().nothingLost()) {
+      sentences.add("l shows the report by topic.");
+    }
+    boolean whole = net.map(NetResult::nothingMissing).orElse(true);
+    return new TextScreen.Line(String.join(" ", sentences), whole ? Role.DONE : Role.TEXT);
   }
 }

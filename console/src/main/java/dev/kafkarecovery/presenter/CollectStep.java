@@ -58,7 +58,7 @@ public final class CollectStep {
       List<String> verdicts,
       boolean releasable) {}
 
-  private record Note(CollectProposal.Volume volume, long saved) {}
+  private record Note(CollectProposal.Volume volume, boolean saved) {}
 
   private final Desk desk;
   private final Checks checks;
@@ -160,13 +160,11 @@ public final class CollectStep {
       int broker = disk.getKey();
       CollectProposal.Volume volume = proposal.volume(broker, disk.getValue());
       releasable &= volume == CollectProposal.Volume.RELEASABLE;
-      notes.put(broker, new Note(volume, ledger.savedFrom(broker)));
+      notes.put(broker, new Note(volume, ledger.anySavedFrom(broker)));
       verdicts.add(CollectText.verdict(proposal, broker, disk.getValue()));
     }
     verdicts.addAll(CollectText.doubts(proposal));
-    if (notes.values().stream().anyMatch(note -> note.saved() > 0)) {
-      verdicts.add(CollectText.COUNTS);
-    }
+
     return new Compared(wanted, proposal, notes, verdicts, releasable);
   }
 

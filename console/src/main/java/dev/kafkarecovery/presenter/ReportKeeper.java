@@ -16,6 +16,7 @@ public final class ReportKeeper {
   private final Desk desk;
   private List<String> lines = List.of();
 
+  private List<String> brief = List.of();
   private List<Kind<?>> found = List.of();
   private boolean written;
 
@@ -44,6 +45,11 @@ public final class ReportKeeper {
   /** The report as of the last change. */
   List<String> lines() {
     return lines;
+  }
+
+  /** Its result and its path; all of it if it could not be written. */
+  List<String> brief() {
+    return brief;
   }
 
   /**
@@ -91,7 +97,14 @@ public final class ReportKeeper {
   }
 
   private void showOnly(RecoveryContext context, String name) {
-    context.log().report().ifPresent(report -> show(new ReportText(report, name).summary()));
+    context
+        .log()
+        .report()
+        .ifPresent(
+            report -> {
+              ReportText text = new ReportText(report, name);
+              show(text.summary(List.of()), text.result());
+            });
   }
 
   /** From the journals as they are. */
@@ -110,16 +123,23 @@ public final class ReportKeeper {
   private synchronized void write(RecoveryContext context, String name, IncidentReport report) {
     written = true;
     ReportText text = new ReportText(report, name);
-    List<String> summary = new ArrayList<>(text.summary());
     try {
-      summary.add(3, ReportText.location(context.log().write(report, text::markdown)));
+      String location = ReportText.location(context.log().write(report, text::markdown));
+      List<String> result = new ArrayList<>(text.result());
+      result.add(location);
+      show(text.summary(List.of(location)), result);
     } catch (FileException e) {
-      summary.add(3, ReportText.notWritten(e));
+      List<String> onlyCopy = text.summary(List.of(ReportText.notWritten(e)));
+      show(onlyCopy, onlyCopy);
     }
-    show(summary);
   }
 
-  private void show(List<String> summary) {
-    desk.jobs().post(() -> lines = summary);
+  private void show(List<String> summary, List<String> result) {
+    desk.jobs()
+        .post(
+            () -> {
+              lines = summary;
+              brief = result;
+            });
   }
 }

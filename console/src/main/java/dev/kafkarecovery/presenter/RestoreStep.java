@@ -91,12 +91,12 @@ public final class RestoreStep {
           : List.of(
               row(
                   leftOut,
-                  "left out",
+                  "left out as doubtful",
                   "restore if wanted",
                   Role.DIM,
                   /* ready= */ false,
                   List.of(
-                      "Nothing needs to be done. Restoring these could repeat records, or bring back ones that were dropped, deleted or never committed. They stay in the salvage directory, and the review shows them."),
+                      "Nothing needs to be done. Of all the records that are left out, only these are yours to choose. Restoring them could repeat records, or bring back ones that were dropped, deleted or never committed. They stay in the salvage directory, and the review shows them."),
                   review));
     }
     List<Unrestored> pending =

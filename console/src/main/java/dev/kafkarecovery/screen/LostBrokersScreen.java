@@ -18,8 +18,9 @@ import java.util.TreeSet;
 final class LostBrokersScreen extends Screen {
   private static final int WIDTH = 76;
   private static final String MEANING =
-      "A lost broker will not come back with its data. It is no longer waited for, and"
-          + " records that only it had count as lost. Nothing is sent to the cluster.";
+      "A lost broker is no longer waited for, and records that only it had count as truncated."
+          + " If its disk can be read, they are still saved and can be restored."
+          + " Nothing is sent to the cluster.";
 
   private final App app;
   private final Session session;
@@ -135,7 +136,7 @@ final class LostBrokersScreen extends Screen {
       inside.put(
           16,
           i,
-          lost(broker) ? "✖ lost with its data" : "may come back",
+          lost(broker) ? "✖ will not come back" : "may come back",
           lost(broker) ? Role.LOSS : Role.TEXT);
     }
     int y = height + 1;

@@ -5,11 +5,9 @@ import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.text.TextTable.Align;
 import java.util.ArrayList;
-import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import java.util.stream.Collectors;
 
 /** The report's account of a topic's lost records: saved, restored and gone. */
 public final class BalanceText {
@@ -35,40 +33,8 @@ public final class BalanceText {
     };
   }
 
-  /** The totals. */
-  static List<String> facts(List<SalvageBalance> balances) {
-    if (balances.isEmpty()) {
-      return List.of();
-    }
-    Map<Fate, Long> totals = new EnumMap<>(Fate.class);
-    balances.forEach(
-        one ->
-            one.fates().forEach(range -> totals.merge(range.fate(), range.records(), Long::sum)));
-    boolean interrupted = balances.stream().anyMatch(SalvageBalance::interrupted);
-    List<String> facts = new ArrayList<>();
-    boolean untracked = balances.stream().anyMatch(one -> one.untracked().isPresent());
-    facts.add(
-        untracked && totals.isEmpty()
-            ? "Saved and restored: unknown.%s".formatted(untracked(balances))
-            : "Saved: %s%s. Restored: %s%s. Not salvaged: %s."
-                .formatted(
-                    untracked ? "at least " : "",
-                    Words.count(
-                        totals.values().stream().mapToLong(Long::longValue).sum(), "record"),
-                    interrupted || untracked ? "at least " : "",
-                    Words.count(totals.getOrDefault(Fate.RESTORED, 0L), "record"),
-                    gone(balances.stream().flatMap(one -> one.gone().stream()).toList())));
-    totals.remove(Fate.RESTORED);
-    if (!totals.isEmpty()) {
-      facts.add(
-          totals.entrySet().stream()
-              .map(one -> Words.number(one.getValue()) + " " + fate(one.getKey()))
-              .collect(Collectors.joining(", ", "Saved but not restored: ", ".")));
-    }
-    return facts;
-  }
-
-  private static String untracked(List<SalvageBalance> balances) {
+  /** What a release that did not journal restores had begun to save. */
+  static List<String> untracked(List<SalvageBalance> balances) {
     Map<String, Long> begun = new TreeMap<>();
     balances.stream()
         .flatMap(one -> one.untracked().stream())
@@ -80,9 +46,9 @@ public final class BalanceText {
     return begun.entrySet().stream()
         .map(
             one ->
-                " Before the election, %s were to be saved in %s."
+                "Before the election, %s were to be saved in %s."
                     .formatted(Words.count(one.getValue(), "offset"), one.getKey()))
-        .collect(Collectors.joining());
+        .toList();
   }
 
   /**
@@ -115,18 +81,6 @@ public final class BalanceText {
     return facts;
   }
 
-  private static String gone(List<SalvageBalance.Gone> gone) {
-    long counted = gone.stream().mapToLong(one -> one.offsets().orElse(0)).sum();
-    if (gone.stream().allMatch(one -> one.offsets().isPresent())) {
-      return counted == 0 ? "nothing" : Words.count(counted, "offset");
-    }
-    List<Integer> unread =
-        gone.stream().flatMap(one -> one.unreadBrokers().stream()).distinct().toList();
-    return (counted == 0 ? "" : Words.count(counted, "offset") + " + ")
-        + "unknown"
-        + (unread.isEmpty() ? "" : " (%s)".formatted(Words.brokers(unread)));
-  }
-
   /** A row for each range of original offsets. */
   static TextTable ranges(List<SalvageBalance> balances) {
     TextTable table =
@@ -142,7 +96,7 @@ public final class BalanceText {
         table.row(
             partition,
             range.leaderEpoch() < 0 ? "-" : String.valueOf(range.leaderEpoch()),
-            (range.mixed() ? "within " : "") + range.fromOffset() + "-" + (range.toOffset() - 1),
+            offsets(range),
             Words.number(range.records()),
             fate(range.fate()));
       }
@@ -166,7 +120,11 @@ public final class BalanceText {
     return table;
   }
 
-  private static String offsets(SalvageBalance.Gone gone) {
+  static String offsets(FateRange range) {
+    return (range.mixed() ? "within " : "") + range.fromOffset() + "-" + (range.toOffset() - 1);
+  }
+
+  static String offsets(SalvageBalance.Gone gone) {
     if (gone.fromOffset().isEmpty()) {
       return "unknown";
     }

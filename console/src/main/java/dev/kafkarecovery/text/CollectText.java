@@ -18,9 +18,6 @@ import java.util.stream.Stream;
 public final class CollectText {
 
   /** Why the brokers' counts do not add up to the report's. */
-  public static final String COUNTS =
-      "A broker's count is all that was saved from its replicas. The report counts a record once, also if it was saved from several.";
-
   private CollectText() {}
 
   public static String unreadable(TopicPartition id, Replica replica) {
@@ -157,11 +154,11 @@ public final class CollectText {
 
   /** For a broker's row. One that is not declared lost is expected back, with its volume. */
   public static String note(
-      CollectProposal.Volume volume, long saved, boolean lost, StartAdvice.Step step) {
+      CollectProposal.Volume volume, boolean saved, boolean lost, StartAdvice.Step step) {
     if (volume != CollectProposal.Volume.RELEASABLE) {
       return volume(volume);
     }
-    return (saved == 0 ? "nothing to save" : Words.count(saved, "record") + " saved")
+    return (saved ? "records saved" : "nothing to save")
         + ": "
         + (lost ? volume(volume) : VerdictText.clause(step));
   }

@@ -75,7 +75,6 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
       return Optional.empty();
     }
     return Optional.of(
-        "Left out of the restore: %s, which could be repeats or unwanted. The report says why, and kafka-salvage produce can still restore them."
-            .formatted(Words.count(all.optionalRecords(), "salvaged record")));
+        "Doubtful records were left out of the restore, because they could be repeats or unwanted. kafka-salvage produce can still restore them.");
   }
 }

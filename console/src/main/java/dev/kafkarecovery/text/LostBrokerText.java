@@ -2,17 +2,35 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.finding.OfflineBrokers;
+import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Warnings about IDs in the list of lost brokers that look like typing mistakes. */
+/** The words for brokers that were declared lost. */
 public final class LostBrokerText {
   private LostBrokerText() {}
 
-  /** A sentence for each of these brokers that is live or unknown. */
+  /** Stands in for the advice to start them. */
+  public static List<String> declared(OfflineBrokers offline) {
+    List<String> lines = new ArrayList<>();
+    for (int broker : offline.lost()) {
+      StartAdvice advice = offline.starts().get(broker);
+      if (advice != null) {
+        lines.add(
+            "Broker %d was declared lost.".formatted(broker)
+                + (advice.step() == StartAdvice.Step.START
+                    ? " If it can come back after all, it is safe to start."
+                    : ""));
+      }
+    }
+    return lines;
+  }
+
+  /** A sentence for each of these brokers that is live or unknown, as after a typing mistake. */
   public static List<String> warnings(Set<Integer> lost, ClusterSnapshot snapshot) {
     List<String> warnings = new ArrayList<>();
     for (int id : new TreeSet<>(lost)) {

@@ -1,90 +1,137 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.history.NetResult;
-import dev.kafkarecovery.salvage.Fate;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
-/** The net result of an incident, which a report and each of its topics begin with. */
-final class NetText {
-  private NetText() {}
-
+/** The net result in words, the same on the last screen, in the report and in the tools. */
+public record NetText(NetResult net) {
   /**
-   * @param open whether some of the partitions are still offline
+   * One term of the sum.
+   *
+   * @param amount a number, with its bound if it is not exact; or {@code unknown}
+   * @param alarm whether these records are missing, or may be
    */
-  static String of(NetResult net, boolean open) {
-    if (net.nothingLost()) {
-      return open ? "No record is known to be lost so far." : "No record was lost.";
+  public record Part(String amount, String name, String detail, boolean alarm) {
+    /** What follows the amount. */
+    public String words() {
+      return name + detail;
     }
-    List<String> sentences = new ArrayList<>();
-    if (net.salvagedRecords() > 0) {
-      sentences.add(salvaged(net));
-      if (net.others() > 0) {
-        sentences.add(
-            "Also saved, but not lost: %s (abandoned, duplicate or still in the log)."
-                .formatted(Words.number(net.others())));
-      }
+  }
+
+  /** {@code 1,945 records were truncated}, without a full stop. */
+  public String headline() {
+    if (net.nothingLost()) {
+      return net.open() ? "No record is known to be lost so far" : "No record was lost";
+    }
+    long all = net.truncated();
+    if (all == 0) {
+      return net.unread().isEmpty()
+          ? "Whether records were lost is unknown"
+          : "Whether records were lost is unknown: %s may have had more"
+              .formatted(Words.brokers(net.unread()));
+    }
+    return "%s%s %s %s"
+        .formatted(
+            net.upperBound() ? "Up to " : "",
+            Words.count(all, "record"),
+            all == 1 ? "was" : "were",
+            net.unknown() ? "counted as truncated" : "truncated");
+  }
+
+  /** The whole sum, and what is not in it. */
+  public String sentence() {
+    if (net.truncated() == 0) {
+      return headline() + ".";
+    }
+    List<String> terms = new ArrayList<>();
+    for (Part part : counted()) {
+      terms.add(part.amount() + " " + part.name());
+    }
+    if (net.nothingMissing()) {
+      terms.add("none missing");
+    }
+    return "%s: %s.".formatted(headline(), String.join(", ", terms))
+        + (net.unknown() ? " An unknown number more may be missing" + unknownCause() + "." : "");
+  }
+
+  /** The terms that are not zero, then what could not be counted. None without a count. */
+  public List<Part> parts() {
+    List<Part> parts = counted();
+    if (!parts.isEmpty() && net.unknown()) {
+      parts.add(new Part("unknown", "how many more are missing", unknownCause(), true));
+    }
+    return parts;
+  }
+
+  /** A sentence for each term that has more to say than its count. */
+  List<String> details() {
+    return counted().stream()
+        .filter(part -> !part.detail().isEmpty())
+        .map(part -> DecisionText.capital(part.amount() + " " + part.words() + "."))
+        .toList();
+  }
+
+  private List<Part> counted() {
+    List<Part> parts = new ArrayList<>();
+    String upTo = net.upperBound() ? "up to " : "";
+    if (net.restored() > 0) {
+      String amount = (net.interrupted() ? "at least " : "") + Words.number(net.restored());
+      parts.add(new Part(amount, "restored", ", at new offsets", /* alarm= */ false));
+    }
+    if (net.leftOut() > 0) {
+      Map<String, Long> reasons = new LinkedHashMap<>();
+      net.reasonsLeftOut().forEach((fate, count) -> reasons.put(BalanceText.fate(fate), count));
+      String detail = " on purpose: " + (reasons.size() == 1 ? "records " : "") + shares(reasons);
+      parts.add(new Part(Words.number(net.leftOut()), "left out", detail, /* alarm= */ false));
+    }
+    if (net.missing() > 0) {
+      String amount = (net.interrupted() ? "up to " : upTo) + Words.number(net.missing());
+      String detail = " from %s: %s".formatted(Words.few(net.missingFrom(), 3), whereabouts());
+      parts.add(new Part(amount, "missing", detail, /* alarm= */ true));
     }
     if (net.untracked() > 0) {
-      sentences.add(
-          "%s %s truncated. Whether they were salvaged or restored is not journalled."
-              .formatted(Words.count(net.untracked(), "offset"), were(net.untracked())));
+      String detail = ": an earlier release may have saved and restored them";
+      parts.add(
+          new Part(
+              upTo + Words.number(net.untracked()), "not journalled", detail, /* alarm= */ true));
     }
-    if (net.unsalvaged() > 0) {
-      sentences.add(
-          "%s %s lost and not salvaged."
-              .formatted(Words.count(net.unsalvaged(), "offset"), were(net.unsalvaged())));
-    }
-    if (net.remote() > 0) {
-      sentences.add(
-          "%s %s not salvaged, and may still be in remote storage."
-              .formatted(Words.count(net.remote(), "offset"), were(net.remote())));
-    }
-    if (!net.unread().isEmpty()) {
-      sentences.add("Writes that only %s had are unknown.".formatted(Words.brokers(net.unread())));
-    }
-    if (net.uncounted()) {
-      sentences.add(
-          sentences.isEmpty()
-              ? "Whether records were lost is unknown."
-              : "More may be lost that could not be counted.");
-    }
-    return String.join(" ", sentences);
+    return parts;
   }
 
-  private static String salvaged(NetResult net) {
-    long all = net.salvagedRecords();
-    String truncated = "%s %s truncated".formatted(Words.count(all, "record"), were(all));
-    if (net.salvaged().keySet().equals(Set.of(Fate.RESTORED))
-        && net.unsalvaged() + net.remote() == 0) {
-      return truncated + (all == 1 ? " and restored." : " and all were restored.");
-    }
-    return net.salvaged().entrySet().stream()
-        .sorted(Comparator.comparing(one -> one.getKey() != Fate.RESTORED))
-        .map(
-            one ->
-                (net.interrupted() && one.getKey() == Fate.RESTORED
-                        ? "at least "
-                        : net.interrupted() && one.getKey() == Fate.PENDING ? "at most " : "")
-                    + Words.number(one.getValue())
-                    + " "
-                    + BalanceText.fate(one.getKey()))
-        .collect(Collectors.joining(", ", truncated + " and salvaged: ", "."));
+  private String whereabouts() {
+    Map<String, Long> places = new LinkedHashMap<>();
+    places.put("saved and can be restored", net.restorable());
+    places.put("may still be in remote storage", net.remote());
+    places.put("not saved", net.unsalvaged());
+    places.values().removeIf(count -> count == 0);
+    return shares(places);
   }
 
-  private static String were(long count) {
-    return count == 1 ? "was" : "were";
+  /** The only share needs no count. */
+  private static String shares(Map<String, Long> counts) {
+    List<String> shares = new ArrayList<>();
+    counts.forEach(
+        (what, count) -> shares.add(counts.size() == 1 ? what : Words.number(count) + " " + what));
+    return String.join(", ", shares);
+  }
+
+  private String unknownCause() {
+    return net.unread().isEmpty()
+        ? ": a loss could not be counted"
+        : ": the logs of %s were not read".formatted(Words.brokers(net.unread()));
   }
 
   /** Why fewer records were salvaged than the elections counted; empty if there is no such gap. */
-  static Optional<String> gap(NetResult net) {
+  Optional<String> gap() {
+    if (net.empty() == 0) {
+      return Optional.empty();
+    }
     return Optional.of(
-            "That count is of offsets. %s of them held no record, only transaction markers or gaps left by compaction."
-                .formatted(Words.number(net.empty())))
-        .filter(any -> net.empty() > 0);
+        "That count is of offsets. %s of them held no record, only transaction markers or gaps left by compaction."
+            .formatted(Words.number(net.empty())));
   }
 }

@@ -16,9 +16,39 @@ record OfflineReplicaText(Findings all) {
     return String.join(" and ", places);
   }
 
-  String restart() {
+  /** The lead of the step that moves the replicas. */
+  String beforeMove() {
+    return (restarts().isEmpty()
+            ? "Next, since %s will not come back"
+            : "Next, if %s will not come back")
+        .formatted(down());
+  }
+
+  /** The ways to get the replicas back. A broker that was declared lost is not to be started. */
+  String remedy() {
+    List<Integer> lost = stopped().stream().filter(all.offline().lost()::contains).toList();
+    List<String> sentences = new ArrayList<>();
+    if (!lost.isEmpty()) {
+      sentences.add(
+          "%s %s declared lost, so move the replicas to live brokers."
+              .formatted(
+                  DecisionText.capital(Words.brokers(lost)), lost.size() == 1 ? "was" : "were"));
+    }
+    List<String> restarts = restarts();
+    if (!restarts.isEmpty()) {
+      sentences.add(
+          DecisionText.capital(String.join(", ", restarts))
+              + ", or move the replicas if the data is lost for good.");
+    }
+    return String.join(" ", sentences);
+  }
+
+  private List<String> restarts() {
     List<String> steps = new ArrayList<>();
     for (int broker : stopped()) {
+      if (all.offline().lost().contains(broker)) {
+        continue;
+      }
       StartAdvice advice = all.offline().starts().get(broker);
       steps.add(
           VerdictText.clause(broker, advice == null ? StartAdvice.Step.CHECK : advice.step()));
@@ -26,7 +56,7 @@ record OfflineReplicaText(Findings all) {
     for (String directory : failedDirs()) {
       steps.add("repair the failed %s and restart that broker".formatted(directory));
     }
-    return DecisionText.capital(String.join(", ", steps));
+    return steps;
   }
 
   private List<Integer> stopped() {

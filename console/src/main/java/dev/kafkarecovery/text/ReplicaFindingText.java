@@ -98,10 +98,7 @@ final class ReplicaFindingText implements FamilyText<Step> {
               Optional.of(
                   Program.UNCLEAN_RECOVERY.command(
                       "--all-offline-partitions --show-replica-info")));
-      case MOVE ->
-          new StepWords(
-              "move replicas",
-              "Next, if %s will not come back".formatted(new OfflineReplicaText(all).down()));
+      case MOVE -> new StepWords("move replicas", new OfflineReplicaText(all).beforeMove());
       case CONTINUE_MOVE -> new StepWords("continue the move", "Next");
       case LOWER_MIN_ISR -> new StepWords("lower min ISR", "Next");
       case ADVANCE -> new StepWords("advance", "Next");
@@ -178,8 +175,8 @@ final class ReplicaFindingText implements FamilyText<Step> {
     if (step.action() == Step.LOWER_MIN_ISR) {
       return "min.insync.replicas is higher than the replica count, which Kafka before 3.7 does not allow for.";
     }
-    return "Too few replicas are live. %s, or move the replicas if they are lost. If copying takes too long, lower min ISR meanwhile."
-        .formatted(new OfflineReplicaText(all).restart());
+    return "Too few replicas are live. %s If copying takes too long, lower min ISR meanwhile."
+        .formatted(new OfflineReplicaText(all).remedy());
   }
 
   private static String stalled(Finding<Affected> finding) {
@@ -221,8 +218,7 @@ final class ReplicaFindingText implements FamilyText<Step> {
     String explanation =
         finding.step().action() == Step.CONTINUE_MOVE
             ? MOVE_BEGUN
-            : new OfflineReplicaText(all).restart()
-                + ", or move the replicas if the data is lost for good.";
+            : new OfflineReplicaText(all).remedy();
     return new Description(
         "no copy on " + Words.brokers(all.health().downBrokers()),
         explanation,

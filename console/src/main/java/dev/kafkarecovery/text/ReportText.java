@@ -1,6 +1,5 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.history.IncidentEvent;
@@ -8,6 +7,7 @@ import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.history.IncidentReport.Topic;
 import dev.kafkarecovery.history.NetResult;
 import dev.kafkarecovery.history.Outage;
+import dev.kafkarecovery.history.WriteAccess;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.repair.Rewind;
@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -28,7 +29,8 @@ import java.util.stream.Stream;
  * @param cluster its name or ID
  */
 public record ReportText(IncidentReport report, String cluster) {
-  private static final String TIMES = "Times are UTC. Write times are the records' own timestamps.";
+  private static final String TIMES =
+      "Times are UTC, and tell when a change was first seen. Write times are the records' own timestamps.";
 
   /** Whether the incident is over. */
   public String status() {
@@ -39,11 +41,11 @@ public record ReportText(IncidentReport report, String cluster) {
     long online = latest.stream().filter(one -> one.backOnlineAt().isPresent()).count();
     long offline = latest.stream().filter(one -> one.state() == Outage.State.OFFLINE).count();
     long unverified = latest.stream().filter(one -> one.state() == Outage.State.UNVERIFIED).count();
-    return "%s of %s %s back online%s."
+    return "%s of %s %s a leader again%s."
             .formatted(
                 Words.number(online),
                 Words.count(latest.size(), "partition"),
-                Words.are(latest.size() == 1 ? 1 : online),
+                latest.size() == 1 || online == 1 ? "has" : "have",
                 report.recoveredAt().map(at -> " since " + Words.moment(at)).orElse(""))
         + (offline == 0
             ? ""
@@ -58,20 +60,63 @@ public record ReportText(IncidentReport report, String cluster) {
     return "Recovery of %s, %s".formatted(cluster, Words.moment(report.begunAt()));
   }
 
-  /** The status, then what became of the records of all topics but Kafka's own. */
-  public String result() {
-    List<Topic> own = topics(/* internal= */ false);
-    return status()
-        + (own.isEmpty() ? "" : " " + TopicText.result(own))
-        + (NetResult.of(topics(/* internal= */ true)).nothingLost()
-            ? ""
-            : " Kafka's internal topics may have lost records.")
-        + (report.unread().isEmpty() ? "" : " This report is incomplete: see its notes.");
+  /** The sums of all topics but Kafka's own; empty if no other topic was concerned. */
+  public Optional<String> sums() {
+    return report.topics(/* internal= */ false).isEmpty()
+        ? Optional.empty()
+        : Optional.of(new NetText(report.net()).sentence());
   }
 
-  /** A few lines for each topic, with headings marked as in Markdown. */
-  public List<String> summary() {
-    List<String> lines = new ArrayList<>(List.of("# " + title(), "", result()));
+  /** What the sums do not cover. */
+  public List<String> limits() {
+    List<String> limits = new ArrayList<>();
+    if (!NetResult.of(report.topics(/* internal= */ true)).nothingLost()) {
+      limits.add("Kafka's internal topics may have lost records too, which are not counted here.");
+    }
+    if (!report.unread().isEmpty()) {
+      limits.add("The report is incomplete: see its notes.");
+    }
+    return limits;
+  }
+
+  /** Empty unless every topic of the incident was seen to accept writes. */
+  public Optional<String> writable() {
+    return new WriteAccess(report)
+        .allWritableAt()
+        .map(
+            at ->
+                "Reads and acks=all writes are possible again since %sZ."
+                    .formatted(Words.time(at, report.begunAt())));
+  }
+
+  /** What became of the records, in a few lines. */
+  public List<String> records() {
+    List<String> lines = new ArrayList<>(sums().stream().toList());
+    new NetText(report.net()).details().forEach(detail -> lines.add("- " + detail));
+    return lines;
+  }
+
+  /** The same, then the state of the partitions. */
+  public List<String> result() {
+    List<String> lines = records();
+    List<String> state = new ArrayList<>(List.of(status()));
+    if (report.recoveredAt().isPresent()) {
+      state.add(writable().orElse("acks=all writes were not yet seen to be possible everywhere."));
+    }
+    state.addAll(limits());
+    lines.add(String.join(" ", state));
+    return lines;
+  }
+
+  /**
+   * A few lines for each topic, with headings marked as in Markdown.
+   *
+   * @param remarks follow the result
+   */
+  public List<String> summary(List<String> remarks) {
+    List<String> lines = new ArrayList<>(List.of("# " + title(), ""));
+    lines.addAll(result());
+    lines.addAll(remarks);
     section(lines, "## Applications", RepairText.facts(report, 2), /* markdown= */ false);
     for (boolean internal : new boolean[] {false, true}) {
       topics(lines, topics(internal), 5, /* markdown= */ false);
@@ -97,9 +142,17 @@ public record ReportText(IncidentReport report, String cluster) {
   }
 
   public String markdown() {
-    List<String> lines =
-        new ArrayList<>(
-            List.of("# " + Markdown.escape(title()), "", Markdown.escape(result()), "", TIMES));
+    List<String> lines = new ArrayList<>(List.of("# " + Markdown.escape(title())));
+    boolean inList = false;
+    for (String line : result()) {
+      boolean item = line.startsWith("- ");
+      if (!item || !inList) {
+        lines.add("");
+      }
+      lines.add(item ? "- " + Markdown.escape(line.substring(2)) : Markdown.escape(line));
+      inList = item;
+    }
+    lines.addAll(List.of("", TIMES));
     section(lines, "## Applications", RepairText.facts(report, 20), /* markdown= */ true);
     List<Topic> topics =
         Stream.concat(topics(/* internal= */ false).stream(), topics(/* internal= */ true).stream())
@@ -126,9 +179,9 @@ public record ReportText(IncidentReport report, String cluster) {
 
   private void topics(List<String> lines, List<Topic> topics, int named, boolean markdown) {
     Map<String, Set<String>> rewound = Rewind.groupsByTopic(report.repairs());
+    WriteAccess writes = new WriteAccess(report);
     for (Topic topic : topics) {
-      List<String> facts = new ArrayList<>(List.of(TopicText.result(List.of(topic))));
-      facts.addAll(new TopicText(report).facts(topic, rewound, named));
+      List<String> facts = new TopicText(report).facts(topic, writes, rewound, named);
       section(
           lines,
           "## " + (markdown ? Markdown.escape(topic.topic()) : topic.topic()),
@@ -139,8 +192,7 @@ public record ReportText(IncidentReport report, String cluster) {
 
   /** Topics with a failed election first, then those with a loss. */
   private List<Topic> topics(boolean internal) {
-    return report.topics().stream()
-        .filter(topic -> new TopicPartition(topic.topic(), 0).internal() == internal)
+    return report.topics(internal).stream()
         .sorted(
             Comparator.comparing(
                     (Topic topic) -> topic.latest().stream().noneMatch(TopicText::failed))

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HexFormat;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -73,16 +74,17 @@ public record RestoreReview(RestoreProposal proposal) {
                             Words.number(count),
                             RestoreText.sentAs(fate),
                             choice(fate, "leaves them out"))));
-    proposal
-        .skipped()
-        .forEach(
-            (fate, count) ->
-                lines.add(
-                    "Leave out: %s %s.%s"
-                        .formatted(
-                            Words.number(count),
-                            RestoreText.skippedAs(fate),
-                            choice(fate, "includes them"))));
+    Map<Fate, Long> skipped = new LinkedHashMap<>(proposal.skipped());
+    // A second copy of a record is neither a choice nor a loss.
+    skipped.remove(Fate.DUPLICATE);
+    skipped.forEach(
+        (fate, count) ->
+            lines.add(
+                "Leave out: %s %s.%s"
+                    .formatted(
+                        Words.number(count),
+                        RestoreText.skippedAs(fate),
+                        choice(fate, "includes them"))));
     if (proposal.internalRanges() > 0) {
       lines.add(
           "Leave out: %s of internal topics."

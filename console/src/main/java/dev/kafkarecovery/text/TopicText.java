@@ -7,6 +7,7 @@ import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.history.IncidentReport.Topic;
 import dev.kafkarecovery.history.NetResult;
 import dev.kafkarecovery.history.Outage;
+import dev.kafkarecovery.history.WriteAccess;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
@@ -15,7 +16,6 @@ import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.text.TextTable.Align;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,35 +31,15 @@ import java.util.stream.Stream;
 
 /** The incident report's part on each topic. */
 record TopicText(IncidentReport report) {
-  /** The net result of these topics. */
-  static String result(List<Topic> topics) {
-    return NetText.of(
-        NetResult.of(topics),
-        topics.stream()
-            .flatMap(topic -> topic.latest().stream())
-            .anyMatch(outage -> outage.state().open()));
-  }
-
-  List<String> facts(Topic topic, Map<String, Set<String>> rewound, int named) {
-    List<String> facts = new ArrayList<>();
-    topic.outages().stream()
-        .map(Outage::offlineSince)
-        .min(Comparator.naturalOrder())
-        .ifPresent(
-            since ->
-                facts.add(
-                    "%s seen offline at %s; %s."
-                        .formatted(
-                            Words.count(topic.latest().size(), "partition"),
-                            time(since),
-                            IncidentReport.ended(topic.latest())
-                                .map(at -> "back online at " + time(at))
-                                .orElse(
-                                    Words.number(
-                                            topic.latest().stream()
-                                                .filter(one -> one.backOnlineAt().isEmpty())
-                                                .count())
-                                        + " not back online"))));
+  /** What its owners need, with the net result first. */
+  List<String> facts(Topic topic, WriteAccess writes, Map<String, Set<String>> rewound, int named) {
+    NetResult net = NetResult.of(List.of(topic));
+    NetText sums = new NetText(net);
+    OwnerText owners = new OwnerText(topic, net, report.begunAt());
+    List<String> facts = new ArrayList<>(List.of(sums.sentence()));
+    facts.addAll(sums.details());
+    owners.missingOffsets(named).ifPresent(facts::add);
+    facts.addAll(owners.outage(writes.of(topic), named));
     byPartitions(
         topic,
         named,
@@ -76,7 +56,7 @@ record TopicText(IncidentReport report) {
                 .filter(one -> one.state() == Outage.State.RECREATED_EMPTY)
                 .map(one -> "recreated empty."),
         facts);
-    loss(topic, facts);
+    otherEffects(topic, facts);
     clients(topic, named, facts);
     Optional.ofNullable(rewound.get(topic.topic()))
         .ifPresent(
@@ -84,8 +64,8 @@ record TopicText(IncidentReport report) {
                 facts.add(
                     "Groups rewound afterwards: %s."
                         .formatted(Words.few(List.copyOf(groups), named))));
-    facts.addAll(BalanceText.open(topic.balances(), named));
-    foundLater(topic, facts);
+    BalanceText.open(topic.balances(), named)
+        .forEach(work -> facts.add("For the Kafka operators: " + work));
     byPartitions(
         topic,
         named,
@@ -95,13 +75,20 @@ record TopicText(IncidentReport report) {
                 .filter(choice -> choice.overrides().isPresent() || !choice.note().isEmpty())
                 .map(ImpactText::choice),
         facts);
+    if (!topic.internal()) {
+      facts.addAll(owners.advice());
+    }
     return facts;
   }
 
   /** The totals and tables behind a topic's facts, in Markdown. */
   List<String> details(Topic topic) {
     List<String> lines = new ArrayList<>();
-    BalanceText.facts(topic.balances()).forEach(fact -> lines.add("- " + Markdown.escape(fact)));
+    List<String> counts = new ArrayList<>();
+    otherCounts(topic, counts);
+    foundLater(topic, counts);
+    counts.addAll(BalanceText.untracked(topic.balances()));
+    counts.forEach(fact -> lines.add("- " + Markdown.escape(fact)));
     BiConsumer<Boolean, Supplier<TextTable>> table =
         (wanted, made) -> {
           if (wanted) {
@@ -153,41 +140,41 @@ record TopicText(IncidentReport report) {
                         text)));
   }
 
-  private void loss(Topic topic, List<String> facts) {
-    List<Impact> all = impacts(topic).toList();
-    if (all.stream().allMatch(impact -> impact.loss().none() && impact.loss().abandoned() == 0)) {
-      return;
+  /** The counts that are not part of the net result, and why they differ from it. */
+  private static void otherCounts(Topic topic, List<String> facts) {
+    NetResult net = NetResult.of(List.of(topic));
+    List<DataLoss> losses = impacts(topic).map(Impact::loss).toList();
+    DataLoss counted = counted(topic);
+    if (losses.stream().anyMatch(loss -> !loss.none())) {
+      String amount = DecisionText.loss(counted);
+      if (losses.stream().anyMatch(loss -> loss.lost().isEmpty())) {
+        amount = counted.none() ? "unknown" : amount + ", and more that could not be counted";
+      }
+      facts.add(
+          "Counted when the leaders were elected, before any restore: %s.%s"
+              .formatted(amount, new NetText(net).gap().map(gap -> " " + gap).orElse("")));
     }
-    List<Impact> lossy = all.stream().filter(impact -> !impact.loss().none()).toList();
-    DataLoss counted =
-        DataLoss.sum(
-            all.stream().map(Impact::loss).filter(loss -> loss.lost().isPresent()).toList());
-    boolean uncounted = all.stream().anyMatch(impact -> impact.loss().lost().isEmpty());
-    String amount =
-        !uncounted
-            ? DecisionText.loss(counted)
-            : counted.none()
-                ? "unknown"
-                : DecisionText.loss(counted) + ", and more that could not be counted";
-    String after =
-        lossy.stream().allMatch(impact -> impact.writesAfter().isPresent())
-            ? lossy.stream()
-                .flatMap(impact -> impact.writesAfter().stream())
-                .min(Comparator.naturalOrder())
-                .map(at -> ", written after " + time(at))
-                .orElse("")
-            : "";
-    long proven = lossy.stream().mapToLong(impact -> impact.atLeast().orElse(0)).sum();
-    facts.add(
-        "Counted when the leaders were elected: %s%s.%s%s"
-            .formatted(
-                amount,
-                after,
-                proven == 0
-                    ? ""
-                    : " Committed offsets prove at least %s."
-                        .formatted(Words.count(proven, "offset")),
-                NetText.gap(NetResult.of(List.of(topic))).map(gap -> " " + gap).orElse("")));
+    if (net.others() > 0) {
+      facts.add(
+          "Also saved, but not lost: %s (abandoned, duplicate or still in the log)."
+              .formatted(Words.number(net.others())));
+    }
+  }
+
+  private static DataLoss counted(Topic topic) {
+    return DataLoss.sum(
+        impacts(topic).map(Impact::loss).filter(loss -> loss.lost().isPresent()).toList());
+  }
+
+  private static void otherEffects(Topic topic, List<String> facts) {
+    List<Impact> all = impacts(topic).toList();
+    DataLoss counted = counted(topic);
+    long proven = all.stream().mapToLong(impact -> impact.atLeast().orElse(0)).sum();
+    if (proven > 0 && NetResult.of(List.of(topic)).unknown()) {
+      facts.add(
+          "Committed offsets prove at least %s truncated."
+              .formatted(Words.count(proven, "offset")));
+    }
     long atRisk = all.stream().mapToLong(impact -> impact.atRisk().orElse(0)).sum();
     if (atRisk > 0) {
       facts.add(
@@ -263,7 +250,7 @@ record TopicText(IncidentReport report) {
 
   private TextTable outages(Topic topic) {
     TextTable table = new TextTable().column("partition", Align.RIGHT);
-    Stream.of("seen offline", "back online", "outcome", "lost", "lost offsets", "written")
+    Stream.of("seen offline", "leader back", "outcome", "truncated", "original offsets", "written")
         .forEach(title -> table.column(title, Align.LEFT));
     for (Outage outage : topic.outages()) {
       Optional<Impact> impact = outage.impact();

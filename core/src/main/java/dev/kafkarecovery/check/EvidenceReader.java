@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -73,11 +74,17 @@ final class EvidenceReader {
 
     Map<Integer, BrokerRecovery> stopped = recovery.get();
     UnsavedRecords unsaved = new UnsavedCheck(context).run(incident, stopped, found::notJournalled);
+    Set<Integer> lost = new TreeSet<>();
+    incident
+        .declarations(health.cluster())
+        .holding(health.cluster())
+        .forEach(one -> lost.add(one.broker()));
     OfflineBrokers offline =
         new OfflineBrokers(
             failedDirs(health),
             unsaved,
-            StartAdvice.of(Optional.of(health.cluster()), stopped, unsaved));
+            StartAdvice.of(Optional.of(health.cluster()), stopped, unsaved),
+            lost);
     return new Evidence(
         health,
         incident,

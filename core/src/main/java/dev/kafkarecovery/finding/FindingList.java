@@ -99,7 +99,7 @@ public final class FindingList {
     all.sort(Comparator.comparing(finding -> finding.kind().stage()));
     return new Findings(
         evidence.health(),
-        evidence.history(),
+        evidence.incident(),
         all,
         evidence.offline(),
         evidence.transactions(),

@@ -1,6 +1,8 @@
 package dev.kafkarecovery.finding;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.history.IncidentHistory;
+import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.FindingSummary;
 import dev.kafkarecovery.repair.RepairHistory;
@@ -19,12 +21,30 @@ import java.util.Optional;
  */
 public record Findings(
     ClusterHealth health,
-    RepairHistory history,
+    IncidentHistory incident,
     List<Finding<?>> all,
     OfflineBrokers offline,
     List<BlockingTransaction> openTransactions,
     long optionalRecords,
     List<String> limits) {
+  public RepairHistory history() {
+    return incident.repairs();
+  }
+
+  /**
+   * The report as of this check; empty if the journals have no incident, or only an earlier one.
+   */
+  public Optional<IncidentReport> report() {
+    if (incident.continuedBy(health.cluster()).isEmpty()) {
+      return Optional.empty();
+    }
+    return incident.report().map(report -> report.checked(asCheck()));
+  }
+
+  public RepairHistory.LastCheck asCheck() {
+    return new RepairHistory.LastCheck(health.cluster().takenAt(), summaries());
+  }
+
   public <E> Optional<Finding<E>> get(Kind<E> kind) {
     return kind.in(all);
   }
@@ -60,7 +80,7 @@ public record Findings(
     if (!wanted.isEmpty()) {
       left.add(new Finding<>(kind, wanted, get(kind).orElseThrow().step()));
     }
-    return new Findings(health, history, left, offline, openTransactions, optionalRecords, limits);
+    return new Findings(health, incident, left, offline, openTransactions, optionalRecords, limits);
   }
 
   /** The finding whose step is taken now, after those that must not hide it. */

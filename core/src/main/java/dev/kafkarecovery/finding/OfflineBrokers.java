@@ -4,6 +4,8 @@ import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
 
 /**
  * What is known about the brokers that have offline replicas.
@@ -11,8 +13,20 @@ import java.util.Map;
  * @param failedDirs the offline log directories of live brokers
  * @param unsaved what stopped brokers would remove from their logs
  * @param starts the advice on starting each stopped broker
+ * @param lost those that the journals record as declared lost
  */
 public record OfflineBrokers(
     Map<Integer, List<String>> failedDirs,
     UnsavedRecords unsaved,
-    Map<Integer, StartAdvice> starts) {}
+    Map<Integer, StartAdvice> starts,
+    Set<Integer> lost) {
+  /** The same without the advice for lost brokers, unless it warns or has a remedy. */
+  public OfflineBrokers withoutLost() {
+    Map<Integer, StartAdvice> advised = new TreeMap<>(starts);
+    advised
+        .values()
+        .removeIf(
+            one -> lost.contains(one.node()) && one.step().compareTo(StartAdvice.Step.REPAIR) < 0);
+    return new OfflineBrokers(failedDirs, unsaved, advised, lost);
+  }
+}

@@ -289,6 +289,11 @@ final class HistoryReader {
     return stamp.orElseThrow();
   }
 
+  /** Every cluster that it names. */
+  Set<String> clusters() {
+    return clusters;
+  }
+
   List<Line> lines() {
     return lines;
   }

@@ -382,6 +382,7 @@ public final class IncidentHistory {
             List.copyOf(journals),
             Stream.of(unreadable, omitted, salvage.unfinished()).flatMap(List::stream).toList(),
             declarations.all(),
-            uptimes.changesAfter(first)));
+            uptimes.changesAfter(first),
+            repairs.checks()));
   }
 }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.history;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
@@ -16,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Stream;
 
 /**
  * The latest incident of a cluster, computed from its journals alone (docs/incident-report.md).
@@ -26,6 +28,7 @@ import java.util.TreeMap;
  * @param journals the files that it rests on
  * @param unread journals, or lines of them, that it does not cover
  * @param brokers when they went down or came back during the incident
+ * @param checks oldest first
  */
 public record IncidentReport(
     int version,
@@ -40,7 +43,8 @@ public record IncidentReport(
     List<String> journals,
     List<String> unread,
     @JsonIgnore List<Declarations.Lost> declaredLost,
-    @JsonIgnore List<Uptimes.Change> brokers) {
+    @JsonIgnore List<Uptimes.Change> brokers,
+    @JsonIgnore List<RepairHistory.LastCheck> checks) {
   static final int VERSION = 1;
 
   /** What the owners of a topic ask about. */
@@ -50,6 +54,10 @@ public record IncidentReport(
       List<IncidentEvent.Saved> saved,
       List<IncidentEvent.Restored> restored,
       List<SalvageBalance> balances) {
+    public boolean internal() {
+      return new TopicPartition(topic, 0).internal();
+    }
+
     /** The last outage of each partition. */
     public Collection<Outage> latest() {
       Map<Integer, Outage> latest = new TreeMap<>();
@@ -61,6 +69,16 @@ public record IncidentReport(
   /** The last outage of each partition. */
   public List<Outage> latest() {
     return topics.stream().flatMap(topic -> topic.latest().stream()).toList();
+  }
+
+  /** Kafka's own topics, or all the others. */
+  public List<Topic> topics(boolean internal) {
+    return topics.stream().filter(topic -> topic.internal() == internal).toList();
+  }
+
+  /** What became of the records of all topics but Kafka's own, which are never restored. */
+  public NetResult net() {
+    return NetResult.of(topics(/* internal= */ false));
   }
 
   /** When the last of these outages ended; empty if one has not. */
@@ -87,7 +105,8 @@ public record IncidentReport(
         journals,
         unread,
         declaredLost,
-        brokers);
+        brokers,
+        Stream.concat(checks.stream(), Stream.of(check)).toList());
   }
 
   /** The part about one topic; empty if the incident did not concern it. */
@@ -115,7 +134,8 @@ public record IncidentReport(
                     journals,
                     unread,
                     declaredLost,
-                    List.of()));
+                    List.of(),
+                    checks));
   }
 
   /** The report as JSON. */
@@ -135,10 +155,13 @@ public record IncidentReport(
                 journals,
                 unread,
                 declaredLost,
-                brokers));
+                brokers,
+                checks));
+
     for (Topic topic : topics) {
       ObjectNode node =
           Json.tree(new Topic(topic.topic, List.of(), topic.saved, topic.restored, List.of()));
+
       // One tree of 100,000 outages would not fit into the heap.
       topic.outages.forEach(
           outage ->

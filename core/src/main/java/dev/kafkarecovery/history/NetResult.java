@@ -1,16 +1,21 @@
 package dev.kafkarecovery.history;
 
+import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What became of the records that some topics lost, after salvage and restore.
+ * What became of the records that some topics lost. Every total that is shown comes from here:
+ * {@link #truncated} = {@link #restored} + {@link #leftOut} + {@link #missing} + {@link
+ * #untracked}. What could not be counted is in none of them.
  *
  * @param salvaged the saved records of the current history, by what became of them
  * @param unsalvaged lost offsets that no salvage directory holds, without the remote ones
@@ -21,6 +26,9 @@ import java.util.TreeSet;
  * @param unread brokers that may have had more
  * @param uncounted whether a loss could not be counted for another reason
  * @param interrupted whether a restore may have written more
+ * @param upperBound whether some offsets that were not saved may have held no record
+ * @param missingFrom the topics that have {@link #missing} records
+ * @param open whether some partitions have no leader yet, so that more may be truncated
  */
 public record NetResult(
     Map<Fate, Long> salvaged,
@@ -31,78 +39,158 @@ public record NetResult(
     long others,
     Set<Integer> unread,
     boolean uncounted,
-    boolean interrupted) {
+    boolean interrupted,
+    boolean upperBound,
+    List<String> missingFrom,
+    boolean open) {
   private static final Set<Fate> NOT_LOST =
       Set.of(Fate.ABANDONED, Fate.NOT_TRUNCATED, Fate.DUPLICATE);
 
   public static NetResult of(Collection<IncidentReport.Topic> topics) {
-    Map<Fate, Long> salvaged = new EnumMap<>(Fate.class);
-    Set<Integer> unread = new TreeSet<>();
-    long unsalvaged = 0;
-    long remote = 0;
-    long untracked = 0;
-    long empty = 0;
-    long others = 0;
-    boolean uncounted = false;
-    boolean interrupted = false;
-    for (IncidentReport.Topic topic : topics) {
-      Map<Integer, Long> counted = new HashMap<>();
-      topic
-          .outages()
-          .forEach(
-              outage ->
-                  outage
-                      .impact()
-                      .ifPresent(
-                          impact ->
-                              counted.merge(
-                                  outage.partition(), impact.loss().lost().orElse(0), Long::sum)));
-      for (SalvageBalance balance : topic.balances()) {
-        long unexplained = counted.getOrDefault(balance.partition(), 0L);
-        for (FateRange range : balance.fates()) {
-          unexplained -= range.fate() == Fate.ABANDONED ? 0 : range.records();
-          if (!NOT_LOST.contains(range.fate())) {
-            salvaged.merge(range.fate(), range.records(), Long::sum);
-          } else {
-            others += range.records();
-          }
-        }
-        boolean located = true;
-        for (SalvageBalance.Gone gone : balance.gone()) {
-          long offsets = gone.offsets().orElse(0);
-          unexplained -= offsets;
-          remote += balance.remote(gone);
-          unsalvaged += offsets - balance.remote(gone);
-          unread.addAll(gone.unreadBrokers());
-          located &= gone.offsets().isPresent() || gone.fromOffset().isPresent();
-          uncounted |=
-              gone.offsets().isEmpty()
-                  && gone.unreadBrokers().isEmpty()
-                  && (balance.untracked().isEmpty() || unexplained == 0);
-        }
-        if (balance.untracked().isPresent()) {
-          untracked += Math.max(0, unexplained);
-        } else if (located) {
-          empty += Math.max(0, unexplained);
-        } else if (balance.fates().isEmpty()) {
-          unsalvaged += Math.max(0, unexplained);
-        }
-        interrupted |= balance.interrupted();
-      }
-    }
+    Sums sums = new Sums();
+    topics.forEach(sums::add);
     return new NetResult(
-        salvaged, unsalvaged, remote, untracked, empty, others, unread, uncounted, interrupted);
+        sums.salvaged,
+        sums.unsalvaged,
+        sums.remote,
+        sums.untracked,
+        sums.empty,
+        sums.others,
+        sums.unread,
+        sums.uncounted,
+        sums.interrupted,
+        sums.upperBound,
+        sums.missingFrom,
+        sums.open);
   }
 
-  public long salvagedRecords() {
-    return salvaged.values().stream().mapToLong(Long::longValue).sum();
+  public long truncated() {
+    return restored() + leftOut() + missing() + untracked;
+  }
+
+  /** Written back to their partitions, even if retention has removed them since. */
+  public long restored() {
+    return saved(Fate.RESTORED) + saved(Fate.REMOVED_SINCE);
+  }
+
+  /** Saved, and not written back for a reason. */
+  public long leftOut() {
+    return reasonsLeftOut().values().stream().mapToLong(Long::longValue).sum();
+  }
+
+  public Map<Fate, Long> reasonsLeftOut() {
+    Map<Fate, Long> reasons = new EnumMap<>(Fate.class);
+    reasons.putAll(salvaged);
+    reasons.keySet().removeAll(Set.of(Fate.RESTORED, Fate.REMOVED_SINCE, Fate.PENDING));
+    return reasons;
+  }
+
+  /** Not in their topics, whether or not they were saved. */
+  public long missing() {
+    return restorable() + unsalvaged + remote;
+  }
+
+  /** Those of the missing records that are saved. */
+  public long restorable() {
+    return saved(Fate.PENDING);
+  }
+
+  private long saved(Fate fate) {
+    return salvaged.getOrDefault(fate, 0L);
+  }
+
+  /** Whether more may have been truncated than was counted. */
+  public boolean unknown() {
+    return uncounted || !unread.isEmpty();
+  }
+
+  /** Whether it is certain that no record is missing. */
+  public boolean nothingMissing() {
+    return missing() + untracked == 0 && !unknown();
   }
 
   /** Whether it is certain that no record was lost at any time. */
   public boolean nothingLost() {
-    return salvaged.isEmpty()
-        && unsalvaged + remote + untracked == 0
-        && unread.isEmpty()
-        && !uncounted;
+    return truncated() == 0 && !unknown();
+  }
+
+  private static final class Sums {
+    final Map<Fate, Long> salvaged = new EnumMap<>(Fate.class);
+    final Set<Integer> unread = new TreeSet<>();
+    final List<String> missingFrom = new ArrayList<>();
+    long unsalvaged;
+    long remote;
+    long untracked;
+    long empty;
+    long others;
+    boolean uncounted;
+    boolean interrupted;
+    boolean upperBound;
+    boolean open;
+
+    void add(IncidentReport.Topic topic) {
+      Map<Integer, Long> counted = new HashMap<>();
+      Set<Integer> sparse = new TreeSet<>();
+      for (Outage outage : topic.outages()) {
+        open |= outage.state().open();
+        if (outage.impact().isPresent()) {
+          DataLoss loss = outage.impact().get().loss();
+          counted.merge(outage.partition(), loss.lost().orElse(0), Long::sum);
+          if (loss.upperBound().isPresent()) {
+            sparse.add(outage.partition());
+          }
+        }
+      }
+      long missingBefore = missing();
+      for (SalvageBalance balance : topic.balances()) {
+        long unreadOffsets = unsalvaged + remote + untracked;
+        add(balance, counted.getOrDefault(balance.partition(), 0L));
+        upperBound |=
+            sparse.contains(balance.partition()) && unsalvaged + remote + untracked > unreadOffsets;
+      }
+      if (missing() > missingBefore) {
+        missingFrom.add(topic.topic());
+      }
+    }
+
+    private long missing() {
+      return salvaged.getOrDefault(Fate.PENDING, 0L) + unsalvaged + remote;
+    }
+
+    /**
+     * @param counted the offsets that the partition's elections lost
+     */
+    private void add(SalvageBalance balance, long counted) {
+      long unexplained = counted;
+      for (FateRange range : balance.fates()) {
+        unexplained -= range.fate() == Fate.ABANDONED ? 0 : range.records();
+        if (!NOT_LOST.contains(range.fate())) {
+          salvaged.merge(range.fate(), range.records(), Long::sum);
+        } else {
+          others += range.records();
+        }
+      }
+      boolean located = true;
+      for (SalvageBalance.Gone gone : balance.gone()) {
+        long offsets = gone.offsets().orElse(0);
+        unexplained -= offsets;
+        remote += balance.remote(gone);
+        unsalvaged += offsets - balance.remote(gone);
+        unread.addAll(gone.unreadBrokers());
+        located &= gone.offsets().isPresent() || gone.fromOffset().isPresent();
+        uncounted |=
+            gone.offsets().isEmpty()
+                && gone.unreadBrokers().isEmpty()
+                && (balance.untracked().isEmpty() || unexplained == 0);
+      }
+      if (balance.untracked().isPresent()) {
+        untracked += Math.max(0, unexplained);
+      } else if (located) {
+        empty += Math.max(0, unexplained);
+      } else if (balance.fates().isEmpty()) {
+        unsalvaged += Math.max(0, unexplained);
+      }
+      interrupted |= balance.interrupted();
+    }
   }
 }

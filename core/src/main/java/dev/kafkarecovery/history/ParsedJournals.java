@@ -15,6 +15,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
@@ -57,6 +59,16 @@ public final class ParsedJournals {
                 ".digest-"
                     + JournalSeal.sum(clusterId + " " + store.chosen().map(Path::toAbsolutePath)));
     chosen = store.chosen().map(ParsedJournals::name);
+  }
+
+  /** The IDs of the clusters that the chosen journal names, or else any journal. */
+  public static Set<String> clusters(JournalStore store) {
+    Set<String> ids = new TreeSet<>();
+    for (Path journal : store.chosen().map(List::of).orElseGet(() -> store.all(unread -> {}))) {
+      ids.addAll(new HistoryReader(journal, "", Instant.MAX).read().clusters());
+    }
+    ids.remove("");
+    return ids;
   }
 
   /** Reads journals of any release. What cannot be read is named in the history. */

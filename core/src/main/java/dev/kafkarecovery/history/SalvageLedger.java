@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
-import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.Unrestored;
 import java.nio.file.Path;
@@ -201,15 +200,10 @@ public final class SalvageLedger {
     return totals;
   }
 
-  /** How many records were saved from a broker. */
-  public long savedFrom(int broker) {
+  public boolean anySavedFrom(int broker) {
     return partitions.values().stream()
         .flatMap(one -> one.saved().stream())
-        .map(IncidentEvent.Saved::span)
-        .filter(span -> span.broker() == broker)
-        .distinct()
-        .mapToLong(RecordSpan::records)
-        .sum();
+        .anyMatch(one -> one.span().broker() == broker);
   }
 
   /** The records still to restore. Several run folders are named by their parent. */

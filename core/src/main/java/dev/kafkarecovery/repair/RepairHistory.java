@@ -70,7 +70,7 @@ public final class RepairHistory {
   /** Finished recreations. A check that read the cluster before the journal can still see them. */
   private final Map<TopicPartition, List<Integer>> reduced = new HashMap<>();
 
-  private Optional<LastCheck> lastCheck = Optional.empty();
+  private final List<LastCheck> checks = new ArrayList<>();
 
   public void take(RepairEvent event, Instant at, String by) {
     if (event instanceof RepairEvent.Diverged one) {
@@ -133,7 +133,7 @@ public final class RepairHistory {
     } else if (event instanceof RepairEvent.Reported one) {
       report(one.result(), at, by);
     } else if (event instanceof RepairEvent.Checked one) {
-      lastCheck = Optional.of(new LastCheck(at, one.findings()));
+      checks.add(new LastCheck(at, one.findings()));
     }
   }
 
@@ -182,7 +182,7 @@ public final class RepairHistory {
     results.clear();
     accepted.clear();
     earlierMoves.addAll(moves.keySet());
-    lastCheck = Optional.empty();
+    checks.clear();
   }
 
   /** The events from which a later incident learns what is left to do, or was decided for good. */
@@ -371,7 +371,12 @@ public final class RepairHistory {
   }
 
   public Optional<LastCheck> lastCheck() {
-    return lastCheck;
+    return checks.isEmpty() ? Optional.empty() : Optional.of(checks.get(checks.size() - 1));
+  }
+
+  /** The checks of this incident whose findings differed from the ones before, oldest first. */
+  public List<LastCheck> checks() {
+    return List.copyOf(checks);
   }
 
   public boolean anyElection() {

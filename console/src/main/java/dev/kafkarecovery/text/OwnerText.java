@@ -1,0 +1,133 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.history.NetResult;
+import dev.kafkarecovery.history.Outage;
+import dev.kafkarecovery.history.SalvageBalance;
+import dev.kafkarecovery.history.WriteAccess;
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.FateRange;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What the owners of a topic need to know and do.
+ *
+ * @param day times on this day are given without their date
+ */
+record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
+  /** When the topic could not be read and written. Nothing if it had no outage. */
+  List<String> outage(WriteAccess.Seen writes, int named) {
+    Optional<Instant> since =
+        topic.outages().stream().map(Outage::offlineSince).min(Comparator.naturalOrder());
+    if (since.isEmpty()) {
+      return List.of();
+    }
+    List<String> numbers = topic.latest().stream().map(one -> "" + one.partition()).toList();
+    String begin =
+        "%s %s could not be read or written from %s or earlier"
+            .formatted(
+                numbers.size() == 1 ? "Partition" : "Partitions",
+                Words.few(numbers, Math.min(named, 20)),
+                time(since.get()));
+    Optional<Instant> led = IncidentReport.ended(topic.latest());
+    if (led.isEmpty()) {
+      long without = topic.latest().stream().filter(one -> one.backOnlineAt().isEmpty()).count();
+      return List.of(
+          "%s; %s not seen with a leader since.".formatted(begin, Words.number(without)));
+    }
+    String writing = "Whether acks=all writes work again is unknown: no complete check saw it.";
+    if (writes.writableAt().isPresent()) {
+      writing =
+          "acks=all writes were possible again by %s.".formatted(time(writes.writableAt().get()));
+    } else if (writes.refusedAt().isPresent()) {
+      writing =
+          "acks=all writes STILL FAILED at %s, and were not seen to work since."
+              .formatted(time(writes.refusedAt().get()));
+    }
+    return List.of("%s. Leaders were back by %s. %s".formatted(begin, time(led.get()), writing));
+  }
+
+  /** The original offsets of the missing records. */
+  Optional<String> missingOffsets(int named) {
+    List<String> places = new ArrayList<>();
+    for (SalvageBalance balance : topic.balances()) {
+      List<String> ranges = new ArrayList<>();
+      if (balance.untracked().isEmpty()) {
+        balance.gone().forEach(gone -> ranges.add(BalanceText.offsets(gone)));
+      }
+      for (FateRange range : balance.fates()) {
+        if (range.fate() == Fate.PENDING) {
+          ranges.add(BalanceText.offsets(range));
+        }
+      }
+      if (!ranges.isEmpty()) {
+        places.add(
+            "partition %d (%s)%s"
+                .formatted(
+                    balance.partition(), Words.few(ranges, 4), written(balance.partition())));
+      }
+    }
+    if (places.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "%s, by original offset: %s."
+            .formatted(net.unknown() ? "Missing or unknown" : "Missing", Words.few(places, named)));
+  }
+
+  /** The bounds of all that the partition's last election truncated. */
+  private String written(int partition) {
+    List<Impact> lossy = new ArrayList<>();
+    for (Outage outage : topic.outages()) {
+      if (outage.partition() == partition) {
+        outage.impact().filter(one -> !one.loss().none()).ifPresent(lossy::add);
+      }
+    }
+    if (lossy.size() != 1
+        || lossy.get(0).writesAfter().isEmpty()
+        || lossy.get(0).loss().older() > 0) {
+      return "";
+    }
+    return " written after " + time(lossy.get(0).writesAfter().get());
+  }
+
+  /** What restored records mean for consumers, and what the owners have to do. */
+  List<String> advice() {
+    List<String> advice = new ArrayList<>();
+    if (net.restored() > 0) {
+      advice.add(
+          "Restored records arrive late, after newer ones, and twice for consumers that had read them before. They may include writes that were never acknowledged. The header salvage.offset has the original offset.");
+      advice.add("To do: check that consumers can handle late and repeated records.");
+    }
+    if (net.restorable() > 0) {
+      advice.add(
+          "To do: ask the Kafka operators whether they will restore the saved records, before you send those again.");
+    }
+    if (net.remote() > 0) {
+      advice.add(
+          "To do: ask the Kafka operators whether they could copy the records from remote storage.");
+    }
+    if (net.unsalvaged() + net.remote() + net.untracked() > 0 || net.unknown()) {
+      advice.add(
+          "To do: send what stays missing again from its source, if you can. Producers do not retry writes that were acknowledged.");
+    }
+    if (net.reasonsLeftOut().keySet().stream().anyMatch(Fate.OPTIONAL::contains)) {
+      advice.add(
+          "To do: tell the Kafka operators if you want doubtful records that were left out. They are saved.");
+    }
+    if (!net.nothingLost()) {
+      advice.add(
+          "To do: if you store offsets outside Kafka, check them. New records reuse the truncated offsets.");
+    }
+    return advice;
+  }
+
+  private String time(Instant moment) {
+    return Words.time(moment, day);
+  }
+}
