@@ -406,6 +406,9 @@ final class MainScreen extends Screen {
           new NextLine(incident, table, onTable(), app.readOnly())
               .draw(canvas.part(0, 1 + above, canvas.width(), canvas.height()));
     }
+    above +=
+        ResultPane.draw(
+            canvas.part(0, 1 + above, canvas.width(), canvas.height() - 1 - above), session);
     if (1 + above >= canvas.height()) {
       return;
     }
