@@ -223,6 +223,19 @@ public final class Elections {
     return last.map(Attempt::report).orElse(reports.lines());
   }
 
+  /** How the last run ended, and the result of the incident. */
+  public List<String> brief() {
+    List<String> lines = new ArrayList<>();
+    last.flatMap(attempt -> attempt.run.ending())
+        .ifPresent(
+            ending -> {
+              lines.addAll(ending.summary());
+              lines.addAll(ending.problems());
+            });
+    lines.addAll(reports.brief());
+    return lines;
+  }
+
   /** One run of elections, with the screen that shows it. */
   private final class Attempt implements Operations.Presenter<ElectionProgress, Applied> {
     private final LeaderWorkflow workflow;

@@ -212,7 +212,7 @@ public final class ConsoleProgram {
     session.see(look);
   }
 
-  /** Gives the terminal back, sees to the elections in flight, and prints the report. */
+  /** Gives the terminal back, sees to the elections in flight, and prints the result. */
   private void leave(Display display, PrintStream shell) {
     session.operations().stop();
     onTerminal(display::close);
@@ -235,7 +235,7 @@ public final class ConsoleProgram {
       onTerminal(
           () ->
               Stream.concat(
-                      session.elections().report().stream(), session.checks().summary().stream())
+                      session.elections().brief().stream(), session.checks().summary().stream())
                   .forEach(line -> shell.println(Sanitizer.printable(line, ascii))));
     }
     session.progress().close();
