@@ -72,7 +72,7 @@ final class IncidentReportTest {
         .isEqualTo(WorkflowRig.FIRST_WRITE_MS + 129_000);
     assertThat(rig.console().press("l"))
         .as("a console that is opened later")
-        .contains("30 records + unknown (broker 1)");
+        .contains("30 records were counted as truncated", "broker 1 were not read");
   }
 
   @Test

@@ -264,8 +264,8 @@ final class JournalsTest {
         Files.readString(Path.of("src/test/resources/releases", release, "journal.jsonl"))
             .replaceAll("\"clusterId\":\"[^\"]+", "\"clusterId\":\"" + FakeCluster.ID));
     assertThat(repair("report", "--output", "markdown").out())
-        .contains("3 of 3 partitions", "Saved and restored: unknown")
-        .doesNotContain("Saved: 0");
+        .contains("3 of 3 partitions", "what a release before 0.3.0 saved and restored")
+        .doesNotContain("none missing", "not saved", "0 restored");
   }
 
   @Test

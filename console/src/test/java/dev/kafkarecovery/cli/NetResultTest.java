@@ -7,8 +7,26 @@ import static dev.kafkarecovery.cli.RestoreRig.transactional;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.execute.ExecutionSettings;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.screen.HeadlessConsole;
+import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.workflow.IncidentLog;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.Resumption;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -16,11 +34,12 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** What the report says first, of the incident and of each topic. */
 final class NetResultTest {
+  @TempDir private Path folder;
   private RestoreRig incident;
   private WorkflowRig rig;
 
   @BeforeEach
-  void start(@TempDir Path folder) throws IOException {
+  void start() throws IOException {
     incident = new RestoreRig(folder);
     rig = incident.rig;
   }
@@ -46,12 +65,12 @@ final class NetResultTest {
 
     String report = incident.report();
     assertThat(report.lines().toList().get(2))
-        .contains("2 records were truncated and all were restored.");
+        .contains("2 records were truncated: 2 restored, none missing.");
     assertThat(firstFact(report, "pay"))
-        .isEqualTo("- 2 records were truncated and all were restored.");
+        .isEqualTo("- 2 records were truncated: 2 restored, none missing.");
     assertThat(report)
         .containsSubsequence(
-            "## pay", "3 records", "1 of them held no record", "consumer_offsets", "## Details");
+            "## pay", "consumer_offsets", "## Details", "3 records", "1 of them held no record");
   }
 
   @Test
@@ -59,7 +78,7 @@ final class NetResultTest {
     rig.cluster.put(partition("other", 0).alive(1, "0:10").dead(3).isr(3));
     incident.lose(plain(0, 10, "a b"));
     String summary = repair("report", "--topic", "pay", "--output", "markdown").out();
-    assertThat(firstFact(summary, "pay")).contains("2 can be restored");
+    assertThat(firstFact(summary, "pay")).contains("2 missing");
     assertThat(summary).doesNotContain("other", "Journal");
     assertThat(repair("report", "--topic", "pay", "--output", "json").tree().get("topics"))
         .hasSize(1);
@@ -76,8 +95,8 @@ final class NetResultTest {
             .isr(3));
     assertThat(rig.recover().err()).contains("pay-0 10-859");
     String report = incident.report();
-    assertThat(firstFact(report, "pay"))
-        .containsSubsequence("40 offsets were lost", "850 offsets", "remote storage");
+    assertThat(firstFact(report, "pay")).contains("890 missing");
+    assertThat(report).contains("850 may still be in remote storage, 40 not saved");
     assertThat(report).contains("pay-0 10-859");
   }
 
@@ -106,5 +125,144 @@ final class NetResultTest {
                 .filter(one -> one.get("kind").asText().equals("GROUPS_SET_BACK"))
                 .map(one -> one.get("subjects").toString()))
         .containsExactly("[\"old\"]");
+  }
+
+  private static String sums(String text) {
+    Matcher sums = Pattern.compile("\\d+ records were truncated: [^.\\n]+").matcher(text);
+    assertThat(sums.find()).as(text).isTrue();
+    return sums.group();
+  }
+
+  /** Of 6 records, 2 are restored, 1 was aborted, and 3 of another topic were not saved. */
+  private void restoreSome() {
+    rig.cluster.put(partition("other", 0).alive(1, "0:10").onDisk(3, "0:13").isr(3));
+    rig.recover();
+    incident.lose(
+        plain(0, 10, "a b"),
+        transactional(0, 12, 7, "c"),
+        marker(0, 13, 7, ControlRecordType.ABORT));
+    incident.produce();
+  }
+
+  @Test
+  void the_console_the_check_and_the_report_give_the_same_sums() throws IOException {
+    restoreSome();
+    HeadlessConsole console = rig.console();
+    console.settled();
+
+    assertThat(
+            Stream.of(
+                    incident.report(),
+                    repair("check").out(),
+                    String.join("\n", console.brief()),
+                    console.inWindow(80, 18))
+                .map(NetResultTest::sums))
+        .containsOnly("6 records were truncated: 2 restored, 1 left out, 3 missing");
+    assertThat(console.inWindow(120, 35).lines().filter(line -> line.startsWith(" ▲")))
+        .singleElement()
+        .asString()
+        .contains("3 missing from other");
+    assertThat(console.brief()).hasSizeLessThan(8);
+  }
+
+  @Test
+  void the_last_line_is_green_only_if_no_record_is_missing() {
+    incident.lose(plain(0, 10, "a b"));
+    rig.cluster.put(pay().alive(1, "0:10").leader(1).isr(1));
+    incident.produce();
+    HeadlessConsole console = rig.console();
+    console.settled();
+    assertThat(console.verdict()).isEqualTo(Role.DONE);
+
+    rig.cluster.put(partition("other", 0).alive(1, "0:10").onDisk(3, "0:13").isr(3));
+    rig.recover();
+    rig.cluster.put(partition("other", 0).alive(1, "0:10").leader(1).isr(1));
+    console.settled();
+    assertThat(console.verdict()).isEqualTo(Role.TEXT);
+  }
+
+  @Test
+  void owners_are_told_of_restored_records_and_not_of_their_loss() {
+    restoreSome();
+
+    assertThat(repair("report", "--topic", "pay").out())
+        .contains("new offsets", "late", "twice", "never acknowledged")
+        .doesNotContain("Missing", "send what");
+    assertThat(repair("report", "--topic", "other").out())
+        .contains("partition 0 (10-12)", "send what")
+        .doesNotContain("twice");
+  }
+
+  @Test
+  void a_topic_is_writable_once_its_min_isr_is_met() {
+    rig.cluster.repairs().defaultMinIsr = OptionalInt.of(2);
+    incident.lose(plain(0, 10, "a b"));
+    rig.now = rig.now.plusSeconds(20);
+    assertThat(repair("report", "--topic", "pay").out()).contains("STILL FAILED at 12:04:51");
+
+    rig.now = rig.now.plusSeconds(64);
+    rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(1).isr(1, 3));
+    repair("check");
+    rig.now = rig.now.plusSeconds(600);
+    assertThat(repair("report", "--topic", "pay").out())
+        .contains("back by 12:04:31", "possible again by 12:05:55");
+  }
+
+  @Test
+  void the_report_needs_no_cluster() throws IOException {
+    assertThat(repair("report", "--from-journals").status()).isEqualTo(2);
+    restoreSome();
+    String live = repair("report").out();
+    rig.tools.clusters =
+        (properties, addOns, disks, clock) -> {
+          throw new AssertionError("a cluster was asked");
+        };
+
+    assertThat(sums(repair("report", "--from-journals").out())).isEqualTo(sums(live));
+    rig.tools.variables.put("BARE", "");
+    assertThat(sums(repair("report").out())).isEqualTo(sums(live));
+
+    rig.tools.file(
+        "state/kafka-recovery-console/old.jsonl",
+        Files.readString(Path.of("src/test/resources/releases/d4ff8ef/journal.jsonl")));
+    Rig.Run ambiguous = repair("report");
+    assertThat(ambiguous.status()).isEqualTo(2);
+    assertThat(ambiguous.err()).contains(FakeCluster.ID);
+    assertThat(sums(repair("report", "--from-journals=" + FakeCluster.ID).out()))
+        .isEqualTo(sums(live));
+  }
+
+  @Test
+  void a_broker_that_was_declared_lost_is_not_to_be_started() {
+    rig.cluster.put(pay().alive(1, "0:10").dead(3).dead(4).isr(3));
+    rig.recover("--lost-brokers", "3");
+
+    assertThat(repair("check").out())
+        .contains("Broker 3 was declared lost", "whether broker 4 is safe to start")
+        .doesNotContain("whether broker 3", "whether brokers 3", "tart broker 3");
+  }
+
+  @Test
+  void saved_records_are_known_to_be_saved_before_the_first_check() {
+    incident.lose(plain(0, 10, "a b"));
+    RecoveryContext context =
+        new RecoveryContext(
+            rig.cluster,
+            new IncidentLog(
+                new JournalStore(
+                    Optional.empty(),
+                    folder.resolve("state/kafka-recovery-console"),
+                    folder,
+                    Clock.systemUTC()),
+                FakeCluster.ID),
+            Optional.empty(),
+            Optional.empty(),
+            ExecutionSettings.DEFAULT);
+    ClusterSnapshot now =
+        new ClusterSnapshot(FakeCluster.ID, rig.now, List.of(), 0, List.of(), List.of());
+
+    assertThat(Resumption.of(context, now).saved().settled())
+        .containsExactly(
+            new LogTail(RestoreRig.PAY, pay().alive(1, "0:10").build().topicId(), 3, 10, 12));
   }
 }

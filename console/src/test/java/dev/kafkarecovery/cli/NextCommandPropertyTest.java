@@ -93,7 +93,7 @@ final class NextCommandPropertyTest {
         assertExplained(next, run, story);
         assertThat(
                 obstructed(rig)
-                    || !next.group(1).matches("Next|Next, if .* will not come back")
+                    || !next.group(1).matches("Next|Next, (if|since) .* will not come back")
                     || next.group(3).contains("--show-replica-info"))
             .as("nothing is in its way, %s", story)
             .isTrue();

@@ -78,7 +78,7 @@ final class RestoreChoiceTest {
     assertThat(incident.restored()).isEqualTo("b");
     assertThat(incident.report())
         .contains(
-            "Saved: 3 records. Restored: 1 record. Not salvaged: nothing.",
+            "3 records were truncated: 1 restored, 2 left out, none missing.",
             "| 11-12 | 2 | resent by their producer");
   }
 
@@ -270,7 +270,8 @@ final class RestoreChoiceTest {
     incident.produce();
 
     assertThat(incident.report())
-        .contains("Not salvaged: unknown (broker 3).", "| from 12 | unknown |");
+        .contains("unknown number more", "broker 3", "| from 12 | unknown |")
+        .doesNotContain("none missing");
   }
 
   @Test
@@ -296,7 +297,7 @@ final class RestoreChoiceTest {
         .hasSize(30_000)
         .allMatch(record -> Integer.parseInt(Utils.utf8(record.key())) % 2 == 1);
     assertThat(incident.report())
-        .contains("Saved: 60,000 records. Restored: 30,000 records.", "within ");
+        .contains("60,000 records were truncated: 30,000 restored, 30,000 left out", "within ");
     assertThat(unrestored()).isZero();
   }
 

@@ -105,9 +105,9 @@ final class RestoreDeliveryTest {
     incident.produce();
 
     assertThat(incident.rig.console("--read-only").press("l"))
-        .contains("at least 1 restored, at most 2 can be restored");
+        .contains("at least 1 restored, up to 2 missing");
     incident.produce();
-    assertThat(incident.report()).contains("Restored: 3 records.");
+    assertThat(incident.report()).contains("3 restored, none missing");
   }
 
   @Test

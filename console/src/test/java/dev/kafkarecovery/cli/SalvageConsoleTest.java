@@ -34,7 +34,7 @@ final class SalvageConsoleTest {
     console.press("y");
 
     assertThat(console.select("2 salvaged records"))
-        .contains("2 records saved: f shows whether to start it", "missing from 1 topic");
+        .contains("records saved: f shows whether to start it", "missing from 1 topic");
     assertThat(console.press("c", "enter"))
         .containsPattern("pay-0 +10 +11:04:31 +restore +k +first")
         .contains("0x1b5b324a");
@@ -42,7 +42,7 @@ final class SalvageConsoleTest {
     console.press("restore 2", "enter");
     assertThat(incident.restored()).startsWith("first ");
     assertThat(console.settled()).doesNotContain("salvaged records");
-    assertThat(incident.report()).contains("Restored: 2 records.");
+    assertThat(incident.report()).contains("2 restored, none missing");
   }
 
   @Test

@@ -109,7 +109,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
       console(shell, "payments.settlement-3", /* overrides= */ true, "elect 1");
       shell.await("Run finished").press("Escape").await("NEXT STEP").await("back online");
       shell.type("q").await("status=0");
-      assertThat(shell.screen()).contains("## Notes", "console.jsonl");
+      assertThat(shell.screen()).contains("Full report:").doesNotContain("## Notes");
     }
     try (DirectoryStream<Path> reports = Files.newDirectoryStream(folder, "report-*.md")) {
       assertThat(Tool.text(reports.iterator().next()))

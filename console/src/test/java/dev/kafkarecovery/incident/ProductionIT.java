@@ -132,8 +132,7 @@ final class ProductionIT {
           shell.await("PROBLEM").await("records saved");
           ConsoleOperator operator = new ConsoleOperator(shell);
           List<String> expected = before;
-          // Between reading a disk and its next check, the console takes that disk's records for
-          // unsaved.
+          // The rows of the steps come with the first check.
           ClusterContract.soon(
               () -> assertThat(operator.outcome()).hasSizeGreaterThan(3).isEqualTo(expected));
           last = repair.moved();

@@ -2,6 +2,9 @@ package dev.kafkarecovery.screen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.terminal.Role;
+import java.util.List;
+
 /** Lets tests of other packages press keys in a console that its command has set up. */
 public final class HeadlessConsole {
   private final ConsoleRig rig;
@@ -36,6 +39,16 @@ public final class HeadlessConsole {
   /** Reads the cluster again. */
   public void look() {
     rig.look();
+  }
+
+  /** What quitting would print of the report. */
+  public List<String> brief() {
+    return rig.session.elections().brief();
+  }
+
+  /** The colour of the line under the steps. */
+  public Role verdict() {
+    return rig.session.checks().verdict(/* busy= */ false).role();
   }
 
   public int status() {

@@ -224,7 +224,7 @@ class KeysTest {
     console.release();
     console.text();
     assertThat(console.text()).contains("The run has finished: l shows the report.");
-    assertThat(console.press("l").text()).contains("2 of 33 partitions are back online");
+    assertThat(console.press("l").text()).contains("2 of 33 partitions have a leader again");
   }
 
   @Test
