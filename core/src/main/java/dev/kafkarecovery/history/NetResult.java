@@ -131,8 +131,8 @@ public record NetResult(
     void add(IncidentReport.Topic topic) {
       Map<Integer, Long> counted = new HashMap<>();
       Set<Integer> sparse = new TreeSet<>();
+      open |= topic.latest().stream().anyMatch(outage -> outage.state().open());
       for (Outage outage : topic.outages()) {
-        open |= outage.state().open();
         if (outage.impact().isPresent()) {
           DataLoss loss = outage.impact().get().loss();
           counted.merge(outage.partition(), loss.lost().orElse(0), Long::sum);
@@ -143,10 +143,11 @@ public record NetResult(
       }
       long missingBefore = missing();
       for (SalvageBalance balance : topic.balances()) {
-        long unreadOffsets = unsalvaged + remote + untracked;
+        long notSavedBefore = unsalvaged + remote + untracked;
         add(balance, counted.getOrDefault(balance.partition(), 0L));
         upperBound |=
-            sparse.contains(balance.partition()) && unsalvaged + remote + untracked > unreadOffsets;
+            sparse.contains(balance.partition())
+                && unsalvaged + remote + untracked > notSavedBefore;
       }
       if (missing() > missingBefore) {
         missingFrom.add(topic.topic());
