@@ -94,7 +94,7 @@ final class Settings {
       } else if (name.startsWith(OWN) && !DEFINITION.names().contains(name)) {
         // A slip in the name of a right must not go unnoticed.
         throw new AddOnException(
-            "there is no setting " + withoutPassword(name) + "; see docs/addon.md");
+            "there is no setting " + withoutPassword(name) + "; see docs/reference/addon.md");
       } else if (name.startsWith(OWN) && properties.getProperty(name).matches("(.*\\s)?#.*")) {
         BrokerLog.say(
             "the # in " + name + " is part of the value: put comments on their own lines");

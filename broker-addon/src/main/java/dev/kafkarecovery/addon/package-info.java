@@ -1,2 +1,2 @@
-/** The add-on of a broker; see docs/addon.md. */
+/** The add-on of a broker; see docs/reference/addon.md. */
 package dev.kafkarecovery.addon;

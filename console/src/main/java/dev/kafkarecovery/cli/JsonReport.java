@@ -35,7 +35,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The document that the tools print with {@code --output json} (docs/tools.md). */
+/** The document that the tools print with {@code --output json} (docs/reference/tools.md). */
 final class JsonReport {
   private static final int VERSION = 2;
 

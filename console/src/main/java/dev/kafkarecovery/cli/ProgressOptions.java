@@ -52,7 +52,7 @@ final class ProgressOptions {
       names = "--metrics-names",
       paramLabel = "<meaning=name,...>",
       hidden = true,
-      description = "Custom metric names (docs/recovery-progress.md).")
+      description = "Custom metric names (docs/reference/recovery-progress.md).")
   private String metricsNames = "";
 
   @Option(

@@ -31,7 +31,7 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
             BrokerCheck.NO_CONTROLLER,
             "",
             "no controller responds",
-            "No controller responds, so the metadata may be stale. See [lost quorum](lost-quorum.md).",
+            "No controller responds, so the metadata may be stale. See [lost quorum](../incident/lost-quorum.md).",
             BrokerFindingText::noController),
         new Entry<>(
             BrokerCheck.SAME_ADDRESS,
@@ -76,7 +76,7 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
       case RESTORE_CONTROLLER ->
           new StepWords(
               "restore it first",
-              "Next: restore the controller (for KRaft, see docs/lost-quorum.md), then check again.",
+              "Next: restore the controller (for KRaft, see docs/incident/lost-quorum.md), then check again.",
               Optional.empty());
       case FIX_LEADERS ->
           new StepWords(

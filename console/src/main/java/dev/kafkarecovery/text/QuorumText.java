@@ -26,7 +26,7 @@ final class QuorumText {
         (quorum.lost()
                 ? "Bring the missing voters back on their own disks; with --log-dirs or --broker-shell, each gets a start verdict. If those disks are lost,"
                 : "Check the controllers' logs and their network. If their disks are lost,")
-            + " follow docs/lost-quorum.md.");
+            + " follow docs/incident/lost-quorum.md.");
     if (brokers.stream().anyMatch(Broker::serving)) {
       lines.addAll(GapText.unreachableLeaders(brokers, partitionsNamed));
     }

@@ -255,7 +255,7 @@ public final class VerdictText {
                       ? risk.detail()
                       : "its logs of %s are missing".formatted(partitions));
       case HARMS_QUORUM ->
-          "%s. Name its metadata.log.dir in --log-dirs, and check that the right volume is mounted. If the log is lost, see docs/lost-quorum.md."
+          "%s. Name its metadata.log.dir in --log-dirs, and check that the right volume is mounted. If the log is lost, see docs/incident/lost-quorum.md."
               .formatted(risk.detail());
       case SETS_RECORDS_ASIDE ->
           "%s holds records that no other log is known to have. Compare them with kafka-dump-log.sh, and keep a copy before you move it."

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Runs the commands of docs/lost-quorum.md as they are printed there. */
+/** Runs the commands of docs/incident/lost-quorum.md as they are printed there. */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class LostQuorumIT {
   private static final Path HOME = Tool.BIN.toAbsolutePath().getParent();
@@ -176,7 +176,8 @@ final class LostQuorumIT {
   }
 
   private static String command(int step, int index) throws IOException {
-    String section = Files.readString(HOME.resolve("docs/lost-quorum.md")).split("\n## ", -1)[step];
+    String section =
+        Files.readString(HOME.resolve("docs/incident/lost-quorum.md")).split("\n## ", -1)[step];
     return Pattern.compile("(?s)```sh\n(.*?)\n```")
         .matcher(section)
         .results()

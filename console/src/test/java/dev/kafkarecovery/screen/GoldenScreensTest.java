@@ -125,7 +125,7 @@ class GoldenScreensTest {
       }
       emptyFolder();
     }
-    String page = Files.readString(HOME.resolve("docs/console.md"));
+    String page = Files.readString(HOME.resolve("docs/incident/console.md"));
     Golden.check(
         "docs/%s.md",
         "console",

@@ -96,7 +96,7 @@ final class FindingCatalogTest {
                   FindingText.problem(new FindingSummary(kind.code(), 2, List.of())),
                   Families.entry(kind.code()).orElseThrow().meaning()));
     }
-    Golden.check("docs/%s.md", "findings", page.toString());
+    Golden.check("docs/reference/%s.md", "findings", page.toString());
   }
 
   @Test

@@ -69,7 +69,8 @@ public record PartitionState(
   /**
    * The replicas that had every committed record: the ISR and the ELR, or where both are empty the
    * single last known leader. A broker that was killed leaves the ELR when it registers again, and
-   * is elected once it serves all the same (docs/kafka-facts.md#eligible-leader-replicas).
+   * is elected once it serves all the same
+   * (docs/reference/kafka-facts.md#eligible-leader-replicas).
    */
   public List<Integer> lastInSync() {
     List<Integer> eligible = elr.asOptional().orElse(List.of());

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Works out the start, end and leader epochs of one log from its files. The batches are the
- * authority; a checkpoint counts only as far as they do not contradict it (docs/disks.md).
+ * authority; a checkpoint counts only as far as they do not contradict it
+ * (docs/reference/disks.md).
  */
 final class LogScan {
   /** The default {@code log.flush.start.offset.checkpoint.interval.ms}. */

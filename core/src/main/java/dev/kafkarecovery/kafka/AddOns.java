@@ -7,7 +7,8 @@ import java.net.InetSocketAddress;
 import java.util.Properties;
 
 /**
- * The brokers' add-ons (docs/addon.md): they tell of logs while a broker does not serve yet.
+ * The brokers' add-ons (docs/reference/addon.md): they tell of logs while a broker does not serve
+ * yet.
  *
  * @param addresses where they listen
  * @param client client properties to log in to them

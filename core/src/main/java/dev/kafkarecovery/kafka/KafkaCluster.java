@@ -215,7 +215,7 @@ public final class KafkaCluster implements Cluster {
                             byLeader.getOrDefault(id, List.of()),
                             ListOffsetsRequest.CONSUMER_REPLICA_ID,
                             // Where fewer than min.insync.replicas are in sync, a leader has no
-                            // latest offset for consumers (docs/kafka-facts.md).
+                            // latest offset for consumers (docs/reference/kafka-facts.md).
                             ListOffsetsRequest.EARLIEST_TIMESTAMP),
             deadline)
         .values()

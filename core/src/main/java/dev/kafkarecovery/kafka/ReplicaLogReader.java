@@ -41,7 +41,7 @@ import org.apache.kafka.common.requests.ListOffsetsResponse;
 /**
  * Reads the logs of one broker's replicas, whether it leads or not, on any released broker:
  * requests with the ids of the debugging replica (-2) and of the future local replica (-3) are
- * answered up to the log end (docs/kafka-facts.md#reading-replica-logs).
+ * answered up to the log end (docs/reference/kafka-facts.md#reading-replica-logs).
  */
 final class ReplicaLogReader {
   private static final int OFFSETS_PER_REQUEST = 10_000;

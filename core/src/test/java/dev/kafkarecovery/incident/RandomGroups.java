@@ -148,7 +148,8 @@ final class RandomGroups {
 
   /**
    * Whether a live replica kept a record at this offset that a later leader had dropped, and only
-   * brokers that are down show that. The product cannot know it (docs/repair.md, "Offsets").
+   * brokers that are down show that. The product cannot know it (docs/reference/repair.md,
+   * "Offsets").
    */
   private boolean droppedUnseen(TopicPartition id, long offset) {
     Set<Integer> seen = new HashSet<>();

@@ -212,7 +212,7 @@ final class RandomHistory implements AutoCloseable {
   /**
    * Whether another incident can follow. It deletes the topics, after which the controller fails on
    * the eligible leader replicas that a change of the minimum ISR has cleared
-   * (docs/kafka-facts.md).
+   * (docs/reference/kafka-facts.md).
    */
   boolean reusable() {
     return !elr;

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Random incidents on real clusters with random settings: leaders and loss figures are compared
- * with the brokers' files, and the repair is judged by stock clients. See docs/testing.md for the
- * properties that start and repeat a run.
+ * with the brokers' files, and the repair is judged by stock clients. See
+ * docs/contributing/testing.md for the properties that start and repeat a run.
  */
 final class RandomIncidentIT {
   /** Consecutive seeds share a cluster, whose settings follow from any one of them. */

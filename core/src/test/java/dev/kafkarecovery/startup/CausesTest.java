@@ -20,7 +20,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Each entry of {@link Causes} has its sample log, and its section of the manual. */
 final class CausesTest {
   private static final Path SAMPLES = Path.of("src/test/resources/causes");
-  private static final Path MANUAL = Path.of("../docs/causes.md");
+  private static final Path MANUAL = Path.of("../docs/reference/causes.md");
 
   static Stream<Cause> withSigns() {
     return Causes.ALL.stream().filter(cause -> !cause.keywords().isEmpty());
@@ -44,7 +44,7 @@ final class CausesTest {
             """
             # Causes of a failed start
 
-            What [keeps a broker from starting](down-brokers.md), in the order in which it is repaired. This page is [generated](testing.md#golden-screens).
+            What [keeps a broker from starting](../incident/down-brokers.md), in the order in which it is repaired. This page is [generated](../contributing/testing.md#golden-screens).
             """);
     Causes.ALL.forEach(cause -> page.append(section(cause)));
     if (Boolean.getBoolean("golden.update")) {

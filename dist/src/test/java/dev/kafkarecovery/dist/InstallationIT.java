@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class InstallationIT {
   private static final Path ARCHIVE = Path.of(System.getProperty("installation"));
 
-  /** As in docs/install.md. */
+  /** As in docs/setup/install.md. */
   private static final String MODULES =
       "java.base,java.management.rmi,java.naming,java.security.jgss,java.security.sasl,java.xml,jdk.crypto.ec,jdk.security.auth,jdk.security.jgss,jdk.unsupported";
 
@@ -152,7 +152,7 @@ final class InstallationIT {
 
   @Test
   void documented_modules_include_kerberos() throws Exception {
-    assertThat(home.resolve("docs/install.md")).content().contains(MODULES);
+    assertThat(home.resolve("docs/setup/install.md")).content().contains(MODULES);
     Path client =
         Files.writeString(
             folder.resolve("kerberos.properties"),

@@ -23,7 +23,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Finds the commits that belong to a history that the leader lacks (docs/repair.md, "Offsets").
+ * Finds the commits that belong to a history that the leader lacks (docs/reference/repair.md,
+ * "Offsets").
  *
  * <p>{@link CommitComparison} judges each commit. A growing log hides a truncation, so this class
  * also collects what has to be journalled for later checks: each suspect commit, each that is no

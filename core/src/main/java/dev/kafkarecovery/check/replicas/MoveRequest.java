@@ -60,7 +60,9 @@ public record MoveRequest(
     return new Arguments(words.toString());
   }
 
-  /** Whoever scripts a recovery has given up the brokers that are down (docs/repair.md). */
+  /**
+   * Whoever scripts a recovery has given up the brokers that are down (docs/reference/repair.md).
+   */
   @Override
   public Optional<RepairRequest> unattended() {
     return Optional.of(this);

@@ -33,7 +33,7 @@ public final class Causes {
               "Another process is registered with its ID, or its last session has not expired. Make sure that only one runs, and wait 20 s.")
           .warning(Warnings.KEEP_META);
 
-  /** See docs/kafka-facts.md, "Eligible leader replicas". */
+  /** See docs/reference/kafka-facts.md, "Eligible leader replicas". */
   public static final Cause REGISTRATION =
       new Cause("registration", "the controller fails when it registers")
           .retriedSign("controller returned error UNKNOWN_SERVER_ERROR")

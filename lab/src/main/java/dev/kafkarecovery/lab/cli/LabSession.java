@@ -52,7 +52,7 @@ final class LabSession implements AutoCloseable {
             + started.dir()
             + " has "
             + (incident.equals(Scenario.LOST_QUORUM)
-                ? "lost its KRaft quorum: see docs/lost-quorum.md."
+                ? "lost its KRaft quorum: see docs/incident/lost-quorum.md."
                 : started.expected().partitions().size() + " offline partitions."));
     started
         .secured()
