@@ -17,7 +17,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.regex.Matcher;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -105,7 +104,13 @@ class GoldenScreensTest {
 
   @Test
   void the_manual_lists_the_keys_as_they_are_bound() throws IOException {
-    StringBuilder table = new StringBuilder("| Where | Key | Action |\n| --- | --- | --- |\n");
+    StringBuilder page =
+        new StringBuilder(
+            """
+            # Keys
+
+            The footer of the [console](../incident/console.md) shows the main keys, and `?` all those of the main screen. The arrow keys, `pgup` and `pgdn` move and scroll. This page is [generated](../contributing/testing.md#generated-pages).
+            """);
     Set<String> listed = new HashSet<>();
     for (var place :
         List.of(
@@ -114,22 +119,16 @@ class GoldenScreensTest {
             Map.entry("Lost brokers", Scene.LOST_BROKERS),
             Map.entry("Election review", Scene.REVIEW_WITH_LOSS),
             Map.entry("Move review", Scene.REPAIR_REVIEW))) {
-      String where = place.getKey();
+      page.append("\n## %s\n\n| Key | Action |\n| --- | --- |\n".formatted(place.getKey()));
       for (Binding binding : place.getValue().show(FOLDER, /* ascii= */ false).bindings()) {
         if (!binding.help().isEmpty()
             && binding.keys().get(0).kind() != Key.Kind.DOWN
             && listed.add(binding.key() + binding.help())) {
-          table.append("| %s | `%s` | %s |\n".formatted(where, binding.key(), binding.help()));
-          where = "";
+          page.append("| `%s` | %s |\n".formatted(binding.key(), binding.help()));
         }
       }
       emptyFolder();
     }
-    String page = Files.readString(HOME.resolve("docs/incident/console.md"));
-    Golden.check(
-        "docs/%s.md",
-        "console",
-        page.replaceFirst(
-            "(?m)^\\| Where \\| Key .*\n(\\|.*\n)+", Matcher.quoteReplacement(table.toString())));
+    Golden.check("docs/reference/%s.md", "keys", page.toString());
   }
 }
