@@ -42,47 +42,29 @@ final class ProductionIT {
       ProductionTruth truth = new ProductionTruth(lab);
       truth.assertProductionSettings();
 
-      Tool.Run run =
-          Tool.run(
-              folder,
-              ClusterContract.RECOVERY,
-              "--bootstrap-server=" + lab.bootstrapServers(),
-              "--log-dirs=" + deadDisks(lab),
-              "--salvage-dir=" + folder.resolve("salvage"),
-              "--all-offline-partitions",
-              "--automated-recovery",
-              "--yes",
-              "--output=json");
-
-      assertThat(run.status()).as(run.err() + run.out()).isZero();
-      Map<TopicPartition, Long> reported = new HashMap<>();
-      for (JsonNode partition : run.json().get("partitions")) {
-        JsonNode loss = partition.get("loss");
-        assertThat(loss.get("lost").isNumber()).as("%s", partition).isTrue();
-        assertThat(loss.get("abandoned").asLong()).as("%s", partition).isZero();
-        reported.put(id(partition), loss.get("lost").asLong());
-      }
-      assertThat(reported).containsExactlyInAnyOrderEntriesOf(truth.lost());
-      assertThat(run.json().get("results")).hasSize(reported.size());
+      WorkedIncident manual = new WorkedIncident(folder, lab, deadDisks(lab));
+      manual.next(0, "PARTITION |clicks.history-2 ");
+      manual.next(
+          0, "PARTITIONS | +\\d+  |DATA MAY|Copy the remote|Salvaged|\\d+ elected", "--yes");
       assertReport(truth);
       truth.assertLeaders();
 
-      RepairTools tools = new RepairTools(folder, lab);
-      assertThat(tools.check(1)).contains("INTERNAL_BELOW_MIN_ISR", "BELOW_MIN_ISR");
-      tools.run(
-          0,
-          "replicas",
-          tools.lostBrokers(),
-          "--lower-replication-factor",
-          "--throttle=50MiB",
-          "--log-dirs=" + deadDisks(lab),
-          "--salvage-dir=" + folder.resolve("salvage"));
+      manual.next(1, "PROBLEM|\\d+ .*(below min ISR|truncation offset|not restored)  |Next");
+      manual.next(0, "LOWERS|Replica moves", "--yes");
       truth.assertRecords();
       repair.resumeApplications();
-      tools.run(0, "offsets");
-      tools.run(0, "transactions");
-      assertThat(tools.check(0)).isSubsetOf("NOT_RESTORED", "GROUPS_SET_BACK");
+      manual.next(0, "Rewind|billing\\S* goes back|Offset changes", "--yes");
+      RepairTools tools = new RepairTools(folder, lab);
+      assertThat(tools.run(0, "transactions").get("findings").findValuesAsText("kind"))
+          .isSubsetOf("NOT_RESTORED", "GROUPS_SET_BACK");
       repair.assertRepaired(folder);
+
+      manual.next(0, "Produced|Restored", "--yes");
+      manual.next(0, "(# |## clicks.history)(.*\\n)+?(?=\\n## )");
+      // Older releases give other causes, since they have no ELR.
+      if (release.equals("4.4.0")) {
+        manual.assertPage();
+      }
     }
   }
 
@@ -200,10 +182,6 @@ final class ProductionIT {
         .collect(joining(","));
   }
 
-  private static TopicPartition id(JsonNode node) {
-    return new TopicPartition(node.get("topic").asText(), node.get("partition").asInt());
-  }
-
   private void assertReport(ProductionTruth truth) throws IOException {
     Map<TopicPartition, Long> reported = new HashMap<>();
     try (var reports =
@@ -213,6 +191,7 @@ final class ProductionIT {
           for (JsonNode outage : topic.get("outages")) {
             JsonNode lost = outage.at("/impact/loss/lost");
             assertThat(lost.isNumber()).as("%s", outage).isTrue();
+            assertThat(outage.at("/impact/loss/abandoned").asLong()).as("%s", outage).isZero();
             reported.merge(
                 new TopicPartition(topic.get("topic").asText(), outage.get("partition").asInt()),
                 lost.asLong(),
