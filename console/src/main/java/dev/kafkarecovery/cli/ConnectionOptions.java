@@ -62,7 +62,7 @@ final class ConnectionOptions {
   @Option(
       names = "--cluster",
       paramLabel = "<name>",
-      description = "A cluster in the configuration file (docs/reference/settings.md).")
+      description = "A cluster in the configuration file (docs/setup/settings.md).")
   private @Nullable String cluster;
 
   @Option(

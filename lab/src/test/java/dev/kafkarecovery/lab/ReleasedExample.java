@@ -13,7 +13,7 @@ import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 
-/** The Java example in a release's docs/lab.md, which names its packages but shows no imports. */
+/** The Java example in a release's lab.md, which names its packages but shows no imports. */
 record ReleasedExample(String release, List<String> imports) {
   static final Path RELEASES = Path.of("src/test/resources/releases");
 

@@ -61,7 +61,7 @@ public record MoveRequest(
   }
 
   /**
-   * Whoever scripts a recovery has given up the brokers that are down (docs/reference/repair.md).
+   * Whoever scripts a recovery has given up the brokers that are down (docs/reference/tools.md).
    */
   @Override
   public Optional<RepairRequest> unattended() {
