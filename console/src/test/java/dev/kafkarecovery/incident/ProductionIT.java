@@ -61,7 +61,7 @@ final class ProductionIT {
 
       manual.next(0, "Produced|Restored", "--yes");
       manual.next(0, "(# |## clicks.history)(.*\\n)+?(?=\\n## )");
-      // Older releases give other causes, since they have no ELR.
+      // The page shows the lab's default release.
       if (release.equals("4.4.0")) {
         manual.assertPage();
       }
