@@ -59,7 +59,7 @@ final class ProductionIT {
           .isSubsetOf("NOT_RESTORED", "GROUPS_SET_BACK");
       repair.assertRepaired(folder);
 
-      manual.next(0, "Produced|Restored", "--yes");
+      manual.next(0, "Produced", "--yes");
       manual.next(0, "(# |## clicks.history)(.*\\n)+?(?=\\n## )");
       // The page shows the lab's default release.
       if (release.equals("4.4.0")) {
