@@ -49,7 +49,7 @@ final class ProductionIT {
       assertReport(truth);
       truth.assertLeaders();
 
-      manual.next(1, "PROBLEM|\\d+ .*(below min ISR|truncation offset|not restored)  |Next");
+      manual.next(1, "PROBLEM|[\\d,]+ .*(below min ISR|truncation offset|not restored)  |Next");
       manual.next(0, "LOWERS|Replica moves", "--yes");
       truth.assertRecords();
       repair.resumeApplications();
