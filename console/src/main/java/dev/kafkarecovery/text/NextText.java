@@ -16,6 +16,8 @@ public final class NextText {
   private NextText() {}
 
   /**
+   * An election.
+   *
    * @param loss of electing these partitions now
    * @param keys those that open their review
    */
