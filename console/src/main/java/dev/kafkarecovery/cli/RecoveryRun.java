@@ -229,7 +229,8 @@ final class RecoveryRun {
       ClusterSnapshot snapshot, Map<Integer, BrokerRecovery> recovery, UnsavedRecords unsaved) {
     return new StartText(
         recovery,
-        StartAdvice.of(Optional.of(snapshot), recovery, unsaved),
+        StartAdvice.withoutLost(
+            StartAdvice.of(Optional.of(snapshot), recovery, unsaved), request.lostBrokers()),
         unsaved,
         connection.asTyped(options.journal()));
   }

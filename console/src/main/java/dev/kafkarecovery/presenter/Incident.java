@@ -231,7 +231,8 @@ public final class Incident {
    * @param connection the options that reach this cluster
    */
   public StartText starts(String connection) {
-    return new StartText(recovery, advice, unsaved, connection);
+    return new StartText(
+        recovery, StartAdvice.withoutLost(advice, lostBrokers()), unsaved, connection);
   }
 
   private void decideAgain() {

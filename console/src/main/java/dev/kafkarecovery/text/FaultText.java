@@ -1,6 +1,6 @@
 package dev.kafkarecovery.text;
-import dev.kafkarecovery.cluster.Broker;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Observed;

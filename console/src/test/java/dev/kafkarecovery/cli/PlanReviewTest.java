@@ -43,7 +43,9 @@ final class PlanReviewTest {
                 .inWindow(120, 35)
                 .lines()
                 .filter(
-                    line -> line.matches(".*orders-\\d+ +●2 7\\d\\d e0 +1 4\\d\\d e0 +3 \\?.*")))
+                    line ->
+                        line.matches(
+                            ".*orders-\\d+ +│ 2 +7\\d\\d +0 │ 3 +unknown │ 1 +4\\d\\d +0.*")))
         .hasSizeGreaterThanOrEqualTo(12);
   }
 
@@ -101,7 +103,7 @@ final class PlanReviewTest {
     assertThat(console.clipboard().lines().skip(1))
         .singleElement()
         .asString()
-        .contains("pay-25", "●2 725 e0, 1 425 e0, 3 ?");
+        .matches("pay-25 +2 +725 +0 +3 +unknown +1 +425 +0 +unknown");
   }
 
   @Test

@@ -102,7 +102,7 @@ final class RecoveryTest {
         .containsPattern("lossy-0 +3 .* 100 +0 .* 3 ")
         .containsPattern("lossy-0 +1 .* \\? +\\? ")
         .containsPattern(
-            "1 +last in sync on 1 +3 +unknown .broker 1. +start 1 if intact, or elect");
+            "1 +Broker 1 was last in sync +3 +unknown .broker 1. +start 1 if intact, or elect");
     assertThat(rig.nothingSent()).isTrue();
     assertThat(rig.files()).singleElement().asString().endsWith(".jsonl");
   }
@@ -110,7 +110,7 @@ final class RecoveryTest {
   @Test
   void details_give_the_reason_for_each_new_leader() {
     assertThat(rig.recovery("--details", "--topic", "lossy", "--partition", "0").out())
-        .containsPattern("(?m)^lossy-0 +Broker 3 has the newest log")
+        .containsPattern("(?m)^lossy-0 +.* Broker 3 has the newest log")
         .doesNotContain("safe-0");
   }
 
@@ -133,7 +133,7 @@ final class RecoveryTest {
   void a_next_step_names_no_key_of_the_console() {
     rig.fake.put(partition("silent", 0).frozen(1).isr(1));
     assertThat(rig.recovery("--show-replica-info").out())
-        .containsPattern("replicas not responding .* --details shows why\n");
+        .containsPattern("Replicas are not responding .* --details shows why\n");
   }
 
   @Test

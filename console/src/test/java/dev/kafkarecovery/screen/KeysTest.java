@@ -255,6 +255,12 @@ class KeysTest {
   }
 
   @Test
+  void a_lost_broker_gets_no_advice_on_its_start() {
+    assertThat(show(Scene.MAIN).press("f").text()).containsIgnoringCase("broker 106");
+    assertThat(show(Scene.BROKER_LOST).press("f").text()).doesNotContain("roker 106");
+  }
+
+  @Test
   void enter_on_a_lost_broker_keeps_it_lost() {
     ConsoleRig console = show(Scene.BROKER_LOST).press("b", "down", "down", "enter");
     assertThat(console.row("106")).contains("declared lost");

@@ -5,7 +5,6 @@ import dev.kafkarecovery.plan.UnsavedRecords;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeMap;
 
 /**
  * What is known about the brokers that have offline replicas.
@@ -20,13 +19,8 @@ public record OfflineBrokers(
     UnsavedRecords unsaved,
     Map<Integer, StartAdvice> starts,
     Set<Integer> lost) {
-  /** The same without the advice for lost brokers, unless it warns or has a remedy. */
+  /** See {@link StartAdvice#withoutLost}. */
   public OfflineBrokers withoutLost() {
-    Map<Integer, StartAdvice> advised = new TreeMap<>(starts);
-    advised
-        .values()
-        .removeIf(
-            one -> lost.contains(one.node()) && one.step().compareTo(StartAdvice.Step.REPAIR) < 0);
-    return new OfflineBrokers(failedDirs, unsaved, advised, lost);
+    return new OfflineBrokers(failedDirs, unsaved, StartAdvice.withoutLost(starts, lost), lost);
   }
 }

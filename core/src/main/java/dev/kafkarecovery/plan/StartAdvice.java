@@ -109,6 +109,15 @@ public record StartAdvice(
     };
   }
 
+  /** Nobody is told to start a lost broker. A warning or a remedy for one stays. */
+  public static Map<Integer, StartAdvice> withoutLost(
+      Map<Integer, StartAdvice> advice, Set<Integer> lost) {
+    Map<Integer, StartAdvice> kept = new TreeMap<>(advice);
+    kept.values()
+        .removeIf(one -> lost.contains(one.node()) && one.step().compareTo(Step.REPAIR) < 0);
+    return kept;
+  }
+
   /** The step of each node. */
   public static Map<Integer, Step> steps(Map<Integer, StartAdvice> advice) {
     Map<Integer, Step> steps = new TreeMap<>();
