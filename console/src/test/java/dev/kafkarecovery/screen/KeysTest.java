@@ -256,8 +256,8 @@ class KeysTest {
 
   @Test
   void a_lost_broker_gets_no_advice_on_its_start() {
-    assertThat(show(Scene.MAIN).press("f").text()).containsIgnoringCase("broker 106");
-    assertThat(show(Scene.BROKER_LOST).press("f").text()).doesNotContain("roker 106");
+    assertThat(show(Scene.MAIN).press("f").text()).containsPattern("(?s)106.*106");
+    assertThat(show(Scene.BROKER_LOST).press("f").text()).containsOnlyOnce("106");
   }
 
   @Test
