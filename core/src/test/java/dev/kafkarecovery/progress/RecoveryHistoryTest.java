@@ -111,12 +111,13 @@ final class RecoveryHistoryTest {
 
   @Test
   void fifty_logs_a_minute_with_1750_left_take_35_minutes_and_then_none_is_no_progress() {
-    assertNoTime(see(0, 1800), "estimating");
-    assertTimeLeft(see(60, 1750), 35 * 60);
-    for (int second = 120; second < 360; second += 60) {
+    assertNoTime(see(0, 1900), "estimating");
+    assertNoTime(see(60, 1850), "estimating");
+    assertTimeLeft(see(180, 1750), 35 * 60);
+    for (int second = 240; second < 480; second += 60) {
       see(second, 1750);
     }
-    assertNoTime(see(360, 1750), "no progress for 5 min");
+    assertNoTime(see(480, 1750), "no progress for 5 min");
   }
 
   @Test
@@ -140,8 +141,8 @@ final class RecoveryHistoryTest {
 
   @Test
   void the_slower_of_two_directories_decides() {
-    see(0, gauges(dir("/a", 110), dir("/b", 1010)));
-    assertTimeLeft(see(60, gauges(dir("/a", 60), dir("/b", 960))), 960 * 60 / 50);
+    see(0, gauges(dir("/a", 210), dir("/b", 1110)));
+    assertTimeLeft(see(180, gauges(dir("/a", 60), dir("/b", 960))), 960 * 60 / 50);
   }
 
   @Test
