@@ -63,8 +63,10 @@ final class ResultPane {
     int digits = Text.widest(parts, NetText.Part::amount);
     for (NetText.Part part : parts) {
       String amount = " ".repeat(digits - part.amount().length() + 2) + part.amount() + " ";
-      Role role = part.alarm() ? Role.LOSS : Role.TEXT;
-      add(lines, (part.alarm() ? "▲ " : "  ") + amount, part.words(), role, width);
+      boolean alarm =
+          part.kind() == NetText.Part.Kind.MISSING || part.kind() == NetText.Part.Kind.UNKNOWN;
+      Role role = alarm ? Role.LOSS : Role.TEXT;
+      add(lines, (alarm ? "▲ " : "  ") + amount, part.words(), role, width);
     }
     return lines;
   }

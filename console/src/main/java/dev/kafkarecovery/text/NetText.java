@@ -13,9 +13,16 @@ public record NetText(NetResult net) {
    * One term of the sum.
    *
    * @param amount a number, with its bound if it is not exact; or {@code unknown}
-   * @param alarm whether these records are missing, or may be
    */
-  public record Part(String amount, String name, String detail, boolean alarm) {
+  public record Part(String amount, String name, String detail, Kind kind) {
+    /** What became of its records. */
+    public enum Kind {
+      RESTORED,
+      LEFT_OUT,
+      MISSING,
+      UNKNOWN
+    }
+
     /** What follows the amount. */
     public String words() {
       return name + detail;
@@ -62,7 +69,8 @@ public record NetText(NetResult net) {
   public List<Part> parts() {
     List<Part> parts = counted();
     if (!parts.isEmpty() && net.unknown()) {
-      parts.add(new Part("unknown", "how many more are missing", unknownCause(), true));
+      parts.add(
+          new Part("unknown", "how many more are missing", unknownCause(), Part.Kind.UNKNOWN));
     }
     return parts;
   }
@@ -80,24 +88,24 @@ public record NetText(NetResult net) {
     String upTo = net.upperBound() ? "up to " : "";
     if (net.restored() > 0) {
       String amount = (net.interrupted() ? "at least " : "") + Words.number(net.restored());
-      parts.add(new Part(amount, "restored", ", at new offsets", /* alarm= */ false));
+      parts.add(new Part(amount, "restored", ", at new offsets", Part.Kind.RESTORED));
     }
     if (net.leftOut() > 0) {
       Map<String, Long> reasons = new LinkedHashMap<>();
       net.reasonsLeftOut().forEach((fate, count) -> reasons.put(BalanceText.fate(fate), count));
       String detail = " on purpose: " + (reasons.size() == 1 ? "records " : "") + shares(reasons);
-      parts.add(new Part(Words.number(net.leftOut()), "left out", detail, /* alarm= */ false));
+      parts.add(new Part(Words.number(net.leftOut()), "left out", detail, Part.Kind.LEFT_OUT));
     }
     if (net.missing() > 0) {
       String amount = (net.interrupted() ? "up to " : upTo) + Words.number(net.missing());
       String detail = " from %s: %s".formatted(Words.few(net.missingFrom(), 3), whereabouts());
-      parts.add(new Part(amount, "missing", detail, /* alarm= */ true));
+      parts.add(new Part(amount, "missing", detail, Part.Kind.MISSING));
     }
     if (net.untracked() > 0) {
       String detail = ": an earlier release may have saved and restored them";
       parts.add(
           new Part(
-              upTo + Words.number(net.untracked()), "not journalled", detail, /* alarm= */ true));
+              upTo + Words.number(net.untracked()), "not journalled", detail, Part.Kind.UNKNOWN));
     }
     return parts;
   }
