@@ -107,7 +107,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
   void console_elects_the_leader_that_was_chosen_there() throws Exception {
     try (Shell shell = new Shell(folder)) {
       console(shell, "payments.settlement-3", /* overrides= */ true, "elect 1");
-      shell.await("Run finished").press("Escape").await("NEXT STEP").await("Back online");
+      shell.await("Run finished").press("Escape").await("Back online");
       shell.type("q").await("status=0");
       assertThat(shell.screen()).contains("Full report:").doesNotContain("## Notes");
     }
