@@ -80,6 +80,14 @@ final class StartVerdictTest {
   }
 
   @Test
+  void broker_that_led_with_an_empty_disk_would_truncate_all_of_a_live_replica()
+      throws IOException {
+    broker.put(partition("orders", 0).alive(2, "0:100").dead(3).isr(3)).fill(2, 5);
+
+    assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
+  }
+
+  @Test
   void it_stays_down_if_a_live_replica_has_more_whatever_the_high_watermark() throws IOException {
     broker
         .put(partition("orders", 0).alive(2, "0:130").dead(3).isr(3).highWatermark(2, 0))

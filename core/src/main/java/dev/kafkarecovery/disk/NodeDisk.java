@@ -1,10 +1,12 @@
 package dev.kafkarecovery.disk;
 
+import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.FileOperation;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.host.Host;
 import java.io.IOException;
@@ -21,6 +23,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -209,6 +212,7 @@ public record NodeDisk(
       own =
           own.withLog(Observed.unknown(Reason.NO_REPLICA, "none of its directories has this log"));
     }
+    own = own.withLog(own.log().map(log -> withOlderEpochs(log, partition)));
     List<Replica> replicas = new ArrayList<>(partition.replicas());
     int index = partition.assignment().indexOf(node);
     if (index >= 0) {
@@ -217,6 +221,26 @@ public record NodeDisk(
       replicas.add(own);
     }
     return partition.withReplicas(replicas);
+  }
+
+  /**
+   * A disk has all its epochs, so a log that ends in an older one diverges from it where it begins.
+   */
+  private static ReplicaLog withOlderEpochs(ReplicaLog log, PartitionState partition) {
+    if (log.epochs().isEmpty()) {
+      return log;
+    }
+    int oldest = log.epochs().get(log.epochs().size() - 1).epoch();
+    TreeSet<Integer> older = new TreeSet<>();
+    for (Replica other : partition.replicas()) {
+      int last = other.latestLog().map(ReplicaLog::lastEpoch).orElse(ReplicaLog.NO_EPOCH);
+      if (last != ReplicaLog.NO_EPOCH && last < oldest) {
+        older.add(last);
+      }
+    }
+    List<EpochEnd> epochs = new ArrayList<>(log.epochs());
+    older.descendingSet().forEach(epoch -> epochs.add(new EpochEnd(epoch, log.startOffset())));
+    return log.withEpochs(epochs);
   }
 
   /**
