@@ -28,6 +28,7 @@ final class PartitionGroup {
   private final List<PartitionIndex.Profile> profiles;
   private final List<PartitionIndex.Entry> entries = new ArrayList<>(1);
   private long lost;
+  private long abandoned;
   private long size;
   private int selected;
   private @Nullable List<Part> parts;
@@ -40,6 +41,7 @@ final class PartitionGroup {
   void add(PartitionIndex.Entry entry) {
     entries.add(entry);
     lost += entry.lost;
+    abandoned += entry.abandoned;
     size += Math.max(0, entry.size);
     selected += entry.selected ? 1 : 0;
   }
@@ -112,7 +114,7 @@ final class PartitionGroup {
   DataLoss loss() {
     List<DataLoss> losses =
         new ArrayList<>(
-            List.of(new DataLoss(OptionalLong.of(lost), 0, 0, 0, List.of(), List.of())));
+            List.of(new DataLoss(OptionalLong.of(lost), 0, abandoned, 0, List.of(), List.of())));
     parts().forEach(part -> losses.add(part.profile().doubt()));
     return DataLoss.sum(losses);
   }

@@ -68,18 +68,20 @@ final class PartitionIndex {
     final int topic;
     final String number;
     final long lost;
+    final long abandoned;
 
     /** Of its largest replica; negative if unknown. */
     final long size;
 
     boolean selected;
 
-    private Entry(Decision decision, int profile, int topic, String number, long lost) {
+    private Entry(Decision decision, int profile, int topic, String number, DataLoss loss) {
       this.decision = decision;
       this.profile = profile;
       this.topic = topic;
       this.number = number;
-      this.lost = lost;
+      lost = loss.lost().orElse(0);
+      abandoned = loss.abandoned();
       size = size(decision.partition());
     }
   }
@@ -116,7 +118,7 @@ final class PartitionIndex {
                       profile(incident, decision, loss, profileIds),
                       topic,
                       numbers.computeIfAbsent(decision.id().partition(), String::valueOf),
-                      loss.lost().orElse(0));
+                      loss);
                 })
             .toArray(Entry[]::new);
     prefixes =

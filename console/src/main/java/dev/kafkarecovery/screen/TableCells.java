@@ -221,9 +221,13 @@ final class TableCells {
   }
 
   private static Cell loss(boolean noLeader, DataLoss loss) {
-    return noLeader
-        ? new Cell("-", Role.DIM)
-        : new Cell(DecisionText.briefLoss(loss), loss.none() ? Role.DONE : Role.LOSS);
+    if (noLeader) {
+      return new Cell("-", Role.DIM);
+    }
+    if (loss.none() && loss.abandoned() > 0) {
+      return new Cell(Words.number(loss.abandoned()) + " abandoned", Role.WAITING);
+    }
+    return new Cell(DecisionText.briefLoss(loss), loss.none() ? Role.DONE : Role.LOSS);
   }
 
   private Cells partition(TableRows.Row row, TopicPartition id) {

@@ -169,8 +169,10 @@ public final class DecisionText {
                     .map(time -> ", ready in " + Words.about(time))
                     .orElse("")));
     sentences.add(
-        "The partition then comes back online automatically, and nothing is lost if the"
-            + " data is intact.");
+        decision.committedOnlyOnLeader() > 0
+            ? RestartAdvice.diverged(decision)
+            : "The partition then comes back online automatically, and nothing is lost if the"
+                + " data is intact.");
     for (int broker : decision.brokers()) {
       Optional.ofNullable(recovery.get(broker))
           .filter(known -> known.restarts() > 0)
@@ -244,7 +246,10 @@ public final class DecisionText {
                       .orElse("")));
     }
     if (loss.none()) {
-      sentences.add("Electing it loses nothing: no other replica has more records.");
+      sentences.add(
+          loss.abandoned() > 0
+              ? "Electing it loses no current record."
+              : "Electing it loses nothing: no other replica has more records.");
     }
     List<Integer> partly = decision.partly();
     if (!partly.isEmpty()) {

@@ -25,6 +25,13 @@ public final class NextText {
       Situation situation, int partitions, DataLoss loss, String keys, boolean readOnly) {
     String count = Words.count(partitions, "partition");
     String elects = "%s %s %s".formatted(keys, readOnly ? "reviews" : "elects", count);
+    if (loss.none() && loss.abandoned() > 0) {
+      return "%s: no current record is lost, but %s %s truncated."
+          .formatted(
+              elects,
+              DecisionText.records(loss, loss.abandoned(), "abandoned record"),
+              Words.are(loss.abandoned()));
+    }
     if (loss.none()) {
       return elects + (readOnly ? " that can be elected" : "") + " without loss.";
     }
@@ -48,7 +55,10 @@ public final class NextText {
     String count = Words.count(partitions, "partition");
     String its = situation.actOn().size() == 1 ? "its" : "their";
     String whole = "no loss in " + count;
-    String stale = count + " can then be elected, with an unknown loss";
+    String stale =
+        situation.cause() == Situation.Cause.DIVERGED
+            ? "the live replicas of %s then truncate committed records".formatted(count)
+            : count + " can then be elected, with an unknown loss";
     String ifIntact =
         situation.returnsWhole() ? "%s if %s data is intact".formatted(whole, its) : stale;
     String wait = SituationText.waitFor(situation.actOn(), recovery) + " for " + brokers;
@@ -61,8 +71,11 @@ public final class NextText {
       case WAIT -> "%s: %s.".formatted(wait, ifIntact);
       case WAIT_FOR_MORE -> "%s, which may reduce the loss in %s.".formatted(wait, count);
       case SAVE_FIRST ->
-          "salvage %s before a start (f shows how): %s waiting."
-              .formatted(brokers, are(partitions));
+          "salvage before you start %s (f), or declare %s lost (b): %s."
+              .formatted(
+                  brokers,
+                  situation.actOn().size() == 1 ? "it" : "them",
+                  situation.returnsWhole() ? are(partitions) + " waiting" : stale);
       case REPAIR ->
           "repair the log directories of %s (f): %s waiting.".formatted(brokers, are(partitions));
       case FIX_LOG ->

@@ -40,7 +40,7 @@ public final class PlanSummary {
     total = DataLoss.sum(elections.stream().map(PlannedElection::loss).toList());
   }
 
-  /** What is removed besides, which nobody misses; empty if nothing. */
+  /** What is removed besides, which no consumer can read any more; empty if nothing. */
   public Optional<String> abandoned() {
     List<String> partitions =
         elections.stream()
@@ -58,9 +58,9 @@ public final class PlanSummary {
                     Words.few(partitions)));
   }
 
-  /** Whether a salvage directory would save any record that is current. */
+  /** Whether a salvage directory would save any record. */
   boolean salvageable() {
-    return removed > abandoned;
+    return removed > 0;
   }
 
   /** What is saved in this directory first, and what cannot be; empty if nothing is removed. */
@@ -100,7 +100,9 @@ public final class PlanSummary {
   /** The loss in one sentence. */
   public String loss() {
     if (lossy == 0) {
-      return "Nothing is lost: every new leader was in sync, or has all records.";
+      return abandoned > 0
+          ? "No current record is lost: every new leader was in sync, or has them all."
+          : "Nothing is lost: every new leader was in sync, or has all records.";
     }
     List<String> what = new ArrayList<>();
     if (lost > 0) {
@@ -142,10 +144,14 @@ public final class PlanSummary {
 
   /** What is salvaged, in a few words. */
   String savedBriefly(long unreadable) {
-    return removed <= unreadable
-        ? "Nothing can be salvaged"
-        : DecisionText.capital(DecisionText.records(total, removed - unreadable, "record"))
-            + " salvaged first";
+    if (removed <= unreadable) {
+      return "Nothing can be salvaged";
+    }
+    String saved = DecisionText.records(total, removed - unreadable, "record");
+    return "%s salvaged first and can be restored%s"
+        .formatted(
+            DecisionText.capital(saved) + " " + Words.are(removed - unreadable),
+            unreadable == 0 ? "" : "; %s cannot".formatted(Words.number(unreadable)));
   }
 
   /** {@code 30 abandoned records}. */

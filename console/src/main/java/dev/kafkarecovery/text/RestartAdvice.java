@@ -84,15 +84,27 @@ final class RestartAdvice {
         .formatted(broker);
   }
 
+  static String diverged(Decision decision) {
+    return "Each log lacks records of the other: with the return of %s, broker %d truncates %s. Salvage first, whichever is to lead."
+        .formatted(
+            Words.brokers(decision.brokers()),
+            decision.leader().orElseThrow(),
+            DecisionText.records(
+                decision.loss(), decision.committedOnlyOnLeader(), "committed record"));
+  }
+
   /** What the return of the brokers that were in sync last gains. */
   static String comesBack(Decision decision) {
     String brokers = Words.brokers(decision.brokers());
     boolean one = decision.brokers().size() == 1;
+    if (decision.committedOnlyOnLeader() > 0) {
+      return diverged(decision);
+    }
     if (!awaited(decision, Evidence.NOT_LOADABLE).isEmpty()) {
       return "Waiting saves these records only if that log is repaired before the broker starts.";
     }
     if (decision.start() == StartAdvice.Step.SAVE) {
-      return "Save the records of %s first (kafka-salvage collect): a start truncates records that are not saved."
+      return "Salvage before you start %s (kafka-salvage collect): a start truncates records that are not saved."
           .formatted(brokers);
     }
     if (decision.start() != StartAdvice.Step.START

@@ -21,6 +21,7 @@ public final class SituationText {
           case IN_SYNC_WITH_LESS -> "The in-sync replica lost records";
           case LAST_IN_SYNC -> "%s %s last in sync".formatted(brokers, one ? "was" : "were");
           case NEWER_ON_DISK -> "%s %s newer records".formatted(brokers, one ? "has" : "have");
+          case DIVERGED -> "%s and the live replicas have different records".formatted(brokers);
           case SEEN_WITH_MORE -> brokers + " had newer records when last seen";
           case STARTING_WITH_MORE ->
               "%s %s starting and may have newer records".formatted(brokers, are);
@@ -41,7 +42,10 @@ public final class SituationText {
     return switch (situation.evidence()) {
       case NOT_NEEDED, NOT_READ -> cause;
       case READ ->
-          situation.cause() == Situation.Cause.NEWER_ON_DISK ? cause : cause + ", log read";
+          situation.cause() == Situation.Cause.NEWER_ON_DISK
+                  || situation.cause() == Situation.Cause.DIVERGED
+              ? cause
+              : cause + ", log read";
       case DAMAGED -> cause + ", log damaged";
       case NOT_SUPPLIED -> cause + ", log not found";
       case NOT_LOADABLE -> cause + ", log not loadable";
@@ -67,13 +71,13 @@ public final class SituationText {
               : "inspect before electing";
       case WAIT, WAIT_FOR_MORE ->
           waitFor(situation.actOn(), recovery)
-              + (situation.kind() == Decision.Kind.AWAIT_BROKER
+              + (situation.kind() == Decision.Kind.AWAIT_BROKER && situation.returnsWhole()
                   ? ", no loss if intact"
                   : " for " + brokers);
       case START -> "start " + brokers;
       case START_IF_INTACT -> "start %s if intact%s".formatted(brokers, otherwise);
       case FIX -> "fix " + brokers + otherwise;
-      case SAVE_FIRST -> "salvage %s first".formatted(brokers);
+      case SAVE_FIRST -> "salvage, then start " + brokers;
       case REPAIR -> "repair " + brokers + otherwise;
       case KEEP_DOWN_AND_ELECT -> "keep %s down, elect".formatted(brokers);
       case KEEP_DOWN -> "keep %s down for now".formatted(brokers);

@@ -81,7 +81,7 @@ final class WaitAdvice {
           decision.loss().none() || Situation.of(decision).evidence() != Situation.Evidence.READ
               ? 0
               : 1;
-    } else if (!decision.loss().none()) {
+    } else if (!decision.loss().none() && decision.committedOnlyOnLeader() == 0) {
       partly.add(
           decision.partly().stream().filter(id -> !decision.keepDown().contains(id)).toList(),
           decision);

@@ -67,6 +67,33 @@ final class MainScreenTest {
     assertThat(whileThreeLoads(partition).actOn()).containsExactly(4);
   }
 
+  @ParameterizedTest
+  @CsvSource({"100,false", "61,false", "60,true"})
+  void a_start_that_truncates_committed_records_is_not_without_loss(long committed, boolean whole) {
+    PartitionState partition =
+        partition("orders", 0)
+            .alive(1, "0:100")
+            .onDisk(4, "0:60 2:65")
+            .isr(4)
+            .highWatermark(1, committed)
+            .build();
+    assertThat(whileThreeLoads(partition).returnsWhole()).isEqualTo(whole);
+  }
+
+  @Test
+  void abandoned_records_that_an_election_truncates_are_counted_beside_it() {
+    ConsoleRig console = show(Scene.ALL_LED);
+    console.cluster.put(
+        partition("pay", 0)
+            .alive(1, "0:150")
+            .alive(2, "0:100 2:105")
+            .onDisk(4, "0:100 2:105")
+            .isr(4));
+    console.look();
+    assertThat(console.row("Next:")).contains("50 abandoned");
+    assertThat(console.row("pay-0")).contains("50 abandoned");
+  }
+
   private static Situation whileThreeLoads(PartitionState partition) {
     BrokerRecovery loading =
         new BrokerRecovery(

@@ -2,6 +2,7 @@ package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Duration;
 import java.util.List;
@@ -90,6 +91,19 @@ public record Decision(
             && partition.lastInSync().contains(brokers.get(0))
         ? OptionalInt.of(brokers.get(0))
         : OptionalInt.empty();
+  }
+
+  /**
+   * How many committed records the recommended leader truncates if the newest log leads instead.
+   * That log was written after a broker lost its disk, or after an unclean election.
+   */
+  public long committedOnlyOnLeader() {
+    if (loss.revived() == 0) {
+      return 0;
+    }
+    ReplicaLog log = partition.log(leader.orElseThrow()).orElseThrow();
+    long uncommitted = Math.max(0, log.endOffset() - log.highWatermark());
+    return Math.max(0, loss.revived() - uncommitted);
   }
 
   /** Brokers whose return would help this partition, but truncate another. */

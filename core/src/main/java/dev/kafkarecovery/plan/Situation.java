@@ -36,6 +36,9 @@ public record Situation(
     IN_SYNC_WITH_LESS,
     LAST_IN_SYNC,
     NEWER_ON_DISK,
+    /** The last in-sync replica has newer records, and lacks committed ones of a live replica. */
+    DIVERGED,
+
     SEEN_WITH_MORE,
     STARTING_WITH_MORE,
     LIVE_HAVE_ALL,
@@ -131,7 +134,8 @@ public record Situation(
           decision.loss().none()
               ? plain(decision, Cause.IN_SYNC_UP, Step.ELECT_WITHOUT_LOSS)
               : plain(decision, Cause.IN_SYNC_WITH_LESS, Step.INSPECT);
-      case AWAIT_BROKER -> waiting(decision, Cause.LAST_IN_SYNC);
+      case AWAIT_BROKER ->
+          waiting(decision, diverged(decision) ? Cause.DIVERGED : Cause.LAST_IN_SYNC);
       case ELECT_NEWEST -> orBetter(decision, newest(decision));
       case UNDECIDED -> plain(decision, undecided(decision.partition()), Step.INSPECT);
       case NO_REPLICA ->
@@ -198,6 +202,9 @@ public record Situation(
     if (loss.none()) {
       return plain(decision, Cause.LIVE_HAVE_ALL, Step.ELECT_WITHOUT_LOSS);
     }
+    if (!decision.brokers().isEmpty() && diverged(decision)) {
+      return waiting(decision, Cause.DIVERGED);
+    }
     if (!decision.brokers().isEmpty()) {
       return waiting(decision, newerOnDisk(decision) ? Cause.NEWER_ON_DISK : Cause.LAST_IN_SYNC);
     }
@@ -217,6 +224,10 @@ public record Situation(
         decision,
         loss.gone().isEmpty() ? Cause.NO_IN_SYNC : Cause.DECLARED_LOST,
         Step.ELECT);
+  }
+
+  private static boolean diverged(Decision decision) {
+    return decision.committedOnlyOnLeader() > 0;
   }
 
   private static boolean newerOnDisk(Decision decision) {
