@@ -44,7 +44,11 @@ public record PartitionState(
 
   /** The brokers of the replicas in assignment order. */
   public List<Integer> assignment() {
-    return brokers(any -> true);
+    Integer[] brokers = new Integer[replicas.size()];
+    for (int i = 0; i < brokers.length; i++) {
+      brokers[i] = replicas.get(i).broker();
+    }
+    return List.of(brokers);
   }
 
   public Optional<Replica> replica(int broker) {

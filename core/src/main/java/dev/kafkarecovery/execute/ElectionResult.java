@@ -152,18 +152,20 @@ public record ElectionResult(
       Optional<PartitionState> before,
       Optional<PartitionState> now,
       DataLoss loss) {
-    if (plan.clusterId().filter(id -> !id.equals(clusterId)).isPresent()) {
+    if (!plan.clusterId().orElse(clusterId).equals(clusterId)) {
       return Optional.of(unsent(election, ResultCode.OTHER_CLUSTER, now, clusterId));
     }
     if (now.isEmpty()) {
       return Optional.of(unsent(election, ResultCode.UNKNOWN_PARTITION, now, ""));
     }
-    return Preconditions.violated(election, now.get(), loss)
-        .map(
-            code ->
-                code == ResultCode.HAS_LEADER
-                    ? notElected(election, before, now.get())
-                    : unsent(election, code, now, ""));
+    Optional<ResultCode> violated = Preconditions.violated(election, now.get(), loss);
+    if (violated.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        violated.get() == ResultCode.HAS_LEADER
+            ? notElected(election, before, now.get())
+            : unsent(election, violated.get(), now, ""));
   }
 
   /** The result of an election that changed nothing. */

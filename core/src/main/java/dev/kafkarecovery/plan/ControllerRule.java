@@ -20,8 +20,12 @@ public final class ControllerRule {
    * Those of whom it takes one whatever the order of the assignment; none where the order counts.
    */
   public static List<Integer> preferred(PartitionState partition) {
-    List<Integer> inSync =
-        partition.brokers(replica -> replica.online() && partition.inSync(replica.broker()));
+    List<Integer> inSync = new ArrayList<>();
+    for (Replica replica : partition.replicas()) {
+      if (replica.online() && partition.inSync(replica.broker())) {
+        inSync.add(replica.broker());
+      }
+    }
     boolean lastKnown =
         partition.isr().isEmpty()
             && partition.elr().asOptional().orElse(List.of()).isEmpty()

@@ -32,14 +32,16 @@ public record LeaderChoice(
 
   /** The override, plan or review that named another leader than this one. */
   public Optional<Named> replacedBy(int leader) {
-    return designated
-        .filter(one -> one.source() == Source.OVERRIDE && one.leader() != leader)
-        .or(() -> agreed.filter(one -> one.leader() != leader))
-        .or(
-            () ->
-                reviewed.stream()
-                    .filter(one -> one != leader)
-                    .mapToObj(one -> new Named(one, Source.REVIEW))
-                    .findFirst());
+    if (designated.isPresent()
+        && designated.get().source() == Source.OVERRIDE
+        && designated.get().leader() != leader) {
+      return designated;
+    }
+    if (agreed.isPresent() && agreed.get().leader() != leader) {
+      return agreed;
+    }
+    return reviewed.orElse(leader) == leader
+        ? Optional.empty()
+        : Optional.of(new Named(reviewed.getAsInt(), Source.REVIEW));
   }
 }

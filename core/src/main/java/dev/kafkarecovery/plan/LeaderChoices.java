@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
@@ -44,17 +45,18 @@ public final class LeaderChoices {
   }
 
   private LeaderChoice of(PartitionState partition) {
-    return of(partition.id())
-        .orElseGet(
-            () ->
-                new LeaderChoice(
-                    partition.id(),
-                    partition.topicId(),
-                    partition.leaderEpoch(),
-                    Optional.empty(),
-                    Optional.empty(),
-                    OptionalInt.empty(),
-                    ""));
+    LeaderChoice known = choices.get(partition.id());
+    if (known != null) {
+      return known;
+    }
+    return new LeaderChoice(
+        partition.id(),
+        partition.topicId(),
+        partition.leaderEpoch(),
+        Optional.empty(),
+        Optional.empty(),
+        OptionalInt.empty(),
+        "");
   }
 
   /** With no leader, the partition follows the recommendation again. */
@@ -103,7 +105,13 @@ public final class LeaderChoices {
   /** A review shows this leader; gives the plan or review that named another. */
   public Optional<LeaderChoice.Named> review(PartitionState partition, int leader) {
     LeaderChoice old = of(partition);
-    put(partition, old.designated(), old.agreed(), OptionalInt.of(leader), old.note());
+    boolean recorded =
+        old.reviewed().orElse(-1) == leader
+            && old.leaderEpoch() == partition.leaderEpoch()
+            && old.topicId().equals(partition.topicId());
+    if (!recorded) {
+      put(partition, old.designated(), old.agreed(), OptionalInt.of(leader), old.note());
+    }
     return old.replacedBy(leader);
   }
 
@@ -140,7 +148,8 @@ public final class LeaderChoices {
   /** The choices that changed since the last call. */
   public List<LeaderChoice> takeUnrecorded() {
     List<LeaderChoice> changed =
-        unrecorded.stream().sorted().flatMap(id -> of(id).stream()).toList();
+        unrecorded.stream().sorted().map(choices::get).filter(Objects::nonNull).toList();
+
     unrecorded.clear();
     return changed;
   }

@@ -36,12 +36,12 @@ public record PlannedElection(TopicPartition id, int leader, Optional<Basis> bas
 
   /** What was accepted to be lost; unknown without a basis. */
   public DataLoss loss() {
-    return basis.map(Basis::loss).orElse(DataLoss.UNKNOWN);
+    return basis.isPresent() ? basis.get().loss() : DataLoss.UNKNOWN;
   }
 
   /** Whether it was certain that no current record is lost. */
   public boolean losesNothing() {
-    return basis.filter(seen -> seen.loss().none()).isPresent();
+    return loss().none();
   }
 
   /** Whether it was accepted although nobody could say what other replicas would remove. */
@@ -75,18 +75,17 @@ public record PlannedElection(TopicPartition id, int leader, Optional<Basis> bas
   public static PlannedElection of(
       PartitionState partition, int leader, DataLoss loss, String note) {
     Optional<ReplicaLog> log = partition.log(leader);
-    return new PlannedElection(
-        partition.id(),
-        leader,
-        log.map(
-            known ->
-                new Basis(
-                    partition.topicId(),
-                    partition.leaderEpoch(),
-                    partition.assignment(),
-                    known.lastEpoch(),
-                    known.endOffset(),
-                    loss)),
-        note);
+    if (log.isEmpty()) {
+      return new PlannedElection(partition.id(), leader, Optional.empty(), note);
+    }
+    Basis basis =
+        new Basis(
+            partition.topicId(),
+            partition.leaderEpoch(),
+            partition.assignment(),
+            log.get().lastEpoch(),
+            log.get().endOffset(),
+            loss);
+    return new PlannedElection(partition.id(), leader, Optional.of(basis), note);
   }
 }

@@ -21,11 +21,15 @@ public final class Preconditions {
     if (!now.offline()) {
       return Optional.of(ResultCode.HAS_LEADER);
     }
-    return election
-        .basis()
-        .flatMap(basis -> changed(basis, now))
-        .or(() -> notElectable(election.leader(), now))
-        .or(() -> election.basis().flatMap(basis -> worse(election, basis, now, loss)));
+    if (election.basis().isEmpty()) {
+      return notElectable(election.leader(), now);
+    }
+    Basis basis = election.basis().get();
+    Optional<ResultCode> violated = changed(basis, now);
+    if (violated.isEmpty()) {
+      violated = notElectable(election.leader(), now);
+    }
+    return violated.isPresent() ? violated : worse(election, basis, now, loss);
   }
 
   private static Optional<ResultCode> changed(Basis basis, PartitionState now) {

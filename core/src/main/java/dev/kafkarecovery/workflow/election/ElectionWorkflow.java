@@ -53,13 +53,9 @@ public final class ElectionWorkflow extends LeaderWorkflow {
       String note = notes.getOrDefault(decision.id(), "");
       if (chosen != null) {
         elections.add(PlannedElection.of(decision.partition(), chosen, declaredLost, note));
-      } else {
-        decision
-            .leader()
-            .ifPresent(
-                leader ->
-                    elections.add(
-                        PlannedElection.of(decision.partition(), leader, decision.loss(), note)));
+      } else if (decision.leader().isPresent()) {
+        int leader = decision.leader().getAsInt();
+        elections.add(PlannedElection.of(decision.partition(), leader, decision.loss(), note));
       }
     }
     elections.sort(
@@ -147,9 +143,9 @@ public final class ElectionWorkflow extends LeaderWorkflow {
       BrokerWait wait) {
     Optional<PartitionState> partition = decision.map(Decision::partition);
     DataLoss loss =
-        decision
-            .map(one -> one.lossIfElected(election.leader(), plan.declaredLost()))
-            .orElse(DataLoss.UNKNOWN);
+        decision.isPresent()
+            ? decision.get().lossIfElected(election.leader(), plan.declaredLost())
+            : DataLoss.UNKNOWN;
     // One that is waited for is checked when the wait is over.
     if (!wait.partitions().contains(election.id())) {
       Optional<ElectionResult> unsent =

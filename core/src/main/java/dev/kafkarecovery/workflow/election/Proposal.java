@@ -194,10 +194,11 @@ public record Proposal(
    */
   public Proposal reviewed(LeaderChoices choices) {
     Map<TopicPartition, LeaderChoice.Named> earlier = new HashMap<>();
-    List<PartitionState> states = plan.elections().parallelStream().map(this::state).toList();
-    for (int i = 0; i < states.size(); i++) {
-      PlannedElection one = plan.elections().get(i);
-      choices.review(states.get(i), one.leader()).ifPresent(named -> earlier.put(one.id(), named));
+    for (PlannedElection one : plan.elections()) {
+      Optional<LeaderChoice.Named> named = choices.review(state(one), one.leader());
+      if (named.isPresent()) {
+        earlier.put(one.id(), named.get());
+      }
     }
     return new Proposal(
         snapshot,
