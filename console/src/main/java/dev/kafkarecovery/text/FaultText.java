@@ -1,10 +1,10 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.CorruptBatch;
 import java.util.ArrayList;
@@ -50,48 +50,62 @@ final class FaultText {
       return fault
           + ", and no in-sync replica was seen to have it intact. A restart does not help. Keep the logs of all replicas: one that is not in sync may have that batch";
     }
-    String server =
-        Words.shell(health.cluster().broker(partition.leader()).orElseThrow().address());
+
     // A reassignment completes once the leader is healthy, and then deletes what it removes.
-    List<Integer> staying = new ArrayList<>(batch.intactCopies());
-    staying.removeAll(partition.reassignment().removing());
-    boolean cancel = staying.isEmpty();
-    Integer intact = cancel ? batch.intactCopies().get(0) : staying.get(0);
+    List<Integer> staying = new ArrayList<>(partition.target());
+    staying.retainAll(batch.intactCopies());
+    int intact = staying.isEmpty() ? batch.intactCopies().get(0) : staying.get(0);
+    return "%s, and intact on broker %d. Only that batch was verified there, so first copy the partition's folder on broker %d, and replace that replica before it leads again. %s"
+        .formatted(fault, intact, partition.leader(), moveLeadership(partition, intact, health));
+  }
+
+  private static String moveLeadership(
+      PartitionHealth partition, Integer intact, ClusterHealth health) {
+    Reassignment inFlight = partition.reassignment();
+    boolean cancel = inFlight.removing().contains(intact);
     List<Integer> order = new ArrayList<>(partition.replicas());
     order.remove(intact);
     order.add(0, intact);
     if (cancel) {
-      order.removeAll(partition.reassignment().adding());
+      order.removeAll(inFlight.adding());
     }
-    String found =
-        "%s, and intact on broker %d. Only that batch was verified there, so first copy the partition's folder on broker %d, and replace that replica before it leads again."
-            .formatted(fault, intact, partition.leader());
+    boolean reorder = cancel || !order.equals(partition.replicas());
     // Kafka's tool refuses a list with a broker that is not live, even if it only reorders it.
     List<Integer> down = new ArrayList<>(order);
-    down.removeIf(id -> health.cluster().broker(id).filter(Broker::live).isPresent());
-    if (!down.isEmpty()) {
-      return "%s Kafka's tools cannot move the leadership while %s %s down. Leave any reassignment as it is, and check again when that has changed"
-          .formatted(found, Words.brokers(down), Words.are(down.size()));
+    down.removeAll(health.liveBrokers());
+
+    String step = "Move the leadership";
+    if (reorder && !down.isEmpty()) {
+      String obstacle =
+          "Kafka's tools cannot reorder the replicas while %s %s down."
+              .formatted(Words.brokers(down), Words.are(down.size()));
+      if (inFlight.inFlight()) {
+        return obstacle + " Leave the reassignment as it is, and check again when that has changed";
+      }
+      order.removeAll(down);
+      step =
+          obstacle
+              + " Start what is safe to start, and check again. Only if it is lost for good, give up its replica, which lowers the replication factor, and move the leadership";
+    } else if (cancel) {
+      step = "Cancel its reassignment, which would delete the intact copy, and move the leadership";
+    } else if (inFlight.removing().contains(partition.leader())) {
+      step = "Its reassignment will then complete, and delete that folder. " + step;
     }
-    if (!cancel && partition.reassignment().removing().contains(partition.leader())) {
-      found += " Its reassignment will then complete, and delete that folder.";
-    }
+
+    String server =
+        Words.shell(health.cluster().broker(partition.leader()).orElseThrow().address());
     List<String> commands = new ArrayList<>();
     if (cancel) {
-
       commands.add(reassign(server, partition.id(), order, "--cancel --preserve-throttles"));
     }
-    commands.add(reassign(server, partition.id(), order, "--execute --additional"));
+    if (reorder) {
+      commands.add(reassign(server, partition.id(), order, "--execute --additional"));
+    }
     commands.add(
         "kafka-leader-election.sh --bootstrap-server %s --election-type preferred --topic=%s --partition %d"
             .formatted(server, Words.shell(partition.id().topic()), partition.id().partition()));
-    return "%s %s (add each tool's client properties if the cluster needs them): %s"
-        .formatted(
-            found,
-            cancel
-                ? "Cancel its reassignment, which would delete the intact copy, and move the leadership"
-                : "Move the leadership",
-            String.join(" && ", commands));
+    return "%s (on a host that reaches the brokers, with client properties if they need them): %s"
+        .formatted(step, String.join(" && ", commands));
   }
 
   private static String reassign(

@@ -11,7 +11,9 @@ import dev.kafkarecovery.finding.NextStep;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.Rewind;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /** The words for findings about consumer groups. */
@@ -92,6 +94,10 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
           new StepWords(
               "check by hand, accept",
               "Next, once you have checked these groups with their own tool");
+      case MOVE_LEADERSHIP ->
+          new StepWords(
+              "move the leadership",
+              "Next, once you have moved the leadership to the intact copies (check prints the commands)");
       case SKIP_CORRUPT_BATCH ->
           new StepWords(
               "skip the batch", "Only if these groups can do without the corrupt records");
@@ -169,24 +175,35 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
   }
 
   private static Description corrupt(Finding<GroupCheck.CorruptCommit> finding, Findings all) {
+
     List<String> lines = new ArrayList<>();
+    Map<String, List<String>> byRemedy = new LinkedHashMap<>();
     for (GroupCheck.CorruptCommit one : finding.evidence()) {
       Rewind skip = one.skip();
-      String offsets =
-          skip.distance() == 0
-              ? "from offset " + skip.to()
-              : "offsets %d-%d".formatted(skip.commit().offset(), skip.to() - 1);
-      String copy =
-          one.batch().intactCopies().isEmpty()
-              ? ""
-              : "; the copy on %s is sound: move the leadership there instead, and nothing is lost"
-                  .formatted(Words.brokers(one.batch().intactCopies()));
-      lines.add(skip.planned().subject() + ": corrupt " + offsets + copy);
+      if (one.batch().intactCopies().isEmpty()) {
+        String offsets =
+            skip.distance() == 0
+                ? "from offset " + skip.to()
+                : "offsets %d-%d".formatted(skip.commit().offset(), skip.to() - 1);
+        lines.add(skip.planned().subject() + ": corrupt " + offsets);
+      } else {
+        PartitionHealth partition = all.health().partition(skip.id()).orElseThrow();
+        byRemedy
+            .computeIfAbsent(
+                FaultText.corrupt(one.batch(), partition, all.health()), any -> new ArrayList<>())
+            .add(skip.planned().subject());
+      }
     }
+    List<String> affected = new ArrayList<>();
+    byRemedy.forEach((remedy, commits) -> affected.add(Words.few(commits) + ": " + remedy));
+    affected.addAll(lines);
     return new Description(
         "consumers stand still",
-        "The batch at these commits fails its checksum on the leader, so the groups cannot pass it. Skipping it loses its records for them.",
-        lines);
+        "The batch at these commits fails its checksum on the leader, so the groups cannot pass it. "
+            + (byRemedy.isEmpty()
+                ? "Skipping it loses its records for them."
+                : "Where a follower has it intact, they can read it once that follower leads. Skipping it (offsets --skip-corrupt) would lose its records for them."),
+        affected);
   }
 
   private static Description rolledBack(Finding<LostCommits> finding, Findings all) {

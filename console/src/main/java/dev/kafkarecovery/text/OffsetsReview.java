@@ -42,7 +42,7 @@ final class OffsetsReview {
     if (rewinds.get(0).distance() < 0) {
       if (rewinds.get(0).cause() == Rewind.Cause.CORRUPT) {
         warnings.add(
-            "THESE GROUPS NEVER READ THE SKIPPED RECORDS. The batch stays corrupt for other groups. If the check names a sound copy, move the leadership there instead.");
+            "THESE GROUPS NEVER READ THE SKIPPED RECORDS. The batch stays corrupt for other groups. If the check names an intact copy, move the leadership there instead.");
       }
       return new RepairReview(
           offsets,

@@ -246,4 +246,38 @@ final class LiveBrokerFaultTest {
             new TopicPartition("orders", 199), 20, /* corrupt= */ true, OptionalLong.empty()));
     assertThat(details("REPLICAS_OUT_OF_SYNC", 2, "")).contains("orders-199", "offset 20");
   }
+
+  private JsonNode groupAtCorruptBatch() {
+    TopicPartition orders = new TopicPartition("orders", 0);
+    kafka.committed("billing", orders, 20);
+    kafka.corrupt.put(1, new BatchCheck(orders, 20, /* corrupt= */ true, OptionalLong.of(25)));
+    assertThat(rig.tools.run(RepairCommand::new, "check").out())
+        .doesNotContain("--skip-corrupt --group");
+    return rig.tools.run(RepairCommand::new, "check", "--output=json").tree().at("/findings/0");
+  }
+
+  @Test
+  void a_group_does_not_skip_a_batch_that_a_follower_has_intact() {
+    assertThat(groupAtCorruptBatch().get("details").toString())
+        .containsSubsequence("billing", ":[2,1]}", "--execute", "preferred --topic=orders");
+  }
+
+  @Test
+  void an_intact_first_replica_is_elected_although_another_is_down() {
+    rig.cluster.put(
+        partition("orders", 0).alive(2, "0:100").alive(1, "0:100").dead(3).leader(1).isr(1, 2));
+
+    assertThat(groupAtCorruptBatch().get("details").toString())
+        .contains("preferred --topic=orders")
+        .doesNotContain("kafka-reassign-partitions", "broker 3");
+  }
+
+  @Test
+  void a_stopped_replica_is_left_out_of_the_new_order_only_if_it_is_lost() {
+    rig.cluster.put(
+        partition("orders", 0).alive(1, "0:100").alive(2, "0:100").dead(3).leader(1).isr(1, 2));
+
+    assertThat(groupAtCorruptBatch().get("details").toString())
+        .containsSubsequence("broker 3", "lost for good", ":[2,1]}", "preferred --topic=orders");
+  }
 }

@@ -57,6 +57,8 @@ public final class GroupCheck implements Check {
     REWIND_OR_KEEP(Mode.IN_ORDER),
     /** Once the operator has checked the groups by hand. */
     ACCEPT(Mode.IN_ORDER),
+    /** To a follower that has the batch intact. */
+    MOVE_LEADERSHIP(Mode.IF_POSSIBLE),
     SKIP_CORRUPT_BATCH(Mode.IF_POSSIBLE),
     RESET_TO_LOG_START(Mode.IF_POSSIBLE),
     RESET_TO_EPOCH_END(Mode.IF_POSSIBLE),
@@ -139,8 +141,7 @@ public final class GroupCheck implements Check {
 
     CommitPositions.Unreadable unreadable = positions.check(health, groups, logs);
     unreadable.limit().ifPresent(found::limit);
-    found.add(
-        AT_CORRUPT_BATCH, unreadable.corrupt(), all -> reset(Step.SKIP_CORRUPT_BATCH, skips(all)));
+    found.add(AT_CORRUPT_BATCH, unreadable.corrupt(), GroupCheck::passCorruptBatches);
     found.add(ROLLED_BACK, search.lostCommits(), Step.TELL_OWNERS);
     found.add(MOVED_ON, movedOn(evidence, audit), Step.TELL_OWNERS);
     found.add(
@@ -153,6 +154,14 @@ public final class GroupCheck implements Check {
     boolean commitsRefused = rewinds.stream().allMatch(one -> one.unwritable(health).isPresent());
     return NextStep.repair(step, new OffsetsWorkflow.RewindRequest(Set.of(), choice))
         .after(Stage.INTERNAL_TOPICS, commitsRefused);
+  }
+
+  /** A skip covers all commits of a group, so it waits until none of them has an intact copy. */
+  private static NextStep passCorruptBatches(List<CorruptCommit> commits) {
+    boolean anyIntact = commits.stream().anyMatch(one -> !one.batch().intactCopies().isEmpty());
+    return anyIntact
+        ? NextStep.manual(Step.MOVE_LEADERSHIP)
+        : reset(Step.SKIP_CORRUPT_BATCH, skips(commits));
   }
 
   private static NextStep reset(Step step, List<Rewind> resets) {
