@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.check.brokers.RefreshWorkflow;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
 import dev.kafkarecovery.check.groups.Uncertain;
@@ -271,8 +272,23 @@ public final class RepairCommand implements Callable<Integer> {
               description =
                   "Only rewind commits with an old leader epoch to the end of that epoch.")
           boolean toEpochEnd,
+      @Option(
+              names = "--refresh-coordinators",
+              description = "Only make coordinators that show old commits show the latest.")
+          boolean refresh,
       @Mixin RepairTool run)
       throws InterruptedException {
+    if (refresh) {
+      alone(
+          "--refresh-coordinators",
+          toStart || skipCorrupt || toEpochEnd || uncertain != null || groups != null);
+      return run.repair(
+          environment,
+          Optional.of("refreshing coordinators"),
+          Optional.empty(),
+          new RefreshWorkflow.Request(),
+          (repair, found, output) -> {});
+    }
     if (toStart || skipCorrupt || toEpochEnd) {
       alone(
           toStart ? "--to-log-start" : skipCorrupt ? "--skip-corrupt" : "--to-epoch-end",

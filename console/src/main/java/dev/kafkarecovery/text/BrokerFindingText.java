@@ -2,6 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.brokers.BrokerCheck.FailedLeader;
+import dev.kafkarecovery.check.brokers.RefreshWorkflow;
 import dev.kafkarecovery.check.brokers.UnavailableCoordinator;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -55,7 +56,7 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
             BrokerCheck.COORDINATOR_UNAVAILABLE,
             "coordinator",
             "unavailable",
-            "A group or transaction coordinator is loading, has failed to load, or does not respond. See [live brokers that fail](repair.md#live-brokers-that-fail).",
+            "A group or transaction coordinator is loading, has failed to load, shows old commits, or does not respond. See [live brokers that fail](repair.md#live-brokers-that-fail).",
             BrokerFindingText::coordinators),
         new Entry<>(
             BrokerCheck.TRANSACTIONS_CANNOT_START,
@@ -88,10 +89,7 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
           new StepWords(
               "see the probable cause",
               "Next, once you have repaired those coordinators or moved their leadership (check names the causes)");
-      case WRITE_TO_COORDINATORS ->
-          new StepWords(
-              "write to them",
-              "Next, once you have run the command that check prints for each of those coordinators");
+      case REFRESH_COORDINATORS -> new StepWords("refresh their commits", "Next");
       case ADD_BROKERS ->
           new StepWords("add brokers", "Next, once you have added brokers or lowered the setting");
       case AWAIT_COORDINATORS ->
@@ -103,7 +101,17 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
 
   @Override
   public List<Review<?>> reviews() {
-    return List.of();
+    return List.of(new Review<>(RefreshWorkflow.class, BrokerFindingText::review));
+  }
+
+  private static RepairReview review(RefreshWorkflow refresh) {
+    return new RepairReview(
+        refresh,
+        "Refresh " + Words.count(refresh.planned(), "coordinator"),
+        List.of(),
+        List.of(
+            "A commit for an unused group makes each coordinator show its latest commits, so that its groups can be checked. No application's group or topic is changed.",
+            "The unused group stays listed until its offset expires."));
   }
 
   private static Description noController(Finding<ClusterSnapshot> finding, Findings all) {
@@ -204,12 +212,18 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
     List<String> lines = new ArrayList<>();
     byCause.forEach((cause, names) -> lines.add(Words.few(names) + ": " + cause));
     lines.addAll(logs.lines());
-    String explanation = "These partitions have leaders, but no working coordinators.";
-    if (finding.evidence().stream().anyMatch(one -> one.fault() == CoordinatorFault.BEHIND)) {
+    boolean onlyBehind =
+        finding.evidence().stream().allMatch(one -> one.fault() == CoordinatorFault.BEHIND);
+    String explanation =
+        onlyBehind
+            ? "These group coordinators show old commits until their next write. A refresh makes that write, for an unused group."
+            : "These partitions have leaders, but no working coordinators.";
+    if (ids.stream().anyMatch(id -> id.topic().equals(ClusterHealth.OFFSETS))) {
       explanation +=
-          " From Kafka 4.0 a group coordinator can show old commits after an election, until its next write. Keep its groups stopped, and run its command below, which commits for an unused group. Add --command-config if the cluster needs it.";
+          " Their groups cannot be checked meanwhile, and may need a rewind: keep them stopped.";
     }
-    return new Description(internalEffect(ids), explanation, lines);
+    return new Description(
+        onlyBehind ? "groups cannot be checked" : internalEffect(ids), explanation, lines);
   }
 
   private static String cause(UnavailableCoordinator one, ClusterHealth health) {
@@ -226,7 +240,7 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
           "broker %d leads it and is not loading it, so the load has probably failed. Kafka tries again only after a restart or a change of leader"
               .formatted(leader);
       case NO_ANSWER -> "broker %d does not answer as its coordinator".formatted(leader);
-      case BEHIND -> writeCommand(one.partition(), health);
+      case BEHIND -> "broker %d shows old commits".formatted(leader);
     };
   }
 
@@ -239,22 +253,5 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
       return transactions ? "groups, transactions fail" : "groups cannot commit";
     }
     return transactions ? "transactions fail" : "Kafka's own writes fail";
-  }
-
-  /** Commits to the earliest offset, because a log whose high watermark is stuck has no latest. */
-  private static String writeCommand(PartitionHealth partition, ClusterHealth health) {
-    TopicPartition id = partition.id();
-    Broker leader = health.cluster().broker(partition.leader()).orElseThrow();
-    TopicPartition any =
-        health.partitions().values().stream()
-            .filter(one -> one.served() && !one.id().internal())
-            .map(PartitionHealth::id)
-            .findFirst()
-            .orElse(id);
-    return "kafka-consumer-groups.sh --bootstrap-server %s --reset-offsets --to-earliest --execute --topic=%s --group %s"
-        .formatted(
-            Words.shell(leader.address()),
-            Words.shell(any.topic() + ":" + any.partition()),
-            String.join("", health.probes(List.of(id)).keySet()));
   }
 }

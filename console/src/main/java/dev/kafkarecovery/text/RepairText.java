@@ -80,6 +80,7 @@ public final class RepairText {
       case RESTORE_SETTING -> "Settings reverted";
       case ADVANCE -> "High watermarks advanced";
       case REWIND -> "Offset changes, by partition";
+      case REFRESH -> "Coordinators refreshed";
       case KEEP -> "Positions kept";
       case ABORT -> "Aborts, by partition";
       case ABANDON -> "Transactional IDs abandoned";

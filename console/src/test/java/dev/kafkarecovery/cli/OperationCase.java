@@ -6,6 +6,7 @@ import static dev.kafkarecovery.cli.RestoreRig.plain;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.kafkarecovery.check.brokers.RefreshWorkflow;
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
 import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
 import dev.kafkarecovery.check.replicas.MoveWorkflow;
@@ -17,6 +18,8 @@ import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
 import dev.kafkarecovery.check.unfinished.DismissWorkflow;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.BatchCheck;
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
@@ -176,6 +179,22 @@ enum OperationCase {
                     new Coordinated(
                         "payouts", "CompleteCommit", 2, 1, 1, Set.of(), /* stuck= */ false),
                     9));
+      }),
+  REFRESH(
+      RefreshWorkflow.class,
+      "kafka-repair offsets --refresh-coordinators",
+      "coordinator unavailable",
+      "y",
+      incident -> {
+        incident.rig.cluster.put(
+            pay().alive(1, "0:10").leader(1).isr(1),
+            partition(ClusterHealth.OFFSETS, 0).alive(1, "0:10").leader(1).isr(1));
+        incident
+            .rig
+            .cluster
+            .repairs()
+            .coordinatorFaults
+            .put(new TopicPartition(ClusterHealth.OFFSETS, 0), CoordinatorFault.BEHIND);
       }),
   SKIP_CORRUPT(
       OffsetsWorkflow.class,

@@ -8,13 +8,11 @@ import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.Gap;
-import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalInt;
@@ -248,18 +246,30 @@ final class RepairCommandTest {
   }
 
   @Test
-  void a_group_coordinator_that_is_behind_gets_a_command_that_writes_to_it() {
-    TopicPartition offsets = new TopicPartition("__consumer_offsets", 0);
+  void the_refresh_of_a_coordinator_reaches_the_cluster_as_the_check_did() {
     rig.recover();
     rig.cluster.repairs().defaultMinIsr = OptionalInt.of(1);
-    rig.cluster.repairs().coordinatorFaults.put(offsets, CoordinatorFault.BEHIND);
-    String leader =
-        rig.cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO).broker(2).orElseThrow().address();
-    assertThat(repair("check").out())
-        .contains(
-            "kafka-consumer-groups.sh --bootstrap-server "
-                + leader
-                + " --reset-offsets --to-earliest --execute --topic=orders:0 --group kafka-recovery-console.check-0\n");
+    rig.cluster
+        .repairs()
+        .coordinatorFaults
+        .put(new TopicPartition("__consumer_offsets", 0), CoordinatorFault.BEHIND);
+    assertThat(repair("check", "--connect-via=sh").out())
+        .containsPattern(
+            "offsets --refresh-coordinators --bootstrap-server b:9092 --connect-via \\S+");
+  }
+
+  @Test
+  void a_refused_refresh_fails() {
+    rig.recover();
+    rig.cluster.repairs().defaultMinIsr = OptionalInt.of(1);
+    rig.cluster
+        .repairs()
+        .coordinatorFaults
+        .put(new TopicPartition("__consumer_offsets", 0), CoordinatorFault.BEHIND);
+    rig.cluster.repairs().refuse("GROUP_AUTHORIZATION_FAILED");
+    var run = repair("offsets", "--refresh-coordinators", "--yes", "--output=json");
+    assertThat(run.status()).isEqualTo(1);
+    assertThat(run.tree().at("/changes/0/status").asText()).isEqualTo("FAILED");
   }
 
   @Test

@@ -26,6 +26,7 @@ final class UnattendedCommandTest {
     "MOVE, REPLICAS_OFFLINE, replicas --lost-brokers 3 --lower-replication-factor",
     "ADVANCE, HIGH_WATERMARK_BEHIND, min-isr --advance-only",
     "RESTORE_SETTINGS, TEMPORARY_SETTINGS, min-isr --restore",
+    "REFRESH, COORDINATOR_UNAVAILABLE, offsets --refresh-coordinators",
     "REWIND, GROUPS_WILL_SKIP, offsets",
     "ABORT, HANGING_TRANSACTIONS, transactions"
   })

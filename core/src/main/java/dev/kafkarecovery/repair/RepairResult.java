@@ -16,6 +16,7 @@ public record RepairResult(RepairChange what, Status status, String detail, bool
     SET,
     RESTORE_SETTING,
     ADVANCE,
+    REFRESH,
     REWIND,
     KEEP,
     ABORT,

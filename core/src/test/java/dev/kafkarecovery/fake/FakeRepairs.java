@@ -511,6 +511,10 @@ public final class FakeRepairs implements ClusterRepairs {
   @Override
   public Answer commit(
       String group, boolean share, Map<TopicPartition, GroupCommit> offsets, Duration timeLimit) {
+    if (group.startsWith(ClusterHealth.PROBE)) {
+      return change(
+          "commit " + group, () -> coordinatorFaults.values().remove(CoordinatorFault.BEHIND));
+    }
     return change((share ? "start " : "commit ") + group, () -> commits.get(group).putAll(offsets));
   }
 

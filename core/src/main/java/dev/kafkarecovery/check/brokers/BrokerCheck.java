@@ -58,8 +58,8 @@ public final class BrokerCheck implements Check {
     ADD_BROKERS(Mode.IF_POSSIBLE),
     /** They have failed or do not answer. */
     FIX_COORDINATORS(Mode.IF_POSSIBLE),
-    /** They go on after their next write. */
-    WRITE_TO_COORDINATORS(Mode.IF_POSSIBLE),
+    /** They show old commits until their next write. */
+    REFRESH_COORDINATORS(Mode.IN_ORDER),
     /** Only while their brokers say that they are loading. */
     AWAIT_COORDINATORS(Mode.WAIT);
 
@@ -137,14 +137,11 @@ public final class BrokerCheck implements Check {
   private static NextStep coordinatorStep(List<UnavailableCoordinator> unavailable) {
     Set<CoordinatorFault> faults = EnumSet.noneOf(CoordinatorFault.class);
     unavailable.forEach(one -> faults.add(one.fault()));
-    if (faults.contains(CoordinatorFault.NOT_LOADED)
-        || faults.contains(CoordinatorFault.NO_ANSWER)) {
-      return NextStep.manual(Step.FIX_COORDINATORS);
+    if (faults.contains(CoordinatorFault.BEHIND)) {
+      return NextStep.repair(Step.REFRESH_COORDINATORS, new RefreshWorkflow.Request());
     }
-    return NextStep.manual(
-        faults.contains(CoordinatorFault.BEHIND)
-            ? Step.WRITE_TO_COORDINATORS
-            : Step.AWAIT_COORDINATORS);
+    boolean loading = faults.equals(Set.of(CoordinatorFault.LOADING));
+    return NextStep.manual(loading ? Step.AWAIT_COORDINATORS : Step.FIX_COORDINATORS);
   }
 
   private void addMissingTopics(Evidence evidence, FindingList found) throws InterruptedException {
