@@ -117,7 +117,8 @@ public final class Repairs {
             : step.label(),
         role,
         OptionalDouble.empty(),
-        next.repair().isPresent() && !next.waits() && !step.finding().optional(),
+        step.finding().due()
+            && (next.repair().isPresent() || step.kind().severity() == Severity.BLOCKING),
         step.details(),
         next.repair().map(request -> () -> reviews.begin(step.finding(), request)));
   }

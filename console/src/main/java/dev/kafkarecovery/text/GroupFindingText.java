@@ -3,8 +3,8 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.LostCommits;
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
-import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.NextStep;
@@ -121,7 +121,7 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
         "will skip " + Words.count(distance(rewinds), "offset"),
         "These commits belong to truncated records, so new records at those offsets would be skipped. Rewind before the consumers restart."
             + stopFirst(rewinds)
-            + hiddenCommits(all.health()),
+            + hiddenCommits(all),
         rewinds.stream().map(GroupFindingText::divergence).toList());
   }
 
@@ -150,10 +150,23 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
   }
 
   /** A sentence to append while some commits cannot be read; else empty. */
-  static String hiddenCommits(ClusterHealth health) {
-    return health.topic(ClusterHealth.OFFSETS).stream().anyMatch(PartitionHealth::mayHideRecords)
-        ? " More groups may need a rewind: some commits cannot be read until __consumer_offsets is repaired."
-        : "";
+  static String hiddenCommits(Findings all) {
+    return GroupCheck.unreadCommits(all).isEmpty()
+        ? ""
+        : " More groups may need a rewind: some commits cannot be read until __consumer_offsets is repaired.";
+  }
+
+  /** For the review of a rewind, or of a repair that lets producers write. */
+  static Optional<String> unreadGroups(Findings all) {
+    List<String> unread =
+        GroupCheck.unreadCommits(all).stream().map(TopicPartition::toString).toList();
+    boolean truncated = all.history().anyElection() || !GroupCheck.rewinds(all).isEmpty();
+    if (unread.isEmpty() || !truncated) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "MORE GROUPS MAY NEED A REWIND: the commits in %s cannot be read yet. Repair that and rewind before producers resume, or keep the consumers stopped: they could skip new records."
+            .formatted(Words.few(unread, 3)));
   }
 
   private static String divergence(Rewind one) {

@@ -113,6 +113,9 @@ final class MoveReview {
           "Keep these groups stopped until they are rewound, or they skip new records: %s."
               .formatted(Words.few(groups)));
     }
+    if (!move.request().internalOnly()) {
+      GroupFindingText.unreadGroups(findings).ifPresent(warnings::add);
+    }
     if (findings.has(TransactionCheck.HANGING)) {
       warnings.add(
           "Keep these producers stopped until their hanging transactions are aborted, or their next commit includes those records: %s."

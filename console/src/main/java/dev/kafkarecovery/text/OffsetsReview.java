@@ -20,6 +20,7 @@ final class OffsetsReview {
   static RepairReview of(OffsetsWorkflow offsets) {
     List<Rewind> rewinds = offsets.rewinds();
     List<String> warnings = new ArrayList<>();
+    GroupFindingText.unreadGroups(offsets.findings()).ifPresent(warnings::add);
     if (offsets.planned() > rewinds.size()) {
       warnings.add(
           "The groups that are kept as they are may skip records. The check stops asking about them, and the report names them.");

@@ -153,7 +153,7 @@ final class ReplicaFindingText implements FamilyText<Step> {
   private static Description internalBelowMinIsr(Finding<Affected> finding, Findings all) {
     return new Description(
         BrokerFindingText.internalEffect(finding.evidence().stream().map(Affected::id).toList()),
-        tooFewInSync(finding, all) + GroupFindingText.hiddenCommits(all.health()),
+        tooFewInSync(finding, all) + GroupFindingText.hiddenCommits(all),
         lines(finding, all));
   }
 
@@ -351,13 +351,19 @@ final class ReplicaFindingText implements FamilyText<Step> {
         0,
         "Previous values are journalled. They are restored when a move completes, or on request once the replicas have caught up.");
 
+    List<String> warnings =
+        new ArrayList<>(
+            List.of(
+                "Writes are then acknowledged with fewer copies. With a minimum of 1, losing one more broker loses acknowledged records.",
+                "Rewind groups and abort hanging transactions before producers resume.",
+                "Where Kafka keeps eligible leader replicas (ELR), it forgets those of these topics. If you delete such a topic later, those brokers can fail to register after a crash."));
+    if (lower.unblocksProducers()) {
+      GroupFindingText.unreadGroups(lower.findings()).ifPresent(warnings::add);
+    }
     return new RepairReview(
         lower,
         "Lower min.insync.replicas of " + Words.count(lower.lowered(), "topic"),
-        List.of(
-            "Writes are then acknowledged with fewer copies. With a minimum of 1, losing one more broker loses acknowledged records.",
-            "Rewind groups and abort hanging transactions before producers resume.",
-            "Where Kafka keeps eligible leader replicas (ELR), it forgets those of these topics. If you delete such a topic later, those brokers can fail to register after a crash."),
+        warnings,
         remarks);
   }
 

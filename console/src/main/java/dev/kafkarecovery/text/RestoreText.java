@@ -258,6 +258,8 @@ public final class RestoreText {
       warnings.add(
           switch (stage) {
             case ELECTIONS -> "Partitions without a leader accept no records.";
+            case COORDINATORS ->
+                "Some groups cannot be checked yet. If they need a rewind, they will skip restored records.";
             case REWINDS -> "Rewind the consumer groups first, or they will skip restored records.";
             case TRANSACTIONS ->
                 "read_committed consumers will not reach the records until the blocking transactions have ended.";

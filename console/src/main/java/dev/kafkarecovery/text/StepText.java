@@ -25,6 +25,7 @@ public final class StepText {
   static String earlier(NextStep step) {
     return switch (step.after().get(0)) {
       case ELECTIONS -> "the elections";
+      case COORDINATORS -> "all groups are checked";
       case REWINDS -> "the rewind";
       case TRANSACTIONS -> "the abort";
       case FOLLOWERS -> "the followers have caught up";

@@ -18,6 +18,16 @@ public record Finding<E>(Kind<E> kind, List<E> evidence, NextStep step) {
     return severity() == Severity.NOTICE;
   }
 
+  /** Whether it can hide commits that need a rewind, so that it comes first even if it waits. */
+  public boolean precedesRewinds() {
+    return kind.stage() == Stage.INTERNAL_TOPICS || kind.stage() == Stage.COORDINATORS;
+  }
+
+  /** Whether its step is due once those before it are taken. */
+  public boolean due() {
+    return !optional() && (!step.waits() || precedesRewinds());
+  }
+
   public boolean is(Kind<?> other) {
     return kind.equals(other);
   }

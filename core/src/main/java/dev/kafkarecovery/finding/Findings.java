@@ -87,11 +87,14 @@ public record Findings(
   public List<Finding<?>> next() {
     List<Finding<?>> open = new ArrayList<>(all);
     open.removeIf(Finding::optional);
-    open.sort(Comparator.comparing(finding -> finding.step().waits()));
+    open.sort(Comparator.comparing(finding -> !finding.due()));
     List<Finding<?>> next = new ArrayList<>();
     for (Finding<?> finding : open) {
       next.add(finding);
-      if (finding.step().action().mode() != NextStep.Mode.IF_POSSIBLE) {
+      boolean mayNeverEnd =
+          finding.step().action().mode() == NextStep.Mode.IF_POSSIBLE
+              || (finding.due() && finding.step().waits());
+      if (!mayNeverEnd) {
         break;
       }
     }

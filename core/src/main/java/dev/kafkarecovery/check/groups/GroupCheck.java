@@ -1,9 +1,12 @@
 package dev.kafkarecovery.check.groups;
 
+import dev.kafkarecovery.check.brokers.BrokerCheck;
+import dev.kafkarecovery.check.brokers.UnavailableCoordinator;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.ConsumerGroups.Group;
 import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Check;
 import dev.kafkarecovery.finding.CorruptBatch;
@@ -24,6 +27,7 @@ import dev.kafkarecovery.repair.Rewind;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -95,6 +99,21 @@ public final class GroupCheck implements Check {
     List<Rewind> rewinds = new ArrayList<>(findings.evidence(WILL_SKIP));
     rewinds.addAll(findings.evidence(UNCERTAIN));
     return rewinds;
+  }
+
+  /** The partitions of {@code __consumer_offsets} whose groups may be missing from a check. */
+  public static List<TopicPartition> unreadCommits(
+      ClusterHealth health, List<UnavailableCoordinator> unavailable) {
+    Set<TopicPartition> silent = new HashSet<>();
+    unavailable.forEach(one -> silent.add(one.partition().id()));
+    return health.topic(ClusterHealth.OFFSETS).stream()
+        .filter(one -> one.mayHideRecords() || silent.contains(one.id()))
+        .map(PartitionHealth::id)
+        .toList();
+  }
+
+  public static List<TopicPartition> unreadCommits(Findings findings) {
+    return unreadCommits(findings.health(), findings.evidence(BrokerCheck.COORDINATOR_UNAVAILABLE));
   }
 
   /** The changes that this cause calls for. */

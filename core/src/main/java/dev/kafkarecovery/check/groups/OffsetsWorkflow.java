@@ -1,6 +1,5 @@
 package dev.kafkarecovery.check.groups;
 
-import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.GroupCommit;
@@ -72,18 +71,10 @@ public final class OffsetsWorkflow implements Repair {
 
     @Override
     public boolean mayMissWork(Findings findings) {
-      List<String> unavailable = findings.subjects(BrokerCheck.COORDINATOR_UNAVAILABLE);
-      for (PartitionHealth one : findings.health().topic(ClusterHealth.OFFSETS)) {
-        boolean hidesCommits =
-            one.offline()
-                || one.belowMinIsr()
-                || one.service() == PartitionHealth.Service.STALLED
-                || unavailable.contains(one.id().toString());
-        if (hidesCommits) {
-          return true;
-        }
-      }
-      return findings.anyUnread();
+      return findings.anyUnread()
+          || !GroupCheck.unreadCommits(findings).isEmpty()
+          || findings.health().topic(ClusterHealth.OFFSETS).stream()
+              .anyMatch(PartitionHealth::belowMinIsr);
     }
 
     @Override
@@ -125,6 +116,7 @@ public final class OffsetsWorkflow implements Repair {
 
   private final RecoveryContext context;
   private final RepairInput.Recheck recheck;
+  private final Findings findings;
   private final List<Rewind> rewinds = new ArrayList<>();
   private final List<RepairEvent> kept = new ArrayList<>();
   private final List<RepairResult> changes = new ArrayList<>();
@@ -136,7 +128,7 @@ public final class OffsetsWorkflow implements Repair {
       Uncertain uncertain) {
     context = input.context();
     recheck = input.recheck();
-    Findings findings = input.findings();
+    findings = input.findings();
     for (Rewind rewind : chosen) {
       if (rewind.certain() || uncertain == Uncertain.REWIND) {
         Optional<String> obstacle = obstacle(rewind, findings.health());
@@ -184,6 +176,11 @@ public final class OffsetsWorkflow implements Repair {
     return rewind
         .unwritable(health)
         .map(one -> one.id() + " is below its minimum ISR: move its replicas first");
+  }
+
+  /** The check that it rests on. */
+  public Findings findings() {
+    return findings;
   }
 
   public List<Rewind> rewinds() {

@@ -70,6 +70,7 @@ public final class MinIsrWorkflow implements Repair {
   }
 
   private final RecoveryContext context;
+  private final Findings findings;
   private final Map<String, Integer> lowered = new TreeMap<>();
   private final Set<TopicPartition> behind = new TreeSet<>();
   private final List<RepairResult> changes = new ArrayList<>();
@@ -87,6 +88,7 @@ public final class MinIsrWorkflow implements Repair {
   private MinIsrWorkflow(
       RecoveryContext context, Findings findings, Predicate<String> topics, boolean lower) {
     this.context = context;
+    this.findings = findings;
     ClusterHealth health = findings.health();
     Map<String, Integer> needed = new TreeMap<>();
     health
@@ -108,6 +110,16 @@ public final class MinIsrWorkflow implements Repair {
                     && (one.watermarkStuck() || findings.history().swap(one).isPresent()))
         .forEach(one -> behind.add(one.id()));
     behind.forEach(id -> changes.add(HighWatermarks.planned(id)));
+  }
+
+  /** The check that it rests on. */
+  public Findings findings() {
+    return findings;
+  }
+
+  /** Whether applications can write to more topics afterwards. */
+  public boolean unblocksProducers() {
+    return lowered.keySet().stream().anyMatch(topic -> !new TopicPartition(topic, 0).internal());
   }
 
   /** How many topics would get a lower minimum. */

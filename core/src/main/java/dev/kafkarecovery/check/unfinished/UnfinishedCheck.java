@@ -1,5 +1,6 @@
 package dev.kafkarecovery.check.unfinished;
 
+import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
@@ -126,11 +127,16 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
     boolean consumersBlocked =
         evidence.transactions().stream()
             .anyMatch(one -> one.blocks() && ids.contains(one.open().id()));
+    boolean groupsUnread =
+        !GroupCheck.unreadCommits(
+                evidence.health(), found.evidence(BrokerCheck.COORDINATOR_UNAVAILABLE))
+            .isEmpty();
     return NextStep.manual(Step.RESTORE_RECORDS)
         .after(Stage.ELECTIONS, offline)
         .after(Stage.REWINDS, groupsWouldSkip)
         .after(Stage.WRITES, writesRefused)
-        .after(Stage.TRANSACTIONS, consumersBlocked);
+        .after(Stage.TRANSACTIONS, consumersBlocked)
+        .after(Stage.COORDINATORS, groupsUnread);
   }
 
   /** Only a move removes a throttle, and it restores the minimum ISR too. */
