@@ -82,7 +82,9 @@ record FindingsOutput(Findings findings, String connection) {
   }
 
   private List<FindingText> texts() {
-    return findings.all().stream().map(finding -> FindingText.of(finding, findings)).toList();
+    return findings.all().stream()
+        .map(finding -> FindingText.of(finding, findings, connection))
+        .toList();
   }
 
   List<Row> rows() {

@@ -158,6 +158,12 @@ final class RepairTool {
       recall(context, found, found.health().downBrokers(), output);
       Optional<IncidentReport> report = context.report().map(one -> one.checked(found.asCheck()));
       return print(context.log(), report, topic, context.readOnly().isEmpty(), environment);
+    } catch (ClusterException e) {
+      throw new ClusterException(
+          e.kind(),
+          e.getMessage()
+              + ". Add --from-journals to write the report without the cluster, as of the last check.",
+          e);
     }
   }
 

@@ -148,7 +148,7 @@ public final class Checks {
   private static Checked worded(Findings findings) {
     List<Step> steps = new ArrayList<>();
     for (Finding<?> finding : findings.all()) {
-      FindingText text = FindingText.of(finding, findings);
+      FindingText text = FindingText.of(finding, findings, "");
       String label = new StepText(finding.step(), findings).label();
       steps.add(new Step(finding, text.problem(), text.effect(), label, text.details()));
     }

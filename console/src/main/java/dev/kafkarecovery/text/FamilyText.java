@@ -5,7 +5,9 @@ import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.finding.NextStep;
 import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.repair.Unfinished;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.function.BiFunction;
 import java.util.function.Function;
@@ -39,8 +41,25 @@ interface FamilyText<A extends NextStep.Action> {
    *
    * @param effect on applications, for a column of a table
    * @param affected a line for each partition, group or cause
+   * @param dismissal if the operator may leave it as it is
    */
-  record Description(String effect, String explanation, List<String> affected) {}
+  record Description(
+      String effect, String explanation, List<String> affected, Optional<Dismissal> dismissal) {
+    Description(String effect, String explanation, List<String> affected) {
+      this(effect, explanation, affected, Optional.empty());
+    }
+  }
+
+  /** How to dismiss a finding, after a clause that says what for. */
+  record Dismissal(String lead, Unfinished work) {
+    String sentence(String connection) {
+      String arguments =
+          "dismiss %s %s".formatted(work.name().toLowerCase(Locale.ROOT), connection);
+      return connection.isEmpty()
+          ? lead + ", press x."
+          : lead + ": " + Program.REPAIR.command(arguments);
+    }
+  }
 
   /**
    * A next step in words.

@@ -16,11 +16,16 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
       "No blocking problem found (checked: leaders, minimum ISR, coordinators, offsets, transactions)";
   public static final String UNFINISHED = CLEAR + ", but the recovery is not finished.";
 
-  /** The details say what it means, then who is affected. */
-  public static FindingText of(Finding<?> finding, Findings all) {
+  /**
+   * The details say what it means, then who is affected.
+   *
+   * @param connection the options that reach this cluster; empty in the console, which has keys
+   */
+  public static FindingText of(Finding<?> finding, Findings all, String connection) {
     FamilyText.Description words =
         Families.entry(finding.kind().code()).orElseThrow().description(all);
-    List<String> details = new ArrayList<>(List.of(words.explanation()));
+    String dismissal = words.dismissal().map(one -> " " + one.sentence(connection)).orElse("");
+    List<String> details = new ArrayList<>(List.of(words.explanation() + dismissal));
     details.addAll(words.affected());
     return new FindingText(finding, words.effect(), details);
   }

@@ -15,7 +15,6 @@ import dev.kafkarecovery.salvage.Unrestored;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 
 /** The words for what a recovery has left undone or unread. */
@@ -111,17 +110,17 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
         finding.step().action() == UnfinishedCheck.Step.COLLECT
             ? "truncated at startup"
             : "probably truncated",
-        "Only these brokers' disks had these records, and a broker truncates them when it starts. Save them before that, with its disk in --log-dirs or behind --broker-shell, or after r in the console."
-            + dismissal("To do without them", Unfinished.UNSAVED),
-        lines);
+        "Only these brokers' disks had these records, and a broker truncates them when it starts. Save them before that, with its disk in --log-dirs or behind --broker-shell, or after r in the console.",
+        lines,
+        dismissal("To do without them", Unfinished.UNSAVED));
   }
 
   private static Description unrestored(Finding<Unrestored> finding, Findings all) {
     return new Description(
         "missing from their topics",
-        "Restore them after the rewinds, once their partitions accept acks=all writes."
-            + dismissal("To leave them as they are", Unfinished.RECORDS),
-        finding.subjects());
+        "Restore them after the rewinds, once their partitions accept acks=all writes.",
+        finding.subjects(),
+        dismissal("To leave them as they are", Unfinished.RECORDS));
   }
 
   private static Description settings(Finding<RepairEvent.Setting> finding, Findings all) {
@@ -138,8 +137,9 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
             : "This tool changed them. A move restores them when it completes.";
     return new Description(
         effect,
-        explanation + dismissal("To leave them as they are", Unfinished.SETTINGS),
-        finding.subjects());
+        explanation,
+        finding.subjects(),
+        dismissal("To leave them as they are", Unfinished.SETTINGS));
   }
 
   private static Description unread(Finding<Unread> finding, Findings all) {
@@ -150,18 +150,18 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
     lines.addAll(all.unread(Unread.Source.CHECK));
     List<String> journals = all.unread(Unread.Source.JOURNAL);
     journals.forEach(what -> lines.add(MemoryText.unread(what)));
-    String dismissal =
-        journals.isEmpty()
-            ? ""
-            : dismissal(
-                "Replace a damaged journal with a copy, or dismiss it", Unfinished.JOURNALS);
     return new Description(
-        "unknown", "Problems may be hidden until these can be read." + dismissal, lines);
+        "unknown",
+        "Problems may be hidden until these can be read.",
+        lines,
+        journals.isEmpty()
+            ? Optional.empty()
+            : dismissal(
+                "Replace a damaged journal with a copy. To dismiss it", Unfinished.JOURNALS));
   }
 
-  private static String dismissal(String lead, Unfinished work) {
-    return " %s: kafka-repair dismiss %s, or x in the console."
-        .formatted(lead, work.name().toLowerCase(Locale.ROOT));
+  private static Optional<Dismissal> dismissal(String lead, Unfinished work) {
+    return Optional.of(new Dismissal(lead, work));
   }
 
   private static RepairReview review(DismissWorkflow dismiss) {

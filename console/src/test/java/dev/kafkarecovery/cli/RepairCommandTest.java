@@ -6,9 +6,11 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.screen.HeadlessConsole;
 import java.io.IOException;
@@ -289,5 +291,27 @@ final class RepairCommandTest {
     rig.tools.file(
         "journal.jsonl", rig.tools.read("journal.jsonl").replaceFirst("\"moving\"", "\"mowing\""));
     assertThat(rig.tools.run(RepairCommand::new, move).status()).isEqualTo(1);
+  }
+
+  @Test
+  void a_report_on_a_cluster_that_is_down_names_the_option_that_works() {
+    rig.recover();
+    rig.cluster.before(
+        FakeCluster.Call.SNAPSHOT,
+        () -> {
+          throw new ClusterException(ClusterException.Kind.CONNECTION, "b:9092 refuses");
+        });
+    var failed = rig.tools.run(RepairCommand::new, "report");
+    assertThat(failed.status()).isEqualTo(1);
+    assertThat(failed.err()).containsSubsequence("b:9092 refuses", "--from-journals");
+    assertThat(rig.tools.run(RepairCommand::new, "report", "--from-journals").status()).isZero();
+  }
+
+  @Test
+  void a_dismissal_reaches_the_cluster_as_the_check_did() {
+    rig.recover();
+    repair("min-isr", "--yes");
+    assertThat(repair("check").out())
+        .contains("kafka-repair dismiss settings --bootstrap-server b:9092");
   }
 }
