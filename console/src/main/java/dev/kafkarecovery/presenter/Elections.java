@@ -151,9 +151,9 @@ public final class Elections {
     if (existing && proposal.lossy() > 0 && proposal.lossy() < elections.size()) {
       options.add(
           instead(
-              Key.ctrl('d'),
+              ReviewKey.LOSSLESS.key(),
               "lossless only",
-              "skip elections that may lose data",
+              ReviewKey.LOSSLESS.help(),
               () ->
                   elections.stream()
                       .filter(one -> one.loss().none())
@@ -165,18 +165,13 @@ public final class Elections {
     if (!offsets.isEmpty()) {
       options.add(
           instead(
-              Key.ctrl('o'),
+              ReviewKey.OFFSETS_FIRST.key(),
               "offsets first",
-              "elect the partitions of __consumer_offsets alone",
+              ReviewKey.OFFSETS_FIRST.help(),
               () -> offsets));
     }
     if (existing) {
-      options.add(
-          Binding.of(
-              Key.ctrl('e'),
-              "export",
-              "write this to a plan file",
-              () -> files.export(proposal.plan())));
+      options.add(ReviewKey.EXPORT.bind("export", () -> files.export(proposal.plan())));
     }
     return options;
   }

@@ -19,7 +19,6 @@ import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.RepairPage;
-import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.RateText;
 import dev.kafkarecovery.text.RepairReview;
@@ -153,6 +152,7 @@ record RepairReviews(
     if (request instanceof MinIsrWorkflow.LowerRequest) {
       return List.of(
           only(
+              ReviewKey.ONLY_TOPIC,
               "topic",
               name ->
                   open(
@@ -167,20 +167,20 @@ record RepairReviews(
       boolean keep = offsets.uncertain() == Uncertain.KEEP;
       return List.of(
           instead(
-              'k',
+              ReviewKey.KEEP,
               keep ? "rewind instead" : "keep instead",
-              "switch between rewinding and keeping the commits",
               () ->
                   open(
                       kind,
                       new OffsetsWorkflow.RewindRequest(
                           offsets.groups(), keep ? Uncertain.REWIND : Uncertain.KEEP),
                       only)),
-          only("group", name -> open(kind, request, name)));
+          only(ReviewKey.ONLY_GROUP, "group", name -> open(kind, request, name)));
     }
     if (request instanceof OffsetsWorkflow.ResetRequest reset) {
       return List.of(
           only(
+              ReviewKey.ONLY_GROUP,
               "group",
               name ->
                   open(
@@ -192,6 +192,7 @@ record RepairReviews(
     if (kind.equals(TransactionCheck.LONG_RUNNING)) {
       return List.of(
           only(
+              ReviewKey.ONLY_ID,
               "transactional ID",
               name ->
                   open(
@@ -200,7 +201,7 @@ record RepairReviews(
                       "")));
     }
     return kind.equals(TransactionCheck.OPEN)
-        ? List.of(only("transactional ID", name -> open(kind, request, name)))
+        ? List.of(only(ReviewKey.ONLY_ID, "transactional ID", name -> open(kind, request, name)))
         : List.of();
   }
 
@@ -211,14 +212,13 @@ record RepairReviews(
     if (lower ? move.lowered() > 0 : move.plan().tooFewBrokers()) {
       options.add(
           instead(
-              'd',
+              ReviewKey.LOWER_FACTOR,
               lower ? "keep factor" : "lower factor",
-              "allow or refuse a lower replication factor",
               () -> open(kind, request.lowering(!lower), "")));
     }
     options.add(
         prompt(
-            't',
+            ReviewKey.THROTTLE,
             "throttle",
             "For each broker, in %s. Empty for no throttle.".formatted(RateText.RATE),
             typed ->
@@ -226,29 +226,22 @@ record RepairReviews(
                     ? Optional.empty()
                     : Optional.of("The throttle " + RateText.mistake(typed)),
             typed -> open(kind, request.throttled(RateText.parse(typed)), "")));
-    options.add(
-        Binding.of(
-            Key.ctrl('e'),
-            "save plan",
-            "write the plan for kafka-reassign-partitions.sh",
-            () -> files.export(move)));
+    options.add(ReviewKey.SAVE_MOVE.bind("save plan", () -> files.export(move)));
     return options;
   }
 
-  private Binding instead(char key, String label, String help, Runnable other) {
-    return Binding.of(
-        Key.ctrl(key),
+  private Binding instead(ReviewKey key, String label, Runnable other) {
+    return key.bind(
         label,
-        help,
         () -> {
           desk.app().close(desk.app().top());
           other.run();
         });
   }
 
-  private Binding only(String what, Consumer<String> other) {
+  private Binding only(ReviewKey key, String what, Consumer<String> other) {
     return prompt(
-        'o',
+        key,
         "only one " + what,
         "Its exact name. Empty for all.",
         typed -> Optional.empty(),
@@ -256,16 +249,14 @@ record RepairReviews(
   }
 
   private Binding prompt(
-      char key,
+      ReviewKey key,
       String label,
       String hint,
       Function<String, Optional<String>> mistake,
       Consumer<String> other) {
     App app = desk.app();
-    return Binding.of(
-        Key.ctrl(key),
+    return key.bind(
         label,
-        "review again with: " + label,
         () -> {
           Screen review = app.top();
           app.open(

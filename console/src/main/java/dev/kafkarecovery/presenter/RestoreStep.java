@@ -10,7 +10,6 @@ import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
-import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
@@ -224,40 +223,34 @@ public final class RestoreStep {
   private List<Binding> choices(RestoreProposal proposal, Topics topics) {
     RestoreOptions options = proposal.options();
     List<Binding> choices = new ArrayList<>();
-    RestoreReview.KEYS.forEach(
-        (fate, key) -> {
-          Set<Fate> other = new HashSet<>(options.included());
-          if (other.remove(fate) || (proposal.skipped().containsKey(fate) && other.add(fate))) {
-            choices.add(
-                choice(
-                    key,
-                    RestoreReview.label(fate),
-                    RestoreOptions.intoSource(other, options.timestamps()),
-                    topics));
-          }
-        });
+    for (Fate fate : RestoreReview.KEYS.keySet()) {
+      Set<Fate> other = new HashSet<>(options.included());
+      if (other.remove(fate) || (proposal.skipped().containsKey(fate) && other.add(fate))) {
+        choices.add(
+            choice(
+                ReviewKey.of(fate),
+                RestoreReview.label(fate),
+                RestoreOptions.intoSource(other, options.timestamps()),
+                topics));
+      }
+    }
     if (options.timestamps() == RestoreOptions.Timestamps.RENEW) {
       choices.add(
           choice(
-              't',
+              ReviewKey.TIMESTAMPS,
               "original timestamps",
               options.withTimestamps(RestoreOptions.Timestamps.CHECK),
               topics));
     } else if (proposal.needsNewTimestamps() || operations.failure(KEY).isPresent()) {
       choices.add(
           choice(
-              't',
+              ReviewKey.TIMESTAMPS,
               "new timestamps",
               options.withTimestamps(RestoreOptions.Timestamps.RENEW),
               topics));
     }
     if (topics.all().size() > 1) {
-      choices.add(
-          Binding.of(
-              Key.ctrl('p'),
-              "pick topics",
-              "choose the topics to restore",
-              () -> pick(options, topics)));
+      choices.add(ReviewKey.TOPICS.bind("pick topics", () -> pick(options, topics)));
     }
     return choices;
   }
@@ -277,11 +270,9 @@ public final class RestoreStep {
             }));
   }
 
-  private Binding choice(char key, String label, RestoreOptions other, Topics topics) {
-    return Binding.of(
-        Key.ctrl(key),
+  private Binding choice(ReviewKey key, String label, RestoreOptions other, Topics topics) {
+    return key.bind(
         label,
-        "review with or without: " + label,
         () -> {
           desk.app().close(desk.app().top());
           review(other, topics.leftOut());

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.presenter.Incident;
+import dev.kafkarecovery.presenter.ReviewKey;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Ground;
 import dev.kafkarecovery.terminal.Key;
@@ -96,7 +97,11 @@ final class MainScreen extends Screen {
 
     bindings.add(DiagnosisPane.binding(app, session));
     bindings.add(
-        Binding.of('?', "all keys", "this help", () -> app.open(HelpScreen.of(app, this))));
+        Binding.of(
+            '?',
+            "all keys",
+            "this help",
+            () -> app.open(HelpScreen.of(app, this, ReviewKey.byReview()))));
     bindings.add(Binding.of('q', "quit", "quit", session::quit));
     bindings.add(
         Binding.of(Key.Kind.ESCAPE, "", "clear the filter and the selection", this::clear));

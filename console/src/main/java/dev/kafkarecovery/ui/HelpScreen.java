@@ -1,9 +1,11 @@
 package dev.kafkarecovery.ui;
 
+import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.stream.Collectors;
 
 /** The keys of a screen, and the words that it uses. */
@@ -19,7 +21,8 @@ public final class HelpScreen {
 
   private HelpScreen() {}
 
-  public static TextScreen of(App app, Screen screen) {
+  /** With the keys of the screens that this one leads to, by their names. */
+  public static TextScreen of(App app, Screen screen, Map<String, Map<Key, String>> others) {
     List<TextScreen.Line> lines = new ArrayList<>();
     for (Binding binding : screen.bindings()) {
       if (binding.help().isEmpty()) {
@@ -31,6 +34,12 @@ public final class HelpScreen {
     }
     lines.add(TextScreen.Line.of(Text.left("↑ ↓ pgup pgdn", KEYS) + "move; also k j home end"));
     WORDS.forEach(words -> lines.add(new TextScreen.Line(words, Role.DIM)));
+    others.forEach(
+        (name, keys) -> {
+          lines.add(new TextScreen.Line(name, Role.STRONG));
+          keys.forEach(
+              (key, help) -> lines.add(TextScreen.Line.of(Text.left(key.shown(), KEYS) + help)));
+        });
     return new TextScreen(app, () -> "Keys", width -> lines);
   }
 }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.screen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.presenter.ReviewKey;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
@@ -14,6 +15,7 @@ import java.nio.file.Path;
 import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -109,26 +111,35 @@ class GoldenScreensTest {
             """
             # Keys
 
-            The footer of the [console](../incident/console.md) shows the main keys, and `?` all those of the main screen. The arrow keys, `pgup` and `pgdn` move and scroll. This page is [generated](../contributing/testing.md#generated-pages).
+            The footer of the [console](../incident/console.md) shows the main keys, and `?` all those of the main screen and the control keys of the reviews. A review offers only the keys that apply to it. The arrow keys, `pgup` and `pgdn` move and scroll. This page is [generated](../contributing/testing.md#generated-pages).
             """);
     Set<String> listed = new HashSet<>();
+    Map<String, Map<Key, String>> places = new LinkedHashMap<>();
     for (var place :
         List.of(
             Map.entry("Main screen", Scene.MAIN),
             Map.entry("On a step", Scene.REPAIRS),
             Map.entry("Lost brokers", Scene.LOST_BROKERS),
-            Map.entry("Election review", Scene.REVIEW_WITH_LOSS),
-            Map.entry("Move review", Scene.REPAIR_REVIEW))) {
-      page.append("\n## %s\n\n| Key | Action |\n| --- | --- |\n".formatted(place.getKey()));
+            Map.entry("Election review", Scene.REVIEW_WITH_LOSS))) {
+      Map<Key, String> keys = places.computeIfAbsent(place.getKey(), any -> new LinkedHashMap<>());
       for (Binding binding : place.getValue().show(FOLDER, /* ascii= */ false).bindings()) {
         if (!binding.help().isEmpty()
             && binding.keys().get(0).kind() != Key.Kind.DOWN
             && listed.add(binding.key() + binding.help())) {
-          page.append("| `%s` | %s |\n".formatted(binding.key(), binding.help()));
+          keys.put(binding.keys().get(0), binding.help());
         }
       }
       emptyFolder();
     }
+    ReviewKey.byReview()
+        .forEach(
+            (review, keys) ->
+                places.computeIfAbsent(review, any -> new LinkedHashMap<>()).putAll(keys));
+    places.forEach(
+        (place, keys) -> {
+          page.append("\n## %s\n\n| Key | Action |\n| --- | --- |\n".formatted(place));
+          keys.forEach((key, help) -> page.append("| `%s` | %s |\n".formatted(key.shown(), help)));
+        });
     Golden.check("docs/reference/%s.md", "keys", page.toString());
   }
 }

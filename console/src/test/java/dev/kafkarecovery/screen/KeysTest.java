@@ -438,4 +438,10 @@ class KeysTest {
         .singleElement()
         .satisfies(sent -> assertThat(sent).hasSize(9).doesNotContain(FIRST));
   }
+
+  @Test
+  void the_help_ends_with_the_keys_of_the_offsets_and_restore_reviews() {
+    assertThat(ledger("?", "end").text())
+        .containsSubsequence("Offsets review", "^k", "^o", "Restore review", "^a", "^p");
+  }
 }
