@@ -135,6 +135,11 @@ final class BrokersPane {
                       .formatted(automatic.get().subject()))
               + more);
     }
+    for (Gap gap : snapshot.gaps()) {
+      if (gap.kind() == Gap.Kind.GUESSED_LOG_DIRS) {
+        return Optional.of(gap.subject() + ": its disk was guessed or remembered" + more);
+      }
+    }
     return awaited.stream()
         .flatMap(one -> Stream.ofNullable(incident.recovery().get(one.id())))
         .filter(BrokerRecovery::sourceFailed)

@@ -114,6 +114,9 @@ public final class GapText {
                   + " controllers back first.";
       case LOG_DIRS ->
           "The disk of broker %s could not be read in full%s.".formatted(gap.subject(), detail);
+      case GUESSED_LOG_DIRS ->
+          "The disk of broker %s was guessed or remembered%s. If the broker has moved to other log.dirs, more can be lost than is shown: name them with --log-dirs %s=DIR."
+              .formatted(gap.subject(), detail, gap.subject());
       case LOG_FILE ->
           "The disk of broker %s has a bad file%s. Its records can be read here, but repair the file before you start the broker."
               .formatted(gap.subject(), detail);

@@ -28,6 +28,8 @@ public record Gap(Kind kind, String subject, String detail) {
     PROGRESS,
     /** Log directories of a stopped broker, or some of what is in them, are not read. */
     LOG_DIRS,
+    /** Nobody named these directories, and nothing shows that the broker last ran on them. */
+    GUESSED_LOG_DIRS,
     /** A file in a stopped broker's log directory was ignored. All records can still be read. */
     LOG_FILE,
     /** A stopped broker lost records of offline partitions that were not asked for. */

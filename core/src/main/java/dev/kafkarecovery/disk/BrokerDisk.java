@@ -34,6 +34,7 @@ record BrokerDisk(
     DirectoryCheckpoints checkpoints,
     List<String> ignored,
     Contents contents,
+    boolean closedCleanly,
     boolean running) {
   /** Whether it is one of {@code log.dirs}, the {@code metadata.log.dir}, or both. */
   enum Contents {
@@ -101,6 +102,7 @@ record BrokerDisk(
           checkpoints,
           ignored,
           contents,
+          listed.resolve(StorageDirectory.CLEAN_SHUTDOWN).exists(),
           running);
     } catch (NoSuchFileException e) {
       throw refused(

@@ -118,6 +118,10 @@ public final class BrokerDisks {
   private final Map<Integer, BrokerSite> localSites = new ConcurrentSkipListMap<>();
   private final Set<Path> diagnosed = ConcurrentHashMap.newKeySet();
   private final DiskFinder finder;
+
+  /** What is known of the directories that nobody named, by {@link BrokerDisk#key}. */
+  private final Map<String, LastUse> guessed = new ConcurrentHashMap<>();
+
   private volatile String clusterId = "";
   private final MetadataLogs metadataLogs = new MetadataLogs();
   private final AtomicInteger revision = new AtomicInteger();
@@ -214,7 +218,7 @@ public final class BrokerDisks {
     byBroker.forEach(
         (broker, disks) -> {
           boolean sameCluster = disks.all.disks().stream().allMatch(one -> belongs(one, clusterId));
-          if (!disks.outdated && sameCluster) {
+          if (!disks.outdated && sameCluster && disksWith(LastUse.OUTDATED, disks).isEmpty()) {
             view.byBroker.put(broker, new Disks(disks.all));
           }
         });
@@ -227,7 +231,7 @@ public final class BrokerDisks {
     return new BrokerDisks(directories, Running.FOR_METADATA, new BrokerShells(), List.of());
   }
 
-  private boolean takeFound(DiskFile directory, int broker) {
+  private boolean takeFound(DiskFile directory, int broker, boolean named) {
     try {
       if (BrokerDisk.locked(directory)) {
         return false;
@@ -238,6 +242,11 @@ public final class BrokerDisks {
     BrokerDisk disk = BrokerDisk.open(directory, Optional.of(broker));
     if (!clusterId.isEmpty()) {
       check(disk, clusterId);
+    }
+    if (named) {
+      guessed.remove(disk.key());
+    } else {
+      guessed.putIfAbsent(disk.key(), LastUse.UNKNOWN);
     }
     put(disk);
     return true;
@@ -274,6 +283,7 @@ public final class BrokerDisks {
     List<CompletableFuture<BrokerSite>> searches = new ArrayList<>();
     for (Broker broker : brokers) {
       if (broker.live()) {
+        guessed.keySet().removeIf(key -> key.startsWith(broker.id() + "="));
         finder.forget(broker.id());
         drop(disk -> disk.broker() == broker.id());
       } else if (finder.hasShell(broker.id())) {
@@ -392,6 +402,7 @@ public final class BrokerDisks {
   public int add(String directory, String clusterId) {
     Named named = Named.of(directory);
     if (named.broker().isPresent() && finder.claim(named.broker(), named.directory())) {
+      drop(disk -> disk.broker() == named.broker().get() && guessed.containsKey(disk.key()));
       return named.broker().get();
     }
     BrokerDisk disk =
@@ -546,11 +557,49 @@ public final class BrokerDisks {
       }
       gaps.addAll(gaps(Gap.Kind.LOG_DIRS, broker, one.getValue().all.damage()));
       gaps.addAll(gaps(Gap.Kind.LOG_FILE, broker, one.getValue().all.ignored()));
+      if (!acceptGuessed(broker, one.getValue(), partitions, gaps)) {
+        stopped.remove(broker);
+      }
     }
     stopped.values().removeIf(disks -> disks.outdated);
     return stopped.isEmpty()
         ? partitions
         : partitions.stream().map(partition -> withLogs(partition, stopped, hints)).toList();
+  }
+
+  /** False if a directory is outdated. The evidence ends with an election, so it is kept. */
+  private boolean acceptGuessed(
+      int broker, Disks disks, List<PartitionState> partitions, List<Gap> gaps) {
+    for (BrokerDisk disk : disks.all.disks()) {
+      guessed.computeIfPresent(
+          disk.key(),
+          (key, before) -> {
+            LastUse now = LastUse.of(disk, partitions);
+            return now == LastUse.UNKNOWN ? before : now;
+          });
+    }
+    List<BrokerDisk> outdated = disksWith(LastUse.OUTDATED, disks);
+    if (!outdated.isEmpty()) {
+      String advice = ". Name its log.dirs with --log-dirs %d=DIR".formatted(broker);
+      gaps.add(gap(broker, LastUse.doubt(outdated.get(0)) + advice));
+      return false;
+    }
+    boolean decidesLoss =
+        partitions.stream().anyMatch(one -> one.offline() && one.lastInSync().contains(broker));
+    if (decidesLoss && disksWith(LastUse.CONFIRMED, disks).isEmpty()) {
+      String paths =
+          disksWith(LastUse.UNKNOWN, disks).stream()
+              .map(disk -> disk.directory().path().toString())
+              .collect(Collectors.joining(", "));
+      if (!paths.isEmpty()) {
+        gaps.add(new Gap(Gap.Kind.GUESSED_LOG_DIRS, "" + broker, paths));
+      }
+    }
+    return true;
+  }
+
+  private List<BrokerDisk> disksWith(LastUse use, Disks disks) {
+    return disks.all.disks().stream().filter(disk -> guessed.get(disk.key()) == use).toList();
   }
 
   private static Gap gap(int broker, String detail) {

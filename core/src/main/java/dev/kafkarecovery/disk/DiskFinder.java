@@ -60,7 +60,7 @@ final class DiskFinder {
 
   /** Takes a directory that was found; false if it has to be offered again. */
   interface Taker {
-    boolean take(DiskFile directory, int broker);
+    boolean take(DiskFile directory, int broker, boolean named);
   }
 
   /**
@@ -200,8 +200,7 @@ final class DiskFinder {
               .map(Map.Entry::getKey)
               .toList();
     }
-    // A pattern can match a copy, so only a directory that is spelt out counts as named.
-    boolean spelledOut = !typed.isEmpty() && typed.stream().noneMatch(one -> one.contains("*"));
+    boolean spelledOut = spelledOut(typed);
     BrokerSite.Hints hints;
     if (process != null) {
       hints = BrokerSite.Hints.ofRunning(process);
@@ -229,7 +228,7 @@ final class DiskFinder {
     boolean complete = !directories.isEmpty();
     for (Path directory : directories) {
       try {
-        complete &= taker.take(new DiskFile(host, directory), id);
+        complete &= taker.take(new DiskFile(host, directory), id, spelledOut);
       } catch (ClusterException e) {
         problem = String.valueOf(e.getMessage());
         complete = false;
@@ -237,6 +236,11 @@ final class DiskFinder {
     }
     List<Path> given = spelledOut || !found.isEmpty() ? found : directories;
     return new Found(new BrokerSite(host, given, problem, spelledOut, hints), complete);
+  }
+
+  /** A pattern can match a copy, so only a directory that is spelt out counts as named. */
+  private static boolean spelledOut(List<String> typed) {
+    return !typed.isEmpty() && typed.stream().noneMatch(one -> one.contains("*"));
   }
 
   /** The directories to read: each once, and no copy that the configuration does not name. */

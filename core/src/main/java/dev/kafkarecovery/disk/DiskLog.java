@@ -51,6 +51,7 @@ final class DiskLog {
   private volatile @Nullable Observed<ReplicaLog> log;
   private volatile String topicId = NO_TOPIC_ID;
   private volatile long sizeBytes;
+  private volatile Optional<Integer> recordedEpoch = Optional.empty();
   private volatile Optional<String> notLoadable = Optional.empty();
 
   DiskLog(TopicPartition id, DiskFile folder, Role role, DirectoryCheckpoints checkpoints) {
@@ -143,6 +144,7 @@ final class DiskLog {
       }
       Checkpoint epochs = Checkpoint.ofEpochs(folder.resolve(EPOCH_FILE));
       epochs.fault().ifPresent(ignored::add);
+      recordedEpoch = epochs.epochStarts().keySet().stream().max(Integer::compare);
       Observed<ReplicaLog> found =
           new LogScan(id, folder, segments, checkpoints, epochs, damage).read(tiered);
       found.why().ifPresent(why -> damage.add(why.detail()));
@@ -171,6 +173,11 @@ final class DiskLog {
       notLoadable = Optional.of("%s is %s".formatted(file, fault));
       ignored.add("%s is %s, so the log is matched by its name alone".formatted(file, fault));
     }
+  }
+
+  /** The last epoch of its checkpoint, also if no record was written in it. */
+  Optional<Integer> recordedEpoch() {
+    return recordedEpoch;
   }
 
   boolean scanned() {

@@ -204,6 +204,17 @@ public record NodeDisk(
     return described;
   }
 
+  /** Why directories that were not named seem to be older than the node's last run. */
+  public Optional<String> outdated(List<PartitionState> described) {
+    if (layout.named()) {
+      return Optional.empty();
+    }
+    return stopped().disks().stream()
+        .filter(disk -> LastUse.of(disk, described) == LastUse.OUTDATED)
+        .findFirst()
+        .map(LastUse::doubt);
+  }
+
   private PartitionState describe(StoppedBroker stopped, PartitionState partition) {
     Replica unread =
         new Replica(node, Replica.State.NOT_LIVE, Observed.unknown(Reason.NOT_LIVE, ""));

@@ -21,6 +21,7 @@ import java.util.Set;
  * @param doubt why the node may use other directories than these; empty if it is known not to
  * @param complete its configuration or its log shows that it has no other log directory
  * @param configured and that it uses each of these
+ * @param named the operator named them
  */
 public record NodeLayout(
     List<Path> directories,
@@ -28,6 +29,7 @@ public record NodeLayout(
     String doubt,
     boolean complete,
     boolean configured,
+    boolean named,
     Optional<NodeConfig> config) {
   private static final List<String> BESIDE =
       List.of("server.properties", "config/server.properties");
@@ -52,7 +54,13 @@ public record NodeLayout(
         doubt = "its log names other directories than " + config.get().file();
       }
       return new NodeLayout(
-          used.paths(), used.missing(), doubt, doubt.isEmpty(), doubt.isEmpty(), config);
+          used.paths(),
+          used.missing(),
+          doubt,
+          doubt.isEmpty(),
+          doubt.isEmpty(),
+          site.named(),
+          config);
     }
     boolean confirmed = !loaded.paths().isEmpty() && loaded.missing().isEmpty();
     if (!site.named() && confirmed) {
@@ -63,6 +71,7 @@ public record NodeLayout(
           "",
           /* complete= */ true,
           /* configured= */ true,
+          /* named= */ false,
           Optional.empty());
     }
     String doubt = "";
@@ -77,6 +86,7 @@ public record NodeLayout(
         doubt,
         confirmed && given.covers(loaded),
         /* configured= */ false,
+        site.named(),
         Optional.empty());
   }
 

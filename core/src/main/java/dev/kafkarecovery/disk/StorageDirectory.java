@@ -24,7 +24,7 @@ import java.util.TreeSet;
 public final class StorageDirectory {
   private static final String REMOTE_INDEX_CACHE = "remote-log-index-cache";
   private static final int MAX_TEXT = 32 << 20;
-  private static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
+  static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
 
   /**
    * @param loadable Kafka accepts the file
@@ -215,6 +215,7 @@ public final class StorageDirectory {
         checkpoints,
         List.of(),
         BrokerDisk.Contents.PARTITIONS,
+        entries().containsKey(CLEAN_SHUTDOWN),
         /* running= */ false);
   }
 

@@ -47,7 +47,12 @@ record HealthReader(
     List<Gap> gaps = new ArrayList<>(seen.gaps());
     gaps.removeIf(
         gap ->
-            Set.of(Gap.Kind.KEEP_DOWN, Gap.Kind.LOG_DIRS, Gap.Kind.LOG_FILE, Gap.Kind.PROGRESS)
+            Set.of(
+                    Gap.Kind.KEEP_DOWN,
+                    Gap.Kind.LOG_DIRS,
+                    Gap.Kind.GUESSED_LOG_DIRS,
+                    Gap.Kind.LOG_FILE,
+                    Gap.Kind.PROGRESS)
                 .contains(gap.kind()));
     List<String> unknown = new ArrayList<>();
     Map<Integer, Broker> all = new TreeMap<>();

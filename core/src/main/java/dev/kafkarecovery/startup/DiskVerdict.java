@@ -178,6 +178,7 @@ final class DiskVerdict {
     }
     disk.directories().forEach(directory -> checkTopics(cluster, directory));
     List<PartitionState> described = disk.describe(seen.partitions());
+    disk.outdated(described).ifPresent(why -> add(Kind.DIRECTORIES_UNCONFIRMED, why));
     List<TopicPartition> offline = new ArrayList<>();
     List<TopicPartition> movedAway = new ArrayList<>();
     List<TopicPartition> headless = new ArrayList<>();

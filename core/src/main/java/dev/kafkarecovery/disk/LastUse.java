@@ -1,0 +1,56 @@
+package dev.kafkarecovery.disk;
+
+import dev.kafkarecovery.cluster.PartitionState;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * Whether a directory is the one that its broker last ran on. One that the broker has moved away
+ * from keeps its IDs. But a leader records its epoch before it takes a write, and the partition's
+ * epoch rises by one when it loses its last leader.
+ */
+enum LastUse {
+  /** It has the epoch in which the broker last led a partition that is still offline. */
+  CONFIRMED,
+  /** It was closed cleanly, and the broker was elected after that. */
+  OUTDATED,
+  /** The broker led nothing last, or it crashed and may have been elected when already dead. */
+  UNKNOWN;
+
+  /** By the logs that were scanned. Never blocks. */
+  static LastUse of(BrokerDisk disk, List<PartitionState> partitions) {
+    boolean ledLater = false;
+    for (PartitionState partition : partitions) {
+      if (!ledLast(disk.broker(), partition)) {
+        continue;
+      }
+      for (DiskLog log : disk.logs().getOrDefault(partition.id(), List.of())) {
+        Optional<Integer> recorded = log.recordedEpoch();
+        boolean current =
+            log.role() == DiskLog.Role.CURRENT && log.log(partition.topicId()).isKnown();
+        if (current && recorded.isPresent()) {
+          if (recorded.get() >= partition.leaderEpoch() - 1) {
+            return CONFIRMED;
+          }
+          ledLater = true;
+        }
+      }
+    }
+    return ledLater && disk.closedCleanly() ? OUTDATED : UNKNOWN;
+  }
+
+  /** Once the ISR is empty, the last known ELR is the last leader. */
+  private static boolean ledLast(int broker, PartitionState partition) {
+    if (!partition.offline()) {
+      return false;
+    }
+    boolean byElr = partition.isr().isEmpty() && !partition.lastKnownElr().isEmpty();
+    return (byElr ? partition.lastKnownElr() : partition.lastInSync()).equals(List.of(broker));
+  }
+
+  /** Why an {@link #OUTDATED} directory does not count. */
+  static String doubt(BrokerDisk disk) {
+    return "%s was guessed or remembered, and may be an old copy: it lacks the broker's last leader epoch"
+        .formatted(disk.directory().path());
+  }
+}
