@@ -87,7 +87,8 @@ public final class ReportV1 {
     return switch (gap.kind()) {
       case HIDDEN_TOPICS -> "hidden topics";
       case TOPIC -> "topic " + gap.subject();
-      case BROKER_LOGS, PROGRESS, LOG_DIRS, LOG_FILE, KEEP_DOWN -> "broker " + gap.subject();
+      case BROKER_LOGS, PROGRESS, LOG_DIRS, GUESSED_LOG_DIRS, LOG_FILE, KEEP_DOWN ->
+          "broker " + gap.subject();
       default -> gap.subject().isEmpty() ? "cluster" : gap.subject();
     };
   }
