@@ -41,6 +41,9 @@ public final class OutageText {
   }
 
   private Optional<String> step() {
+    if (!sequence.running().isEmpty() && !sequence.stoppedControllers().isEmpty()) {
+      return Optional.of(controllerStep(sequence.stoppedControllers().get(0)));
+    }
     if (sequence.awaited().isPresent()) {
       BrokerRecovery broker = sequence.awaited().get();
       if (broker.state() == BrokerRecovery.State.LOADED) {
@@ -60,8 +63,8 @@ public final class OutageText {
     }
     if (!sequence.running().isEmpty()) {
       return Optional.of(
-          "wait for %s to answer. If that takes long, check the controllers, or ZooKeeper, and the connection (d)"
-              .formatted(Words.brokers(sequence.running())));
+          "check that %s, runs: %s cannot serve otherwise. If so, check the connection (d), and wait"
+              .formatted(CONTROLLERS, Words.brokers(sequence.running())));
     }
     if (sequence.order().isEmpty()) {
       return sequence.held().stream().findFirst().map(this::clause);
@@ -70,6 +73,18 @@ public final class OutageText {
       return Optional.of("wait until the disks have been read");
     }
     return Optional.of(clause(sequence.order().get(0)));
+  }
+
+  private String controllerStep(int node) {
+    String step = "wait until the disk of broker %d has been read".formatted(node);
+    if (!beingRead(node)) {
+      step =
+          onlyUncompared(node)
+              ? "start broker %d, at the risk below".formatted(node)
+              : clause(node);
+    }
+    return "%s. It is a controller, and %s cannot serve without a majority of them"
+        .formatted(step, Words.brokers(sequence.running()));
   }
 
   private boolean beingRead(int broker) {

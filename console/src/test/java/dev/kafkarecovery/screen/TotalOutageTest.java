@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -33,6 +34,7 @@ final class TotalOutageTest {
   private ConsoleRig console;
   private final List<Attempt> attempts = new ArrayList<>();
   private final Map<Integer, Integer> behind = new TreeMap<>();
+  private Set<Integer> controllers = Set.of();
 
   @BeforeEach
   void open() {
@@ -74,6 +76,7 @@ final class TotalOutageTest {
                 .map(id -> new Broker(id, "b" + id, 0, "", Broker.State.FENCED))
                 .toList(),
             behind,
+            controllers,
             List.of());
     console.cluster.before(
         FakeCluster.Call.SNAPSHOT,
@@ -122,6 +125,32 @@ final class TotalOutageTest {
 
     assertThat(console.row("Next:")).doesNotContain("4 min");
     assertThat(console.row("Start order")).contains("controllers").doesNotContain("3");
+  }
+
+  @Test
+  void controller_that_is_down_comes_before_waiting_for_a_broker() {
+    down(1, 5);
+    down(2, 0);
+    down(3, 0, StartRisk.Kind.RUNNING);
+    look();
+    assertThat(console.row("Next:")).contains("controllers").doesNotContain("wait");
+
+    controllers = Set.of(1);
+    look();
+    assertThat(console.row("Next:")).contains("start broker 1").doesNotContain("wait");
+
+    down(1, 5, StartRisk.Kind.HARMS_QUORUM);
+    look();
+    assertThat(console.row("Next:")).contains("keep broker 1 down");
+  }
+
+  @Test
+  void recovering_broker_shows_that_enough_controllers_run() {
+    down(1, 0);
+    controllers = Set.of(1);
+    console.coming(3, State.RECOVERING, 700, Duration.ofMinutes(1));
+    look();
+    assertThat(console.row("Next:")).contains("wait", "broker 3");
   }
 
   @Test

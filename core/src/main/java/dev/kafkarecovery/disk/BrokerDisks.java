@@ -324,6 +324,11 @@ public final class BrokerDisks {
     return nodes;
   }
 
+  /** The nodes behind shells that are known to be KRaft controllers. */
+  public Set<Integer> controllers() {
+    return finder.controllers();
+  }
+
   /** For each bootstrap host behind a shell, the nodes that have directories there. */
   public Map<String, CompletableFuture<Set<Integer>>> discover() {
     return finder.discover();

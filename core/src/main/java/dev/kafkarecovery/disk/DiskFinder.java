@@ -84,6 +84,7 @@ final class DiskFinder {
   private final Map<Integer, List<String>> named = new HashMap<>();
   private final List<String> unnamed = new ArrayList<>();
   private final Map<Integer, Search> searches = new ConcurrentHashMap<>();
+  private final Set<Integer> controllers = ConcurrentHashMap.newKeySet();
   private volatile Map<Integer, List<String>> liveDirectories = Map.of();
   private PerBroker commands = PerBroker.NONE;
 
@@ -114,6 +115,11 @@ final class DiskFinder {
   void hint(Map<Integer, List<String>> directories) {
     liveDirectories = Map.copyOf(directories);
     known.reported(directories);
+  }
+
+  /** The nodes whose configuration was found, and has that role. */
+  Set<Integer> controllers() {
+    return Set.copyOf(controllers);
   }
 
   KnownPaths known() {
@@ -244,9 +250,12 @@ final class DiskFinder {
   }
 
   /** The directories to read: each once, and no copy that the configuration does not name. */
-  private static List<Path> used(BrokerSite site, int broker) {
+  private List<Path> used(BrokerSite site, int broker) {
     try {
       NodeLayout layout = NodeLayout.of(site, broker, List.of());
+      if (layout.config().filter(NodeConfig::controller).isPresent()) {
+        controllers.add(broker);
+      }
       // What the operator named is read, also if it is a copy or does not exist.
       boolean asNamed =
           site.named() && (!layout.doubt().isEmpty() || layout.directories().isEmpty());

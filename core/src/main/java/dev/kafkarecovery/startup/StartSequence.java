@@ -16,6 +16,8 @@ import java.util.Optional;
  * What is left to do while no broker answers. It orders the starts, and replaces no verdict.
  *
  * @param controllersNeeded nothing shows that the controllers, or ZooKeeper, run
+ * @param stoppedControllers if so, the known controllers among {@code order}, then among {@code
+ *     held}
  * @param running brokers that were started already
  * @param awaited of those that have begun to load their logs, the one that will be done first
  * @param order the brokers to start, those with the newest logs first
@@ -23,6 +25,7 @@ import java.util.Optional;
  */
 public record StartSequence(
     boolean controllersNeeded,
+    List<Integer> stoppedControllers,
     List<Integer> running,
     Optional<BrokerRecovery> awaited,
     List<Integer> order,
@@ -54,8 +57,12 @@ public record StartSequence(
     // A broker loads its logs only after it has reached the controllers. One that has loaded them
     // and does not serve may have lost them since.
     boolean controllersRan = loading.stream().anyMatch(one -> one.state() == State.RECOVERING);
+    List<Integer> stoppedControllers = new ArrayList<>(order);
+    stoppedControllers.addAll(held);
+    stoppedControllers.removeIf(id -> controllersRan || !stopped.controllers().contains(id));
     return new StartSequence(
         !controllersRan,
+        stoppedControllers,
         running,
         loading.stream().min(Comparator.comparing(StartSequence::timeLeft)),
         order,

@@ -21,11 +21,16 @@ import java.util.stream.Stream;
  * The brokers that the options tell of, when none serves.
  *
  * @param behind see {@link StartOrder#behind}
+ * @param controllers those that are known to be KRaft controllers too
  * @param problems hosts that could not be asked which brokers they have
  */
 public record StoppedCluster(
-    List<Broker> brokers, Map<Integer, Integer> behind, List<String> problems) {
-  public static final StoppedCluster NONE = new StoppedCluster(List.of(), Map.of(), List.of());
+    List<Broker> brokers,
+    Map<Integer, Integer> behind,
+    Set<Integer> controllers,
+    List<String> problems) {
+  public static final StoppedCluster NONE =
+      new StoppedCluster(List.of(), Map.of(), Set.of(), List.of());
 
   /**
    * Asks the bootstrap hosts, and opens the disks.
@@ -65,6 +70,9 @@ public record StoppedCluster(
             .toList();
     disks.locate(brokers, end.remaining());
     return new StoppedCluster(
-        brokers, brokers.size() < 2 ? Map.of() : StartOrder.behind(disks, timeLimit), problems);
+        brokers,
+        brokers.size() < 2 ? Map.of() : StartOrder.behind(disks, timeLimit),
+        disks.controllers(),
+        problems);
   }
 }
