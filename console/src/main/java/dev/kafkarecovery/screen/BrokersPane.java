@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.presenter.Incident;
+import dev.kafkarecovery.progress.LoadingRate;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
@@ -140,43 +141,45 @@ final class BrokersPane {
         return Optional.of(gap.subject() + ": its disk was guessed or remembered" + more);
       }
     }
-    return awaited.stream()
-        .flatMap(one -> Stream.ofNullable(incident.recovery().get(one.id())))
-        .filter(BrokerRecovery::sourceFailed)
-        .findFirst()
-        .map(
-            one ->
-                Text.cutWords(
-                        one.broker()
-                            + ": "
-                            + one.detail()
-                                .replaceFirst("page \\S+://[^\\s;]+", "the exporter page"),
-                        width - 2 - more.length())
-                    + more)
-        .or(
-            () ->
-                awaited.stream()
-                    .filter(one -> needsSource.test(one) && !hintFits(one, width))
-                    .findFirst()
-                    .map(
-                        one ->
-                            "Log recovery progress%s needs a source: press p"
-                                .formatted(
-                                    awaited.stream().allMatch(needsSource)
-                                        ? ""
-                                        : " of broker " + one.id())))
-        .or(
-            () ->
-                awaited.stream()
-                    .flatMap(one -> Stream.ofNullable(incident.recovery().get(one.id())))
-                    .filter(one -> !one.start().notes().isEmpty())
-                    .findFirst()
-                    .map(
-                        one ->
-                            Text.cutWords(
-                                    one.broker() + ": " + one.start().notes().get(0),
-                                    width - 2 - more.length())
-                                + " (f: details)"));
+    List<BrokerRecovery> known =
+        awaited.stream()
+            .flatMap(one -> Stream.ofNullable(incident.recovery().get(one.id())))
+            .toList();
+    int room = width - 2 - more.length();
+    for (BrokerRecovery one : known) {
+      if (one.sourceFailed()) {
+        String why = one.detail().replaceFirst("page \\S+://[^\\s;]+", "the exporter page");
+        return Optional.of(shorten(one.broker() + ": " + why, room) + more);
+      }
+    }
+    for (Broker one : awaited) {
+      if (needsSource.test(one) && !hintFits(one, width)) {
+        String whose = awaited.stream().allMatch(needsSource) ? "" : " of broker " + one.id();
+        return Optional.of("Log recovery progress%s needs a source: press p".formatted(whose));
+      }
+    }
+    for (BrokerRecovery one : known) {
+      if (one.timeLeft().equals(LoadingRate.ESTIMATING) && one.logsLeft().isPresent()) {
+        return Optional.of(
+            "%d: %s left to load; an estimate can take 3 min or more"
+                .formatted(one.broker(), Words.count(one.logsLeft().getAsInt(), "log")));
+      }
+    }
+    for (BrokerRecovery one : known) {
+      if (!one.start().notes().isEmpty()) {
+        String note = one.start().notes().get(0);
+        return Optional.of(shorten(one.broker() + ": " + note, room) + " (f: details)");
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Leaves out the advice after a colon, or the later sentences, rather than half of them. */
+  private static String shorten(String text, int columns) {
+    String cut = Text.cutWords(text, columns);
+    int clauseEnd = Math.max(cut.lastIndexOf(": "), cut.lastIndexOf(". "));
+    boolean fits = Text.width(text) <= columns;
+    return fits || clauseEnd < columns / 2 ? cut : cut.substring(0, clauseEnd);
   }
 
   private boolean hintFits(Broker broker, int width) {

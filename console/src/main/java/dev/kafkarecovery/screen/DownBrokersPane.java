@@ -7,6 +7,7 @@ import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.startup.StoppedCluster;
 import dev.kafkarecovery.terminal.Canvas;
+import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.AdviceLine;
@@ -31,6 +32,17 @@ import java.util.function.IntFunction;
 record DownBrokersPane(App app, Session session) {
   Binding binding() {
     return Binding.of('f', "", "why brokers are down, the fix, and the start order", this::open);
+  }
+
+  /** Opens the same page. The footer promises a fix only if there is one. */
+  Binding enter(boolean onBrokers) {
+    boolean fix = text().advice().values().stream().anyMatch(one -> one.remedy().isPresent());
+    String label = onBrokers ? "details" : "";
+    return Binding.of(
+        Key.Kind.ENTER,
+        fix ? "fix" : label,
+        "show why these brokers are down, and the fix",
+        this::open);
   }
 
   void open() {

@@ -71,10 +71,7 @@ final class MainScreen extends Screen {
     whole.step().ifPresent(step -> whole.bindStep(app, step, bindings));
     if (onBrokers || (incident.snapshot().isEmpty() && !incident.recovery().isEmpty())) {
       bindings.removeIf(one -> one.keys().contains(Key.of(Key.Kind.ENTER)));
-      bindings.add(
-          0,
-          Binding.of(
-              Key.Kind.ENTER, "fix", "show why these brokers are down, and the fix", down::open));
+      bindings.add(0, down.enter(onBrokers));
     }
     bindings.add(session.repairs().lowerMinIsr(whole.step()));
     bindings.add(session.repairs().dismiss(whole.step()));

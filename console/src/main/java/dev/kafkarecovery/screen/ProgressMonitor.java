@@ -134,12 +134,16 @@ final class ProgressMonitor {
     watch.ifPresent(current -> current.watch(absent));
   }
 
-  /** Whether to suggest a source for this broker. One that is being asked needs none. */
+  /**
+   * Whether to suggest a source for this broker. One that is being asked needs none, nor does one
+   * whose disk shows that it is down.
+   */
   boolean needsSource(Broker broker) {
     Optional<BrokerRecovery> known = Optional.ofNullable(incident.recovery().get(broker.id()));
     return sources.editor().isPresent()
         && (!sources.editor().get().any()
             || known.filter(one -> !one.start().pending()).isPresent())
+        && known.filter(one -> one.start().diskChecked()).isEmpty()
         && broker.needsProgressSource(known);
   }
 

@@ -53,12 +53,12 @@ public final class OutageText {
       }
       String time = broker.timeLeft().asOptional().map(one -> Words.about(one) + " ").orElse("");
       String wait = "wait %sfor broker %d to recover its logs".formatted(time, broker.broker());
-      boolean longWait =
-          broker.timeLeft().asOptional().filter(one -> one.compareTo(LONG_WAIT) > 0).isPresent();
+      boolean shortWait =
+          broker.timeLeft().asOptional().filter(one -> one.compareTo(LONG_WAIT) <= 0).isPresent();
       boolean otherMayStart = sequence.order().stream().anyMatch(this::onlyUncompared);
       return Optional.of(
-          longWait && otherMayStart
-              ? wait + ". Starting another may be faster, but is not known to be safe"
+          !shortWait && otherMayStart
+              ? wait + ". If you cannot wait, follow the start order, at the risk below"
               : wait);
     }
     if (!sequence.running().isEmpty()) {
@@ -100,8 +100,8 @@ public final class OutageText {
   private String clause(int broker) {
     StartAdvice one = Objects.requireNonNull(advice.get(broker));
     return onlyUncompared(broker)
-        ? "follow the start order. No start is known to be safe"
-        : VerdictText.clause(broker, one.step()) + " (f shows why)";
+        ? "follow the start order, at the risk below"
+        : VerdictText.clause(broker, one.step()) + " (f)";
   }
 
   /** The verdict on a stopped broker and how new its logs are, for its row. */
@@ -154,7 +154,7 @@ public final class OutageText {
     if (!order.isEmpty()) {
       lines.add(order(String.join(", then ", order)));
       lines.add(
-          "Once the first broker serves, run this again: only then can the others be shown to be safe to start.");
+          "Once the first broker serves, check the others again: only then can they be shown to be safe to start.");
     }
     if (!sequence.running().isEmpty() && sequence.order().stream().anyMatch(this::ranked)) {
       lines.add(
@@ -187,6 +187,6 @@ public final class OutageText {
       return "behind in " + Words.count(behind, "partition");
     }
     boolean allCompared = stopped.brokers().stream().allMatch(one -> ranked(one.id()));
-    return allCompared ? "no log is behind" : "newest of the disks read";
+    return allCompared ? "no log is behind" : "no newer log was found";
   }
 }

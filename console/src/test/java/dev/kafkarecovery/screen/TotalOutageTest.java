@@ -13,6 +13,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.progress.LoadingRate;
 import dev.kafkarecovery.startup.StoppedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -35,6 +36,7 @@ final class TotalOutageTest {
   private final List<Attempt> attempts = new ArrayList<>();
   private final Map<Integer, Integer> behind = new TreeMap<>();
   private Set<Integer> controllers = Set.of();
+  private List<String> notes = List.of();
 
   @BeforeEach
   void open() {
@@ -62,7 +64,7 @@ final class TotalOutageTest {
             new BrokerStart(
                 List.of(),
                 Map.of(),
-                List.of(),
+                notes,
                 /* diskChecked= */ true,
                 /* pending= */ false,
                 Optional.of(verdict),
@@ -151,6 +153,44 @@ final class TotalOutageTest {
     console.coming(3, State.RECOVERING, 700, Duration.ofMinutes(1));
     look();
     assertThat(console.row("Next:")).contains("wait", "broker 3");
+  }
+
+  @Test
+  void wait_without_an_estimate_shows_the_work_left_and_the_alternative() {
+    down(1, 0);
+    console.recovery.put(
+        3,
+        new BrokerRecovery(
+            3,
+            State.RECOVERING,
+            OptionalInt.of(81),
+            OptionalInt.of(83),
+            LoadingRate.ESTIMATING,
+            /* restarts= */ 0,
+            ""));
+    look();
+    assertThat(console.row("╰")).contains("81 logs", "3 min");
+    assertThat(console.text().replaceAll("\\s+", " ")).contains("follow the start order");
+  }
+
+  @Test
+  void equal_disks_without_a_fault_are_not_the_newest_and_have_no_fix() {
+    down(1, 0);
+    down(2, 0);
+    down(3, 0, StartRisk.Kind.RUNNING);
+    behind.remove(3);
+    look();
+    assertThat(console.text()).doesNotContain("newest", "enter fix").contains("f down brokers");
+  }
+
+  @Test
+  void long_note_is_not_cut_in_the_middle_of_its_advice() {
+    notes =
+        List.of(
+            "Its log is in none of the usual places: add --broker-log or --broker-log-command.");
+    down(1, 0);
+    look();
+    assertThat(console.row("╰")).contains("usual places (f").doesNotContain("…");
   }
 
   @Test

@@ -12,6 +12,10 @@ import java.util.List;
  * seconds of a clock that never goes back.
  */
 public final class LoadingRate {
+  /** Too little was seen yet for an estimate. */
+  public static final Observed<Duration> ESTIMATING =
+      Observed.unknown(Reason.RECOVERING, "estimating");
+
   /** Without any change for so long there is no progress. */
   private static final double STUCK = 300;
 
@@ -75,7 +79,7 @@ public final class LoadingRate {
     double seconds = last.second() - first.second();
     double rate = rate(comparable, last);
     if (loaded < (seconds < 60 ? 3 : 1) || !(rate > 0)) {
-      return Observed.unknown(Reason.RECOVERING, "estimating");
+      return ESTIMATING;
     }
     // A log counts when it is complete. While the last, large ones are loaded, the rate alone would
     // promise an end soon, again and again: what has taken this long can take as long again.
@@ -89,7 +93,7 @@ public final class LoadingRate {
    */
   public static Observed<Duration> unlessGuess(double secondsLeft, double secondsWatched) {
     if (secondsWatched < Math.min(secondsLeft / 5, 180)) {
-      return Observed.unknown(Reason.RECOVERING, "estimating");
+      return ESTIMATING;
     }
     return Observed.known(Duration.ofMillis(Math.round(secondsLeft * 1000)));
   }

@@ -56,7 +56,7 @@ final class LoadEstimate {
               : directory.timeLeft(now));
     }
     if (times.isEmpty() || !run.allCounted()) {
-      return Observed.unknown(Observed.Reason.RECOVERING, "estimating");
+      return LoadingRate.ESTIMATING;
     }
     return times.stream()
         .reduce((one, other) -> one.flatMap(a -> other.map(b -> a.compareTo(b) > 0 ? a : b)))
@@ -85,7 +85,7 @@ final class LoadEstimate {
     }
     double seconds = now - run.loadingBegan();
     if (seconds < 2 || done < (done + left) / 200) {
-      return Observed.unknown(Observed.Reason.RECOVERING, "estimating");
+      return LoadingRate.ESTIMATING;
     }
     // A JVM is slow at first, so the rate is that of the last quarter, if it holds enough work.
     double earlier = 0;

@@ -55,7 +55,9 @@ final class LoadPace {
     String stuck = LoadingRate.stuck(now - lastStep);
     double seconds = now - marks.get(0).second();
     if (!stuck.isEmpty() || logs < (seconds < 60 ? 3 : 1) || steps == marks.get(0).steps()) {
-      return Observed.unknown(Observed.Reason.RECOVERING, stuck.isEmpty() ? "estimating" : stuck);
+      return stuck.isEmpty()
+          ? LoadingRate.ESTIMATING
+          : Observed.unknown(Observed.Reason.RECOVERING, stuck);
     }
     double window = Math.min(LONGEST_WINDOW, Math.max(SHORTEST_WINDOW, seconds / 4));
     Mark from = marks.get(0);
