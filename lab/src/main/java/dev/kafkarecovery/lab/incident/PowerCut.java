@@ -9,6 +9,7 @@ import dev.kafkarecovery.lab.LabException;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.Progress;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -36,7 +37,10 @@ final class PowerCut extends IncidentScript {
       throw new LabException.Usage(
           "The scenario power-cut cannot be combined with --secured: no broker serves to add users.");
     }
-    return SlowRecovery.fit(wanted).withOneJvm(false);
+    Map<String, String> config = new HashMap<>(wanted.brokerConfig());
+    // Broker 3 may be slowed before its old session has ended, and then cannot register in time.
+    config.putIfAbsent("initial.broker.registration.timeout.ms", "3600000");
+    return SlowRecovery.fit(wanted.withBrokerConfig(config)).withOneJvm(false);
   }
 
   private static List<Plan> plans(int partitions) {
