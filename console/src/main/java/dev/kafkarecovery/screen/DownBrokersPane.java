@@ -24,7 +24,10 @@ import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.Copying;
 import dev.kafkarecovery.ui.TextScreen;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
@@ -46,7 +49,7 @@ record DownBrokersPane(App app, Session session) {
   }
 
   void open() {
-    app.open(new AdviceScreen(width -> wrap(lines(text()), width)));
+    app.open(new AdviceScreen(width -> wrap(lines(), width)));
   }
 
   /** Follows the disks, since a script is run while it is open. */
@@ -64,7 +67,7 @@ record DownBrokersPane(App app, Session session) {
           text().advice().values().stream().filter(one -> one.remedy().isPresent()).toList();
       bindings.addAll(
           fixes.isEmpty()
-              ? Copying.bindings(app, "this text", () -> paragraphs(lines(text())))
+              ? Copying.bindings(app, "this text", () -> paragraphs(lines()))
               : copyKeys(fixes.get(copied % fixes.size())));
       return bindings;
     }
@@ -95,6 +98,26 @@ record DownBrokersPane(App app, Session session) {
 
   private StartText text() {
     return session.incident().starts(session.options());
+  }
+
+  /** A small window shows one or two verdicts: warnings come first, then the brokers to start. */
+  private StartText mostUrgentFirst() {
+    StartText text = text();
+    Map<Integer, Integer> behind = session.progress().stopped().behind();
+    List<StartAdvice> all = new ArrayList<>(text.advice().values());
+    all.sort(
+        Comparator.comparing((StartAdvice one) -> one.step().compareTo(StartAdvice.Step.SAVE) < 0)
+            .thenComparing(
+                one ->
+                    -session
+                        .incident()
+                        .outlook(one.node())
+                        .map(BrokerOutlook::bringsBack)
+                        .orElse(0))
+            .thenComparing(one -> behind.getOrDefault(one.node(), Integer.MAX_VALUE)));
+    Map<Integer, StartAdvice> ordered = new LinkedHashMap<>();
+    all.forEach(one -> ordered.put(one.node(), one));
+    return new StartText(text.recovery(), ordered, text.unsaved(), text.connection());
   }
 
   private static boolean hasCommand(AdviceLine line) {
@@ -128,7 +151,8 @@ record DownBrokersPane(App app, Session session) {
     return wrapped;
   }
 
-  private List<AdviceLine> lines(StartText text) {
+  private List<AdviceLine> lines() {
+    StartText text = mostUrgentFirst();
     Incident incident = session.incident();
     if (incident.snapshot().isEmpty()) {
       return text.withoutCluster(session.progress().stopped());

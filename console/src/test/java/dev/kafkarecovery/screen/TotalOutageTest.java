@@ -194,6 +194,16 @@ final class TotalOutageTest {
   }
 
   @Test
+  void reason_for_a_warning_needs_no_scrolling() {
+    down(1, 0);
+    down(2, 0);
+    down(3, 0);
+    down(4, 0, StartRisk.Kind.DATA_MISSING);
+    look();
+    assertThat(console.press("f").text()).contains("Keep broker 4 down");
+  }
+
+  @Test
   void each_row_keeps_its_verdict_and_a_broker_to_keep_down_is_not_in_the_order() {
     down(1, 0, StartRisk.Kind.DATA_MISSING);
     down(2, 12_345, StartRisk.Kind.DIRECTORIES_UNCONFIRMED);
