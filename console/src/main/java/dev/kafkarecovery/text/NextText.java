@@ -64,7 +64,7 @@ public final class NextText {
     String wait = SituationText.waitFor(situation.actOn(), recovery) + " for " + brokers;
     return switch (situation.step()) {
       case START ->
-          "start %s (f shows how): %s."
+          "start %s (f shows its verdict): %s."
               .formatted(brokers, situation.returnsWhole() ? whole : stale);
       case START_IF_INTACT -> "check and start %s (f): %s.".formatted(brokers, ifIntact);
       case FIX -> "fix %s (f shows how): %s.".formatted(brokers, ifIntact);
