@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -208,7 +209,9 @@ final class DiskFinder {
     }
     boolean spelledOut = spelledOut(typed);
     BrokerSite.Hints hints;
-    if (process != null) {
+    if (!typed.isEmpty() && ofAnotherCluster(host, found)) {
+      hints = withConfigFiles(BrokerSite.Hints.NONE, host, patterns);
+    } else if (process != null) {
       hints = BrokerSite.Hints.ofRunning(process);
     } else {
       // Known paths count only on a host where meta.properties shows the node.
@@ -242,6 +245,25 @@ final class DiskFinder {
     }
     List<Path> given = spelledOut || !found.isEmpty() ? found : directories;
     return new Found(new BrokerSite(host, given, problem, spelledOut, hints), complete);
+  }
+
+  /** Whether the paths that processes have shown are not those of these directories' cluster. */
+  private boolean ofAnotherCluster(ShellHost host, List<Path> directories) {
+    String shown = known.paths().clusterId();
+    if (shown.isEmpty()) {
+      return false;
+    }
+    Set<String> clusters = new HashSet<>();
+    try {
+      for (Path directory : directories) {
+        clusters.add(MetaProperties.of(BrokerDisk.meta(new DiskFile(host, directory))).clusterId());
+      }
+    } catch (IOException e) {
+      // Reading the directory reports it.
+      return false;
+    }
+    clusters.remove("");
+    return !clusters.isEmpty() && !clusters.contains(shown);
   }
 
   /** A pattern can match a copy, so only a directory that is spelt out counts as named. */

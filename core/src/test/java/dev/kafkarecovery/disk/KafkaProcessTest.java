@@ -101,6 +101,18 @@ final class KafkaProcessTest {
   }
 
   @Test
+  void process_of_another_cluster_does_not_replace_a_named_directory() throws IOException {
+    Path other = directory("other/data", 903, "b3RoZXItY2x1c3Rlci1pZA");
+    start("/dev/null", "kafka.Kafka", config("other/k.properties", 903, PORT, other));
+    Path own = directory("data", 903, CLUSTER);
+    BrokerDisks disks =
+        new BrokerDisks(List.of("903=" + own), BrokerDisks.Running.ACCEPTED, shells, List.of());
+    disks.knownPaths().expect(List.of(PORT));
+
+    assertThat(NodeLayout.of(site(disks, 903), 903, List.of()).directories()).containsExactly(own);
+  }
+
+  @Test
   void relative_paths_lead_to_the_directories_and_the_log_and_no_secret_is_kept()
       throws IOException {
     Path data = directory("data", 903, CLUSTER);
