@@ -45,7 +45,7 @@ final class ResultPane {
 
   private static List<Line> sentence(Checks.Result result, int width) {
     List<Line> lines = new ArrayList<>();
-    boolean whole = result.net().nothingMissing();
+    boolean whole = !result.net().alarming();
     String sentence = new NetText(result.net()).sentence();
     add(lines, whole ? "  " : "▲ ", sentence, whole ? Role.STRONG : Role.LOSS, width);
     return lines;
@@ -68,6 +68,7 @@ final class ResultPane {
       Role role = alarm ? Role.LOSS : Role.TEXT;
       add(lines, (alarm ? "▲ " : "  ") + amount, part.words(), role, width);
     }
+    text.unchecked().ifPresent(limit -> add(lines, "  ", limit, Role.TEXT, width));
     return lines;
   }
 

@@ -21,6 +21,16 @@ final class ImpactText {
         : DecisionText.loss(impact.loss());
   }
 
+  /** The same with the records of older histories, and without a certainty that nobody has. */
+  static String truncated(Impact impact) {
+    DataLoss loss = impact.loss();
+    if (loss.abandoned() == 0) {
+      return impact.unreadLeader().isPresent() ? "none seen" : amount(impact);
+    }
+    return (loss.none() ? "" : amount(impact) + " + ")
+        + DecisionText.records(loss, loss.abandoned(), "abandoned record");
+  }
+
   /** {@code 665 records}, {@code unknown: writes after 03:19:49}. */
   static String bounded(Impact impact, Instant now) {
     DataLoss loss = impact.loss();

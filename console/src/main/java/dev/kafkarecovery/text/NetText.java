@@ -35,6 +35,9 @@ public record NetText(NetResult net) {
       return net.open() ? "No record is known to be lost so far" : "No record was lost";
     }
     long all = net.truncated();
+    if (all == 0 && !net.unknown()) {
+      return "No loss was seen%s; %s".formatted(net.open() ? " so far" : "", unreadLeaders());
+    }
     if (all == 0) {
       return net.unread().isEmpty()
           ? "Whether records were lost is unknown"
@@ -58,11 +61,27 @@ public record NetText(NetResult net) {
     for (Part part : counted()) {
       terms.add(part.amount() + " " + part.name());
     }
-    if (net.nothingMissing()) {
-      terms.add("none missing");
+    if (!net.alarming()) {
+      terms.add(net.nothingMissing() ? "none missing" : "none known to be missing");
     }
     return "%s: %s.".formatted(headline(), String.join(", ", terms))
-        + (net.unknown() ? " An unknown number more may be missing" + unknownCause() + "." : "");
+        + (net.unknown() ? " An unknown number more may be missing" + unknownCause() + "." : "")
+        + unchecked().map(limit -> " " + limit).orElse("");
+  }
+
+  /** What a count does not cover, although nothing points to a loss there. */
+  public Optional<String> unchecked() {
+    if (net.truncated() == 0 || net.unreadLeaders().isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of("No other loss was seen; %s.".formatted(unreadLeaders()));
+  }
+
+  private String unreadLeaders() {
+    String brokers = Words.brokers(net.unreadLeaders());
+    return net.unreadLeaders().size() == 1
+        ? brokers + "'s log was not read before it returned"
+        : "the logs of %s were not read before they returned".formatted(brokers);
   }
 
   /** The terms that are not zero, then what could not be counted. None without a count. */
@@ -115,6 +134,7 @@ public record NetText(NetResult net) {
     places.put("saved and can be restored", net.restorable());
     places.put("may still be in remote storage", net.remote());
     places.put("not saved", net.unsalvaged());
+    places.put("not saved, of an older history", net.abandoned());
     places.values().removeIf(count -> count == 0);
     return shares(places);
   }

@@ -112,7 +112,7 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
       advice.add(
           "To do: ask the Kafka operators whether they could copy the records from remote storage.");
     }
-    if (net.unsalvaged() + net.remote() + net.untracked() > 0 || net.unknown()) {
+    if (net.unsalvaged() + net.abandoned() + net.remote() + net.untracked() > 0 || net.unknown()) {
       advice.add(
           "To do: send what stays missing again from its source, if you can. Producers do not retry writes that were acknowledged.");
     }
@@ -120,7 +120,11 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
       advice.add(
           "To do: tell the Kafka operators if you want doubtful records that were left out. They are saved.");
     }
-    if (!net.nothingLost()) {
+    if (!net.unreadLeaders().isEmpty()) {
+      advice.add(
+          "To do: if every record matters, compare the last ones before the outage with their source. A broker that crashed can return without them.");
+    }
+    if (net.truncated() > 0 || net.unknown()) {
       advice.add(
           "To do: if you store offsets outside Kafka, check them. New records reuse the truncated offsets.");
     }

@@ -70,7 +70,8 @@ public record ReportText(IncidentReport report, String cluster) {
   /** What the sums do not cover. */
   public List<String> limits() {
     List<String> limits = new ArrayList<>();
-    if (!NetResult.of(report.topics(/* internal= */ true)).nothingLost()) {
+    NetResult internal = NetResult.of(report.topics(/* internal= */ true));
+    if (internal.truncated() > 0 || internal.unknown()) {
       limits.add("Kafka's internal topics may have lost records too, which are not counted here.");
     }
     if (!report.unread().isEmpty()) {

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.Answer;
+import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -9,9 +10,11 @@ import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
+import dev.kafkarecovery.history.OtherLeader;
 import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.plan.ControllerRule;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.PlannedElection.Basis;
 import dev.kafkarecovery.plan.ResultCode;
@@ -44,9 +47,9 @@ public final class ResultText {
       case HAS_LEADER ->
           "%s is already the leader%s".formatted(leader, result.asPlanned() ? cost(result) : "");
       case CAME_BACK, CAME_BACK_WITH_LOSS ->
-          result.leader().isPresent() && result.seen().isPresent()
-              ? byItself(result.leader().getAsInt(), result.seen().get(), result.code())
-              : "%s became leader automatically".formatted(leader);
+          OtherLeader.of(result)
+              .map(ResultText::byItself)
+              .orElse("%s became leader automatically".formatted(leader));
       case OTHER_CLUSTER -> "the plan is for a cluster other than %s".formatted(result.detail());
       case UNKNOWN_PARTITION -> "does not exist, or DESCRIBE permission on its topic is missing";
       case TOPIC_RECREATED ->
@@ -132,7 +135,7 @@ public final class ResultText {
                     : TopicText.outcome(id.topic(), outage)
                         + outage
                             .impact()
-                            .map(impact -> "; lost: " + DecisionText.loss(impact.loss()))
+                            .map(impact -> "; lost: " + ImpactText.truncated(impact))
                             .orElse(""));
   }
 
@@ -244,19 +247,30 @@ public final class ResultText {
   }
 
   /** How a partition got a leader that nobody elected from here. */
-  private static String byItself(int leader, PartitionState seen, ResultCode code) {
-    DataLoss loss = DataLoss.of(seen, leader, Set.of());
+  private static String byItself(OtherLeader other) {
+    int leader = other.broker();
+    PartitionState seen = other.seen();
+    Impact impact = other.impact(Dependents.UNKNOWN);
+    DataLoss loss = impact.loss();
     if (!seen.lastInSync().contains(leader)) {
       return "broker %d was not in sync and was elected from elsewhere; lost: %s"
-          .formatted(leader, DecisionText.loss(loss));
+          .formatted(leader, ImpactText.truncated(impact));
     }
     if (seen.log(leader).filter(log -> log.endOffset() == 0).isPresent()) {
       // Perhaps its disk is new: nobody can tell while the others in sync are down.
       return "broker %d is leader again, with an empty log".formatted(leader);
     }
-    if (code == ResultCode.CAME_BACK_WITH_LOSS) {
-      String lost = loss.none() ? "" : "lost: %s; ".formatted(DecisionText.loss(loss));
+    if (other.code() == ResultCode.CAME_BACK_WITH_LOSS) {
+      String lost =
+          loss.equals(DataLoss.UNKNOWN) ? "" : "lost: %s; ".formatted(ImpactText.truncated(impact));
       return lost + "broker %d restarted with records missing".formatted(leader);
+    }
+    if (loss.abandoned() > 0) {
+      return "broker %d is leader again; other replicas truncate %s"
+          .formatted(leader, ImpactText.truncated(impact));
+    }
+    if (impact.unreadLeader().isPresent()) {
+      return "broker %d was in sync and is leader again; no loss was seen".formatted(leader);
     }
     boolean compared =
         seen.replicas().stream().anyMatch(one -> one.broker() != leader && one.log().isKnown());

@@ -156,7 +156,7 @@ record TopicText(IncidentReport report) {
     }
     if (net.others() > 0) {
       facts.add(
-          "Also saved, but not lost: %s (abandoned, duplicate or still in the log)."
+          "Also saved, but not lost: %s (duplicate or still in the log)."
               .formatted(Words.number(net.others())));
     }
   }
@@ -184,7 +184,7 @@ record TopicText(IncidentReport report) {
     ImpactText.revived(counted).ifPresent(facts::add);
     if (counted.abandoned() > 0) {
       facts.add(
-          "Also truncated: %s that an earlier election had dropped."
+          "Among the truncated records: %s. An earlier election, or a broker that returned without them, had replaced that history. They may have been acknowledged."
               .formatted(DecisionText.records(counted, counted.abandoned(), "abandoned record")));
     }
   }
@@ -259,7 +259,7 @@ record TopicText(IncidentReport report) {
           time(outage.offlineSince()),
           outage.backOnlineAt().map(this::time).orElse("-"),
           outcome(topic.topic(), outage),
-          impact.map(ImpactText::amount).orElse("-"),
+          impact.map(ImpactText::truncated).orElse("-"),
           impact.map(ImpactText::offsets).orElse("-"),
           impact.map(one -> ImpactText.written(one, report.begunAt())).orElse("-"));
     }

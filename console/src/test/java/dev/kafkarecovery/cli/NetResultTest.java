@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.screen.HeadlessConsole;
 import dev.kafkarecovery.terminal.Role;
@@ -264,5 +265,79 @@ final class NetResultTest {
     assertThat(Resumption.of(context, now).saved().settled())
         .containsExactly(
             new LogTail(RestoreRig.PAY, pay().alive(1, "0:10").build().topicId(), 3, 10, 12));
+  }
+
+  /** The console sees the partition offline, and then with a leader. */
+  private HeadlessConsole watch(Partitions offline, Partitions led) {
+    rig.cluster.put(offline);
+    HeadlessConsole console = rig.console();
+    console.settled();
+    rig.cluster.put(led);
+    console.settled();
+    console.settled();
+    return console;
+  }
+
+  @Test
+  void an_unread_broker_that_returns_is_neither_an_all_clear_nor_an_alarm() throws IOException {
+    HeadlessConsole console =
+        watch(
+            pay().alive(1, "0:100").dead(3).isr(3),
+            pay().alive(1, "0:120").alive(3, "0:120").leader(3).isr(1, 3));
+
+    assertThat(console.inWindow(120, 35))
+        .contains("No loss was seen; broker 3")
+        .doesNotContain("▲", "all records");
+    assertThat(console.verdict()).isEqualTo(Role.TEXT);
+    assertThat(incident.report()).doesNotContain("No record was lost", "Missing");
+  }
+
+  @Test
+  void a_broker_that_returns_with_the_log_that_was_read_lost_nothing() {
+    HeadlessConsole console =
+        watch(
+            pay().alive(1, "0:100").onDisk(3, "0:120").isr(3),
+            pay().alive(1, "0:120").alive(3, "0:120").leader(3).isr(1, 3));
+
+    assertThat(console.inWindow(120, 35)).contains("No record was lost");
+    assertThat(console.verdict()).isEqualTo(Role.DONE);
+  }
+
+  @Test
+  void the_loss_of_an_unread_broker_that_returns_with_less_is_a_lower_bound() throws IOException {
+    watch(
+        pay().alive(1, "0:100").dead(3).isr(3),
+        pay().alive(1, "0:40").alive(3, "0:40").leader(3).isr(1, 3));
+
+    assertThat(incident.report())
+        .contains("60 missing", "unknown number more", "(40-99", "from 100");
+  }
+
+  @Test
+  void a_broker_that_returns_with_less_than_was_read_has_lost_the_difference() throws IOException {
+    watch(
+        pay().alive(1, "0:100").onDisk(3, "0:150").isr(3),
+        pay().alive(1, "0:40").alive(3, "0:40").leader(3).isr(1, 3));
+
+    assertThat(incident.report())
+        .contains("110 missing", "(40-149)")
+        .doesNotContain("unknown number");
+  }
+
+  @Test
+  void abandoned_records_that_were_not_saved_are_missing() throws IOException {
+    rig.cluster.put(pay().alive(1, "0:10 2:15").onDisk(3, "0:10 2:15").alive(4, "0:12").isr(3));
+    rig.recover();
+
+    assertThat(sums(incident.report())).isEqualTo("2 records were truncated: 2 missing");
+  }
+
+  @Test
+  void abandoned_records_that_were_saved_are_left_out() throws IOException {
+    incident.holds(4, plain(0, 10, "a b"));
+    incident.elect(pay().alive(1, "0:10 2:15").onDisk(3, "0:10 2:15").alive(4, "0:12").isr(3));
+
+    assertThat(sums(incident.report()))
+        .isEqualTo("2 records were truncated: 2 left out, none missing");
   }
 }

@@ -24,13 +24,24 @@ import java.util.Set;
  * @param leader who leads by the last reading, if anybody is known to
  * @param seen the partition as it was right before the election, if it was looked at
  * @param detail what the cluster or the network said; may be empty
+ * @param before the partition without a leader, if {@code seen} has the log with which one returned
  */
 public record ElectionResult(
     PlannedElection election,
     ResultCode code,
     OptionalInt leader,
     Optional<PartitionState> seen,
-    String detail) {
+    String detail,
+    Optional<PartitionState> before) {
+  public ElectionResult(
+      PlannedElection election,
+      ResultCode code,
+      OptionalInt leader,
+      Optional<PartitionState> seen,
+      String detail) {
+    this(election, code, leader, seen, detail, Optional.empty());
+  }
+
   public TopicPartition id() {
     return election.id();
   }
@@ -101,7 +112,8 @@ public record ElectionResult(
     // What was written since it leads is no sign of what it had.
     Optional<ReplicaLog> began = log.asOptional().flatMap(one -> inherited(before.get(), one));
     Optional<ReplicaLog> had = before.get().log(broker);
-    boolean shrunk = began.isPresent() && had.isPresent() && endsBefore(began.get(), had.get());
+    Optional<ReplicaLog> last = before.get().replica(broker).flatMap(Replica::latestLog);
+    boolean shrunk = began.isPresent() && last.isPresent() && endsBefore(began.get(), last.get());
     // It has more than it had if it followed another leader in between.
     Optional<ReplicaLog> own =
         began.isEmpty() || had.filter(began.get()::sameEnd).isPresent() ? had : began;
@@ -126,7 +138,7 @@ public record ElectionResult(
         agreed
             ? ResultCode.HAS_LEADER
             : lossless ? ResultCode.CAME_BACK : ResultCode.CAME_BACK_WITH_LOSS;
-    return new ElectionResult(election, code, leader, Optional.of(seen), "");
+    return new ElectionResult(election, code, leader, Optional.of(seen), "", before);
   }
 
   /** The result for a partition that got a leader although no election was planned. */

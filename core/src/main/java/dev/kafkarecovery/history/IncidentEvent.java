@@ -4,7 +4,6 @@ import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.LogTail;
-import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.execute.Chunks;
@@ -14,8 +13,6 @@ import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.files.JournalReader;
 import dev.kafkarecovery.files.Json;
-import dev.kafkarecovery.plan.DataLoss;
-import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.plan.ResultCode;
@@ -32,7 +29,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.TreeMap;
 
 /** A fact about an incident. Events are appended to the journal and never changed. */
@@ -89,36 +85,13 @@ public sealed interface IncidentEvent {
       Optional<Impact> impact)
       implements IncidentEvent {
     public static Settled of(ElectionResult result, Instant at, Dependents clients) {
-      int leader = result.leader().orElse(-1);
-      Optional<Impact> impact =
-          result
-              .seen()
-              .filter(seen -> seen.offline() && leader >= 0 && result.code() != ResultCode.ELECTED)
-              .map(seen -> Impact.of(seen, leader, loss(result.code(), seen, leader), clients));
+      Optional<Impact> impact = OtherLeader.of(result).map(leader -> leader.impact(clients));
       return new Settled(result.id(), at, result.code(), result.leader(), result.detail(), impact);
     }
 
     /** The divergence of a leader other than the one decided on. */
     public static Optional<RepairEvent> divergence(ElectionResult result) {
-      int leader = result.leader().orElse(-1);
-      return result
-          .seen()
-          .filter(seen -> seen.offline() && leader >= 0 && result.code() != ResultCode.ELECTED)
-          .map(
-              seen ->
-                  new RepairEvent.Diverged(
-                      Divergence.of(seen, leader, loss(result.code(), seen, leader))));
-    }
-
-    private static DataLoss loss(ResultCode code, PartitionState seen, int leader) {
-      DataLoss loss = DataLoss.of(seen, leader, Set.of());
-      boolean compared =
-          seen.replicas().stream().anyMatch(one -> one.broker() != leader && one.log().isKnown());
-      // A broker that returns without any offset may have a new disk.
-      boolean suspect =
-          code == ResultCode.CAME_BACK_WITH_LOSS
-              || (!compared && seen.log(leader).filter(log -> log.endOffset() == 0).isPresent());
-      return loss.none() && suspect ? DataLoss.UNKNOWN : loss;
+      return OtherLeader.of(result).map(leader -> new RepairEvent.Diverged(leader.divergence()));
     }
   }
 

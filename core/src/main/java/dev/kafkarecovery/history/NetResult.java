@@ -17,13 +17,15 @@ import java.util.TreeSet;
  * {@link #truncated} = {@link #restored} + {@link #leftOut} + {@link #missing} + {@link
  * #untracked}. What could not be counted is in none of them.
  *
- * @param salvaged the saved records of the current history, by what became of them
+ * @param salvaged the saved records that were truncated, by what became of them
  * @param unsalvaged lost offsets that no salvage directory holds, without the remote ones
+ * @param abandoned truncated offsets of older histories that no salvage directory holds
  * @param remote lost offsets that were last seen in remote storage
  * @param untracked lost offsets of which the journals do not tell whether they were saved
  * @param empty counted offsets that turned out to hold no record
- * @param others saved records that were not lost: abandoned, duplicate, or still in the log
+ * @param others saved records that were not lost: duplicate, or still in the log
  * @param unread brokers that may have had more
+ * @param unreadLeaders brokers that returned before their logs were read, and show no loss
  * @param uncounted whether a loss could not be counted for another reason
  * @param interrupted whether a restore may have written more
  * @param upperBound whether some offsets that were not saved may have held no record
@@ -33,18 +35,19 @@ import java.util.TreeSet;
 public record NetResult(
     Map<Fate, Long> salvaged,
     long unsalvaged,
+    long abandoned,
     long remote,
     long untracked,
     long empty,
     long others,
     Set<Integer> unread,
+    Set<Integer> unreadLeaders,
     boolean uncounted,
     boolean interrupted,
     boolean upperBound,
     List<String> missingFrom,
     boolean open) {
-  private static final Set<Fate> NOT_LOST =
-      Set.of(Fate.ABANDONED, Fate.NOT_TRUNCATED, Fate.DUPLICATE);
+  private static final Set<Fate> NOT_LOST = Set.of(Fate.NOT_TRUNCATED, Fate.DUPLICATE);
 
   public static NetResult of(Collection<IncidentReport.Topic> topics) {
     Sums sums = new Sums();
@@ -52,11 +55,13 @@ public record NetResult(
     return new NetResult(
         sums.salvaged,
         sums.unsalvaged,
+        sums.abandoned,
         sums.remote,
         sums.untracked,
         sums.empty,
         sums.others,
         sums.unread,
+        sums.unreadLeaders,
         sums.uncounted,
         sums.interrupted,
         sums.upperBound,
@@ -87,7 +92,7 @@ public record NetResult(
 
   /** Not in their topics, whether or not they were saved. */
   public long missing() {
-    return restorable() + unsalvaged + remote;
+    return restorable() + unsalvaged + abandoned + remote;
   }
 
   /** Those of the missing records that are saved. */
@@ -104,21 +109,28 @@ public record NetResult(
     return uncounted || !unread.isEmpty();
   }
 
+  /** Whether records are missing, or there is a reason to think so. */
+  public boolean alarming() {
+    return missing() + untracked > 0 || unknown();
+  }
+
   /** Whether it is certain that no record is missing. */
   public boolean nothingMissing() {
-    return missing() + untracked == 0 && !unknown();
+    return !alarming() && unreadLeaders.isEmpty();
   }
 
   /** Whether it is certain that no record was lost at any time. */
   public boolean nothingLost() {
-    return truncated() == 0 && !unknown();
+    return truncated() == 0 && nothingMissing();
   }
 
   private static final class Sums {
     final Map<Fate, Long> salvaged = new EnumMap<>(Fate.class);
     final Set<Integer> unread = new TreeSet<>();
+    final Set<Integer> unreadLeaders = new TreeSet<>();
     final List<String> missingFrom = new ArrayList<>();
     long unsalvaged;
+    long abandoned;
     long remote;
     long untracked;
     long empty;
@@ -130,11 +142,18 @@ public record NetResult(
 
     void add(IncidentReport.Topic topic) {
       Map<Integer, Long> counted = new HashMap<>();
+      Map<Integer, Long> older = new HashMap<>();
       Set<Integer> sparse = new TreeSet<>();
       open |= topic.latest().stream().anyMatch(outage -> outage.state().open());
       for (Outage outage : topic.outages()) {
         if (outage.impact().isPresent()) {
           DataLoss loss = outage.impact().get().loss();
+          outage.impact().get().unreadLeader().ifPresent(unreadLeaders::add);
+          // What an earlier election of this incident dropped was counted then.
+          long uncountedSoFar = loss.abandoned() - counted.getOrDefault(outage.partition(), 0L);
+          if (uncountedSoFar > 0) {
+            older.merge(outage.partition(), uncountedSoFar, Math::max);
+          }
           counted.merge(outage.partition(), loss.lost().orElse(0), Long::sum);
           if (loss.upperBound().isPresent()) {
             sparse.add(outage.partition());
@@ -148,6 +167,15 @@ public record NetResult(
         upperBound |=
             sparse.contains(balance.partition())
                 && unsalvaged + remote + untracked > notSavedBefore;
+        long saved = savedAbandoned(balance, counted.getOrDefault(balance.partition(), 0L));
+        // Beside saved records, the offsets that are left over are gaps and markers.
+        boolean gaps = saved > 0 && sparse.contains(balance.partition());
+        older.computeIfPresent(
+            balance.partition(), (same, offsets) -> gaps ? 0 : Math.max(0, offsets - saved));
+      }
+      for (Map.Entry<Integer, Long> unsaved : older.entrySet()) {
+        abandoned += unsaved.getValue();
+        upperBound |= unsaved.getValue() > 0 && sparse.contains(unsaved.getKey());
       }
       if (missing() > missingBefore) {
         missingFrom.add(topic.topic());
@@ -155,7 +183,13 @@ public record NetResult(
     }
 
     private long missing() {
-      return salvaged.getOrDefault(Fate.PENDING, 0L) + unsalvaged + remote;
+      return salvaged.getOrDefault(Fate.PENDING, 0L) + unsalvaged + abandoned + remote;
+    }
+
+    /** Those that were restored since have another fate, and show as more than was counted. */
+    private static long savedAbandoned(SalvageBalance balance, long counted) {
+      long all = balance.fates().stream().mapToLong(FateRange::records).sum();
+      return Math.max(balance.records(Fate.ABANDONED), all - counted);
     }
 
     /**

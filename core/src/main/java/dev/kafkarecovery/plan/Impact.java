@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -23,6 +24,8 @@ import java.util.TreeMap;
  * @param groups consumer groups by how many offsets they are past the divergence offset
  * @param openTransactions in the new leader's log, as far as they were read
  * @param clientsKnown false if there may be more groups or transactions
+ * @param unreadLeader a leader that returned before the log of any in-sync replica was read, and
+ *     shows no loss. It may have had more
  */
 public record Impact(
     DataLoss loss,
@@ -34,9 +37,15 @@ public record Impact(
     OptionalLong atRisk,
     Map<String, Long> groups,
     int openTransactions,
-    boolean clientsKnown) {
+    boolean clientsKnown,
+    OptionalInt unreadLeader) {
   /** For a loss of which nothing but the counts is known. */
   public static Impact of(DataLoss loss) {
+    return of(loss, OptionalInt.empty());
+  }
+
+  /** The same for a leader that may have had more. */
+  public static Impact of(DataLoss loss, OptionalInt unreadLeader) {
     return new Impact(
         loss,
         OptionalLong.empty(),
@@ -47,7 +56,8 @@ public record Impact(
         OptionalLong.empty(),
         Map.of(),
         0,
-        loss.none());
+        loss.none(),
+        unreadLeader);
   }
 
   public static Impact of(PartitionState partition, int leader, DataLoss loss, Dependents clients) {
@@ -80,7 +90,8 @@ public record Impact(
         offloadedAtRisk(partition, leader),
         groups,
         clients.openTransactions(partition.id(), leader),
-        clients.complete());
+        clients.complete(),
+        OptionalInt.empty());
   }
 
   /**
