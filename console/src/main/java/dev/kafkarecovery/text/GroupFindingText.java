@@ -48,7 +48,7 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
         new Entry<>(
             GroupCheck.ROLLED_BACK,
             "group",
-            "possibly set back",
+            "may have lost recent commits",
             "An election may have removed commits, so the group may read records again. Tell its owners.",
             GroupFindingText::rolledBack),
         new Entry<>(
