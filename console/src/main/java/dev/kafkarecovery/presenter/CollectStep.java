@@ -163,6 +163,7 @@ public final class CollectStep {
       notes.put(broker, new Note(volume, ledger.anySavedFrom(broker)));
       verdicts.add(CollectText.verdict(proposal, broker, disk.getValue()));
     }
+    CollectText.afterElections(proposal).ifPresent(why -> verdicts.add(0, why));
     verdicts.addAll(CollectText.doubts(proposal));
 
     return new Compared(wanted, proposal, notes, verdicts, releasable);
@@ -231,7 +232,7 @@ public final class CollectStep {
   private static StepRow unsavedRow(Compared one, Runnable action) {
     return row(
         CollectText.unsaved(one.proposal()),
-        "truncated at startup",
+        CollectText.effect(one.proposal()),
         "collect records",
         Role.WAITING,
         one.verdicts(),

@@ -11,6 +11,7 @@ import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
@@ -124,6 +125,22 @@ public final class CollectText {
             Words.count(proposal.unsaved().size(), "unsaved log"),
             Words.brokers(
                 proposal.unsaved().stream().map(CollectProposal.Tail::broker).distinct().toList()));
+  }
+
+  /** When the unsaved logs are truncated. */
+  public static String effect(CollectProposal proposal) {
+    return afterElections(proposal).isPresent()
+        ? "truncated after elections"
+        : "truncated at startup";
+  }
+
+  /** Why the brokers' rows count fewer logs; empty if they do not. */
+  public static Optional<String> afterElections(CollectProposal proposal) {
+    int offline = proposal.unsaved().size() - proposal.untilElections(Set.of()).unsaved().size();
+    return Optional.of(
+            "This count includes %s of offline partitions, as they are once other replicas are elected. A broker's row counts only what its start would truncate now."
+                .formatted(Words.count(offline, "log")))
+        .filter(any -> offline > 0);
   }
 
   public static String action(CollectProposal proposal) {
