@@ -23,6 +23,7 @@ import java.util.Set;
   @JsonSubTypes.Type(name = "commit-closed", value = RepairEvent.CommitClosed.class),
   @JsonSubTypes.Type(name = "examined", value = RepairEvent.Examined.class),
   @JsonSubTypes.Type(name = "groups-stored", value = RepairEvent.GroupsStored.class),
+  @JsonSubTypes.Type(name = "commits-lost", value = RepairEvent.CommitsLost.class),
   @JsonSubTypes.Type(name = "accepted", value = RepairEvent.Accepted.class),
   @JsonSubTypes.Type(name = "setting", value = RepairEvent.Setting.class),
   @JsonSubTypes.Type(name = "setting-closed", value = RepairEvent.SettingClosed.class),
@@ -91,6 +92,9 @@ public sealed interface RepairEvent {
 
   /** The groups of an elected partition of __consumer_offsets. Later ones lost nothing in it. */
   record GroupsStored(TopicPartition coordinator, Set<String> groups) implements RepairEvent {}
+
+  /** A group that reads these topics may have lost recent commits. */
+  record CommitsLost(String group, Set<String> topics) implements RepairEvent {}
 
   /** The operator accepted that a group cannot be checked. */
   record Accepted(String group) implements RepairEvent {}

@@ -72,7 +72,10 @@ public final class RepairHistory {
 
   private final List<LastCheck> checks = new ArrayList<>();
 
+  private AffectedGroups affected = new AffectedGroups();
+
   public void take(RepairEvent event, Instant at, String by) {
+    affected.take(event);
     if (event instanceof RepairEvent.Diverged one) {
       List<Election> known =
           elections.computeIfAbsent(one.divergence().id(), any -> new ArrayList<>(1));
@@ -183,6 +186,7 @@ public final class RepairHistory {
     accepted.clear();
     earlierMoves.addAll(moves.keySet());
     checks.clear();
+    affected = new AffectedGroups();
   }
 
   /** The events from which a later incident learns what is left to do, or was decided for good. */
@@ -377,6 +381,10 @@ public final class RepairHistory {
   /** The checks of this incident whose findings differed from the ones before, oldest first. */
   public List<LastCheck> checks() {
     return List.copyOf(checks);
+  }
+
+  public AffectedGroups affectedGroups() {
+    return affected;
   }
 
   public boolean anyElection() {

@@ -161,7 +161,9 @@ public final class GroupCheck implements Check {
     CommitPositions.Unreadable unreadable = positions.check(health, groups, logs);
     unreadable.limit().ifPresent(found::limit);
     found.add(AT_CORRUPT_BATCH, unreadable.corrupt(), GroupCheck::passCorruptBatches);
-    found.add(ROLLED_BACK, search.lostCommits(), Step.TELL_OWNERS);
+    List<LostCommits> lost = search.lostCommits();
+    found.journal(search.newReaders(lost));
+    found.add(ROLLED_BACK, lost, Step.TELL_OWNERS);
     found.add(MOVED_ON, movedOn(evidence, audit), Step.TELL_OWNERS);
     found.add(
         BEFORE_LOG_START, unreadable.beforeLogStart(), all -> reset(Step.RESET_TO_LOG_START, all));

@@ -18,6 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -84,6 +85,30 @@ final class LostCommitSearch {
       }
     }
     return List.copyOf(lost.values());
+  }
+
+  /** The topics that these groups read, as far as they are not journalled yet. */
+  List<RepairEvent> newReaders(List<LostCommits> lost) {
+    Map<String, Set<String>> topics = new TreeMap<>();
+    lost.forEach(one -> topics.put(one.group(), new TreeSet<>()));
+    BiConsumer<String, Map<TopicPartition, ?>> reads =
+        (group, commits) -> {
+          Set<String> read = topics.get(group);
+          if (read != null) {
+            commits.keySet().forEach(id -> read.add(id.topic()));
+          }
+        };
+    groups.groups().forEach(group -> reads.accept(group.name(), group.commits()));
+    health.topic(ClusterHealth.OFFSETS).forEach(one -> salvaged.commits(one.id()).forEach(reads));
+    List<RepairEvent> events = new ArrayList<>();
+    topics.forEach(
+        (group, read) -> {
+          RepairEvent.CommitsLost event = new RepairEvent.CommitsLost(group, read);
+          if (!history.affectedGroups().knows(event)) {
+            events.add(event);
+          }
+        });
+    return events;
   }
 
   private Optional<LostCommits> byElection(Group group) {

@@ -1,0 +1,39 @@
+package dev.kafkarecovery.repair;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** The consumer groups of each topic that an incident has affected, even if they are repaired. */
+public final class AffectedGroups {
+  private final Map<String, Set<String>> pastTruncation = new TreeMap<>();
+  private final Map<String, Set<String>> lostCommits = new TreeMap<>();
+
+  void take(RepairEvent event) {
+    if (event instanceof RepairEvent.CommitSeen seen) {
+      pastTruncation.computeIfAbsent(seen.id().topic(), any -> new TreeSet<>()).add(seen.group());
+    } else if (event instanceof RepairEvent.CommitsLost lost) {
+      for (String topic : lost.topics()) {
+        lostCommits.computeIfAbsent(topic, any -> new TreeSet<>()).add(lost.group());
+      }
+    }
+  }
+
+  /** Those with a commit that belonged, or may have belonged, to truncated records. */
+  public List<String> pastTruncation(String topic) {
+    return List.copyOf(pastTruncation.getOrDefault(topic, Set.of()));
+  }
+
+  /** Those that may have lost recent commits. */
+  public List<String> lostCommits(String topic) {
+    return List.copyOf(lostCommits.getOrDefault(topic, Set.of()));
+  }
+
+  /** Whether this event would add nothing. */
+  public boolean knows(RepairEvent.CommitsLost lost) {
+    return lost.topics().stream()
+        .allMatch(topic -> lostCommits.getOrDefault(topic, Set.of()).contains(lost.group()));
+  }
+}
