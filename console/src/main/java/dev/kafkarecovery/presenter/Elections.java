@@ -8,6 +8,7 @@ import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.ElectionPage;
@@ -54,6 +55,7 @@ public final class Elections {
 
   private Optional<Attempt> last = Optional.empty();
   private int attempts;
+  private long elected;
 
   /**
    * Presents the elections of one console.
@@ -218,7 +220,7 @@ public final class Elections {
     return last.map(Attempt::report).orElse(reports.lines());
   }
 
-  /** How the last run ended, and the result of the incident. */
+  /** What all runs did, how the last one ended, and the result of the incident. */
   public List<String> brief() {
     List<String> lines = new ArrayList<>();
     last.flatMap(attempt -> attempt.run.ending())
@@ -227,6 +229,9 @@ public final class Elections {
               lines.addAll(ending.summary());
               lines.addAll(ending.problems());
             });
+    if (attempts > 1) {
+      lines.add(0, RunText.allRuns(elected, attempts));
+    }
     lines.addAll(reports.brief());
     return lines;
   }
@@ -261,6 +266,7 @@ public final class Elections {
       } else if (progress instanceof ElectionProgress.Decided decided) {
         ElectionResult result = decided.result();
         settled.add(result.id());
+        elected += result.code() == ResultCode.ELECTED ? 1 : 0;
         incident.result(result, workflow.proposal());
         if (result.code().outcome().success()) {
           failed.remove(result.id());

@@ -8,17 +8,31 @@ import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.workflow.RecoveryContext;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Journals what the console sees, and keeps the incident report. */
 public final class ReportKeeper {
+  /**
+   * Metadata shows dead leaders for a while, so outages seen this soon after a silence are part of
+   * it.
+   */
+  private static final Duration AFTERMATH = Duration.ofMinutes(10);
+
   private final Desk desk;
   private List<String> lines = List.of();
 
   private List<String> brief = List.of();
   private List<Kind<?>> found = List.of();
-  private boolean written;
+  private Optional<Instant> silentSince = Optional.empty();
+
+  /** Not journalled until a partition is seen offline: it may have been the network. */
+  private Optional<IncidentEvent.Silence> silence = Optional.empty();
+
+  private volatile boolean written;
 
   public ReportKeeper(Desk desk, Checks checks) {
     this.desk = desk;
@@ -52,6 +66,33 @@ public final class ReportKeeper {
     return brief;
   }
 
+  /** Whether this console has written the report, or has tried to. */
+  public boolean written() {
+    return written;
+  }
+
+  /** No broker answers. */
+  public void unanswered() {
+    silentSince = silentSince.or(() -> Optional.of(desk.app().clock().instant()));
+  }
+
+  /** The new outages, with the silence before them. */
+  private List<IncidentEvent> news(ClusterSnapshot snapshot) {
+    Instant now = snapshot.takenAt();
+    silence = silence.filter(past -> now.isBefore(past.until().plus(AFTERMATH)));
+    if (silentSince.isPresent()) {
+      IncidentEvent.Silence ended = new IncidentEvent.Silence(silentSince.get(), now);
+      silence = Optional.of(silence.map(ended::with).orElse(ended));
+      silentSince = Optional.empty();
+    }
+    List<IncidentEvent> news = new ArrayList<>(desk.context().log().observe(snapshot));
+    if (!news.isEmpty()) {
+      silence.ifPresent(news::add);
+      silence = Optional.empty();
+    }
+    return news;
+  }
+
   /**
    * Journals new outages and the partitions that got a leader without an election from here, unless
    * read-only.
@@ -63,7 +104,7 @@ public final class ReportKeeper {
       ClusterSnapshot snapshot, List<ElectionResult> returned, boolean first, Runnable afterwards) {
     RecoveryContext context = desk.context();
     String name = desk.connection().name();
-    List<IncidentEvent.Offline> outages = context.log().observe(snapshot);
+    List<IncidentEvent> outages = news(snapshot);
     if (!first && outages.isEmpty() && returned.isEmpty()) {
       return false;
     }

@@ -230,7 +230,7 @@ public final class ConsoleProgram {
     background.shutdownNow();
     // What was interrupted writes down how far it came.
     awaitOperations(Duration.ofSeconds(1));
-    if (session.operations().any()) {
+    if (session.hasResult()) {
       boolean ascii = setup.traits().ascii();
       onTerminal(
           () ->

@@ -128,6 +128,11 @@ final class Session {
     return elections;
   }
 
+  /** Whether quitting prints the result. */
+  boolean hasResult() {
+    return operations.any() || reports.written();
+  }
+
   /** Whether the exit status has to tell of something that was begun here and is not done. */
   boolean incomplete() {
     return operations.failed() || elections.failed();
@@ -215,6 +220,9 @@ final class Session {
     }
     trouble = failure;
     sentence.ifPresent(any -> progress.seeNoCluster());
+    failure
+        .filter(cause -> cause.kind() == ClusterException.Kind.CONNECTION)
+        .ifPresent(any -> reports.unanswered());
   }
 
   /** Whether a saved snapshot is shown instead of a cluster. */

@@ -36,7 +36,9 @@ public record NetText(NetResult net) {
     }
     long all = net.truncated();
     if (all == 0 && !net.unknown()) {
-      return "No loss was seen%s; %s".formatted(net.open() ? " so far" : "", unreadLeaders());
+      return "No loss was seen"
+          + (net.open() ? " so far" : "")
+          + (net.unreadLeaders().isEmpty() ? "" : "; " + unreadLeaders());
     }
     if (all == 0) {
       return net.unread().isEmpty()

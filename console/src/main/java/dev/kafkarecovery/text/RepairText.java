@@ -15,6 +15,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -124,18 +125,23 @@ public final class RepairText {
       facts.add(
           "Not checked yet: " + Program.REPAIR.command("check") + " tells whether they work.");
     }
-    long lowered =
-        report.repairs().stream()
-            .map(RepairHistory.Entry::result)
-            .filter(RepairResult::loweredFactor)
-            .count();
-    if (lowered > 0) {
-      facts.add(
-          "The replication factor of %s was lowered. Raise it again when there are enough brokers."
-              .formatted(Words.count(lowered, "partition")));
-    }
+
     facts.addAll(totals(report.repairs().stream().map(RepairHistory.Entry::result).toList()));
     return facts;
+  }
+
+  /** No check lists this, because Kafka does not know the former factor. */
+  static Optional<String> lowered(IncidentReport report) {
+    long lowered =
+        report.lowered().values().stream()
+            .flatMap(List::stream)
+            .map(RepairChange.Move::id)
+            .distinct()
+            .count();
+    return Optional.of(
+            "The replication factor of %s was lowered. Raise it again when there are enough brokers."
+                .formatted(Words.count(lowered, "partition")))
+        .filter(any -> lowered > 0);
   }
 
   private static List<String> lastCheck(

@@ -10,8 +10,10 @@ import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.history.WriteAccess;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.Rewind;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -41,10 +43,11 @@ public record ReportText(IncidentReport report, String cluster) {
     long online = latest.stream().filter(one -> one.backOnlineAt().isPresent()).count();
     long offline = latest.stream().filter(one -> one.state() == Outage.State.OFFLINE).count();
     long unverified = latest.stream().filter(one -> one.state() == Outage.State.UNVERIFIED).count();
-    return "%s of %s %s a leader again%s."
+    return "%s of %s%s %s a leader again%s."
             .formatted(
                 Words.number(online),
                 Words.count(latest.size(), "partition"),
+                report.silence().isPresent() ? " seen offline" : "",
                 latest.size() == 1 || online == 1 ? "has" : "have",
                 report.recoveredAt().map(at -> " since " + Words.moment(at)).orElse(""))
         + (offline == 0
@@ -70,14 +73,58 @@ public record ReportText(IncidentReport report, String cluster) {
   /** What the sums do not cover. */
   public List<String> limits() {
     List<String> limits = new ArrayList<>();
-    NetResult internal = NetResult.of(report.topics(/* internal= */ true));
-    if (internal.truncated() > 0 || internal.unknown()) {
-      limits.add("Kafka's internal topics may have lost records too, which are not counted here.");
-    }
+    internalLoss().ifPresent(limits::add);
+    otherCount().ifPresent(limits::add);
+    report
+        .silence()
+        .ifPresent(
+            silence ->
+                limits.add(
+                    silence(silence, report.begunAt())
+                        + " Partitions that had a leader again by then were not checked."));
+    RepairText.lowered(report).ifPresent(limits::add);
     if (!report.unread().isEmpty()) {
       limits.add("The report is incomplete: see its notes.");
     }
     return limits;
+  }
+
+  private Optional<String> internalLoss() {
+    NetResult internal = NetResult.of(report.topics(/* internal= */ true));
+    if (internal.truncated() == 0 && !internal.unknown()) {
+      return Optional.empty();
+    }
+    String amount = "an unknown number of records";
+    if (internal.truncated() > 0) {
+      amount =
+          (internal.upperBound() ? "up to " : "")
+              + Words.count(internal.truncated(), "record")
+              + (internal.unknown() ? " and perhaps more" : "");
+    }
+    return Optional.of(
+        "Not in this result: Kafka's internal topics lost %s, such as commits, which are never restored."
+            .formatted(amount));
+  }
+
+  /** Why the reviews gave a higher count, if internal topics alone do not explain it. */
+  private Optional<String> otherCount() {
+    long empty = NetResult.of(report.topics()).empty();
+    if (empty == 0) {
+      return Optional.empty();
+    }
+    long counted =
+        report.topics().stream()
+            .flatMap(TopicText::impacts)
+            .mapToLong(impact -> impact.loss().lost().orElse(0))
+            .sum();
+    return Optional.of(
+        "The elections counted %s in all topics; %s of them held no record."
+            .formatted(Words.count(counted, "offset"), Words.number(empty)));
+  }
+
+  static String silence(IncidentEvent.Silence silence, Instant day) {
+    return "No broker answered from %s or earlier until %s."
+        .formatted(Words.time(silence.since(), day), Words.time(silence.until(), day));
   }
 
   /** Empty unless every topic of the incident was seen to accept writes. */
@@ -181,8 +228,11 @@ public record ReportText(IncidentReport report, String cluster) {
   private void topics(List<String> lines, List<Topic> topics, int named, boolean markdown) {
     Map<String, Set<String>> rewound = Rewind.groupsByTopic(report.repairs());
     WriteAccess writes = new WriteAccess(report);
+    Map<String, List<RepairChange.Move>> lowered = report.lowered();
     for (Topic topic : topics) {
-      List<String> facts = new TopicText(report).facts(topic, writes, rewound, named);
+      List<String> facts =
+          new TopicText(report)
+              .facts(topic, writes, rewound, lowered.getOrDefault(topic.topic(), List.of()), named);
       section(
           lines,
           "## " + (markdown ? Markdown.escape(topic.topic()) : topic.topic()),

@@ -127,7 +127,12 @@ public final class RunText {
   }
 
   public static String totals(RecoveryReport report, Proposal proposal) {
-    return "This run: %s.".formatted(ResultText.totals(report, proposal));
+    return "Last run: %s.".formatted(ResultText.totals(report, proposal));
+  }
+
+  public static String allRuns(long elected, int runs) {
+    return "This console elected %s in %s."
+        .formatted(Words.count(elected, "leader"), Words.count(runs, "run"));
   }
 
   /** A dry run's finding for a partition that is waited for and has no allowed election. */

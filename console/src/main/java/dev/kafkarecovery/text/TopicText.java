@@ -1,7 +1,11 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.brokers.BrokerCheck;
+import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
+import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.history.IncidentReport.Topic;
@@ -12,10 +16,12 @@ import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.salvage.RecordSpan;
 import dev.kafkarecovery.text.TextTable.Align;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,15 +37,30 @@ import java.util.stream.Stream;
 
 /** The incident report's part on each topic. */
 record TopicText(IncidentReport report) {
+  /** The findings beside which a check may have missed a commit. */
+  private static final Set<String> HIDING_COMMITS =
+      Set.of(
+          ReplicaCheck.OFFLINE.code(),
+          ReplicaCheck.INTERNAL_BELOW_MIN_ISR.code(),
+          BrokerCheck.COORDINATOR_UNAVAILABLE.code(),
+          GroupCheck.UNCHECKED.code(),
+          Unread.UNKNOWN.code());
+
   /** What its owners need, with the net result first. */
-  List<String> facts(Topic topic, WriteAccess writes, Map<String, Set<String>> rewound, int named) {
-    NetResult net = NetResult.of(List.of(topic));
+  List<String> facts(
+      Topic topic,
+      WriteAccess writes,
+      Map<String, Set<String>> rewound,
+      List<RepairChange.Move> lowered,
+      int named) {
+    NetResult net = report.net(topic);
     NetText sums = new NetText(net);
     OwnerText owners = new OwnerText(topic, net, report.begunAt());
     List<String> facts = new ArrayList<>(List.of(sums.sentence()));
     facts.addAll(sums.details());
     owners.missingOffsets(named).ifPresent(facts::add);
     facts.addAll(owners.outage(writes.of(topic), named));
+    report.silence().ifPresent(silence -> facts.add(ReportText.silence(silence, report.begunAt())));
     byPartitions(
         topic,
         named,
@@ -64,6 +85,9 @@ record TopicText(IncidentReport report) {
                 facts.add(
                     "Groups rewound afterwards: %s."
                         .formatted(Words.few(List.copyOf(groups), named))));
+    if (!lowered.isEmpty()) {
+      facts.add(lowered(lowered, named));
+    }
     BalanceText.open(topic.balances(), named)
         .forEach(work -> facts.add("For the Kafka operators: " + work));
     byPartitions(
@@ -218,7 +242,7 @@ record TopicText(IncidentReport report) {
                         .formatted(broker, Words.count(records, "record"), Words.are(records))));
   }
 
-  private static void clients(Topic topic, int named, List<String> facts) {
+  private void clients(Topic topic, int named, List<String> facts) {
     Map<String, Long> groups = new TreeMap<>();
     impacts(topic)
         .forEach(
@@ -226,15 +250,26 @@ record TopicText(IncidentReport report) {
                 impact
                     .groups()
                     .forEach((group, offsets) -> groups.merge(group, offsets, Long::sum)));
-    boolean known = impacts(topic).allMatch(Impact::clientsKnown);
-    if (impacts(topic).anyMatch(impact -> !impact.loss().none())) {
+    List<String> past = new ArrayList<>(ImpactText.groups(groups));
+    for (String group : report.groups().pastTruncation(topic.topic())) {
+      if (!groups.containsKey(group)) {
+        past.add(group + " (seen by a check)");
+      }
+    }
+    boolean known = impacts(topic).allMatch(Impact::clientsKnown) || groupsChecked(topic);
+    if (!past.isEmpty() || impacts(topic).anyMatch(impact -> !impact.loss().none())) {
       facts.add(
-          "Consumer groups past the truncation offset at the election: %s."
+          "Consumer groups found past the truncation offset: %s."
               .formatted(
-                  groups.isEmpty()
+                  past.isEmpty()
                       ? (known ? "none" : "unknown")
-                      : Words.few(ImpactText.groups(groups), named)
-                          + (known ? "" : "; others could not be checked")));
+                      : Words.few(past, named) + (known ? "" : "; others could not be checked")));
+    }
+    List<String> lost = report.groups().lostCommits(topic.topic());
+    if (!lost.isEmpty()) {
+      facts.add(
+          "Groups that may have lost recent commits, and so may read records again: %s. One without any commit starts where auto.offset.reset says."
+              .formatted(Words.few(lost, named)));
     }
     byPartitions(
         topic,
@@ -246,6 +281,36 @@ record TopicText(IncidentReport report) {
                 .map(
                     any -> "open transactions at the election may block read_committed consumers."),
         facts);
+  }
+
+  /** Whether a check could compare every group's commits with the topic's new leaders. */
+  private boolean groupsChecked(Topic topic) {
+    Instant offline =
+        topic.latest().stream()
+            .map(Outage::offlineSince)
+            .max(Comparator.naturalOrder())
+            .orElse(Instant.MIN);
+    return IncidentReport.ended(topic.latest()).isPresent()
+        && report.checks().stream()
+            .filter(check -> !check.at().isBefore(offline))
+            .anyMatch(
+                check ->
+                    check.findings().stream()
+                        .noneMatch(one -> HIDING_COMMITS.contains(one.kind())));
+  }
+
+  private static String lowered(List<RepairChange.Move> moves, int named) {
+    List<String> partitions =
+        moves.stream()
+            .map(
+                move ->
+                    "%d (from %d to %d)"
+                        .formatted(move.id().partition(), move.from().size(), move.to().size()))
+            .toList();
+    return "The replication factor was lowered, so fewer failures are survived until the Kafka operators raise it again: %s %s."
+        .formatted(
+            moves.size() == 1 ? "partition" : "partitions",
+            Words.few(partitions, Math.min(named, 20)));
   }
 
   private TextTable outages(Topic topic) {

@@ -340,4 +340,88 @@ final class NetResultTest {
     assertThat(sums(incident.report()))
         .isEqualTo("2 records were truncated: 2 left out, none missing");
   }
+
+  @Test
+  void quitting_names_the_report_although_nothing_was_elected() {
+    HeadlessConsole console =
+        watch(
+            pay().alive(1, "0:100").dead(3).isr(3),
+            pay().alive(1, "0:120").alive(3, "0:120").leader(3).isr(1, 3));
+
+    assertThat(console.hasResult()).isTrue();
+    assertThat(console.brief()).last().asString().endsWith(".md");
+  }
+
+  @Test
+  void quitting_counts_the_elections_of_all_runs() {
+    rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:10").isr(3));
+    HeadlessConsole console = rig.console();
+    console.press("c", "y", "esc");
+    rig.cluster.put(partition("other", 0).alive(1, "0:10").onDisk(3, "0:10").isr(3));
+    console.settled();
+    console.select("other-0");
+    console.press("c", "y", "esc");
+
+    assertThat(console.brief().get(0)).contains("2 leaders");
+  }
+
+  @Test
+  void an_incident_begins_when_no_broker_answered() throws IOException {
+    rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(3).isr(1, 3));
+    HeadlessConsole console = rig.console();
+    console.findsNoBroker();
+    rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:10").isr(3));
+    console.settled();
+    rig.recover();
+
+    assertThat(incident.report())
+        .contains("No broker answered from", "1 partition seen offline")
+        .doesNotContain("No record was lost");
+  }
+
+  @Test
+  void the_sum_is_reconciled_with_the_count_of_the_elections() throws IOException {
+    rig.cluster.put(partition("__consumer_offsets", 0).alive(1, "0:10").onDisk(3, "0:17").isr(3));
+    rig.recover();
+    incident.lose(transactional(0, 10, 7, "a b"), marker(0, 12, 7, ControlRecordType.COMMIT));
+
+    assertThat(incident.report())
+        .containsSubsequence("2 records were", "7 records", "10 offsets", "1 of them", "## ");
+  }
+
+  @Test
+  void owners_learn_which_of_their_groups_may_have_lost_commits() {
+    rig.cluster.put(
+        pay().alive(1, "0:10").dead(3).isr(3),
+        partition("other", 0).alive(1, "0:10").dead(3).isr(3),
+        partition("__consumer_offsets", 0).alive(1, "0:10").dead(3).isr(3));
+    rig.cluster.repairs().committed("billing", RestoreRig.PAY, 5);
+    rig.recover();
+
+    assertThat(repair("report", "--from-journals", "--topic", "pay").out()).contains("billing");
+    assertThat(repair("report", "--topic", "other").out()).doesNotContain("billing");
+  }
+
+  @Test
+  void a_later_check_settles_which_groups_were_past_the_truncation() {
+    HeadlessConsole console =
+        watch(
+            pay().alive(1, "0:100").onDisk(3, "0:150").isr(3),
+            pay().alive(1, "0:40").alive(3, "0:40").leader(3).isr(1, 3));
+    console.settled();
+
+    assertThat(repair("report", "--topic", "pay").out()).contains("truncation offset: none");
+  }
+
+  @Test
+  void a_lowered_replication_factor_is_in_the_result_and_in_its_topic() {
+    rig.cluster.put(pay().alive(1, "0:10").dead(3).isr(3));
+    rig.recover("--lost-brokers", "3");
+    rig.cluster.repairs().copies = true;
+    repair("replicas", "--lost-brokers", "3", "--lower-replication-factor", "--yes");
+    HeadlessConsole console = rig.console();
+
+    assertThat(console.settled()).contains("replication factor of 1 partition");
+    assertThat(repair("report", "--topic", "pay").out()).contains("0 (from 2 to 1)");
+  }
 }

@@ -2,8 +2,10 @@ package dev.kafkarecovery.screen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.terminal.Role;
 import java.util.List;
+import java.util.Optional;
 
 /** Lets tests of other packages press keys in a console that its command has set up. */
 public final class HeadlessConsole {
@@ -44,6 +46,17 @@ public final class HeadlessConsole {
   /** What quitting would print of the report. */
   public List<String> brief() {
     return rig.session.elections().brief();
+  }
+
+  /** Whether quitting would print that. */
+  public boolean hasResult() {
+    return rig.session.hasResult();
+  }
+
+  /** One look at the cluster fails, because no broker answers. */
+  public void findsNoBroker() {
+    rig.session.trouble(
+        Optional.of(new ClusterException(ClusterException.Kind.CONNECTION, "no answer")));
   }
 
   /** The colour of the line under the steps. */

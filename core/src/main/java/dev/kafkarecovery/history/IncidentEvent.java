@@ -35,6 +35,7 @@ import java.util.TreeMap;
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "offline", value = IncidentEvent.Offline.class),
+  @JsonSubTypes.Type(name = "silence", value = IncidentEvent.Silence.class),
   @JsonSubTypes.Type(name = "decided", value = IncidentEvent.Decided.class),
   @JsonSubTypes.Type(name = "settled", value = IncidentEvent.Settled.class),
   @JsonSubTypes.Type(name = "saved", value = IncidentEvent.Saved.class),
@@ -55,6 +56,16 @@ import java.util.TreeMap;
 public sealed interface IncidentEvent {
   /** A partition was seen without a leader. The leader epoch tells its outages apart. */
   record Offline(TopicPartition id, int leaderEpoch, Instant since) implements IncidentEvent {}
+
+  /** No broker answered, so that it is unknown which partitions were offline. */
+  record Silence(Instant since, Instant until) implements IncidentEvent {
+    /** The time that covers both. */
+    public Silence with(Silence other) {
+      return new Silence(
+          since.isBefore(other.since) ? since : other.since,
+          until.isAfter(other.until) ? until : other.until);
+    }
+  }
 
   /**
    * The operator agreed to an election. Written before anything is sent.

@@ -56,6 +56,7 @@ public final class IncidentHistory {
   private final Set<String> journals = new LinkedHashSet<>();
   private Instant first = Instant.MAX;
   private Instant last = Instant.EPOCH;
+  private Optional<IncidentEvent.Silence> silence = Optional.empty();
   private int saves;
 
   private IncidentHistory(String clusterId) {
@@ -101,6 +102,7 @@ public final class IncidentHistory {
     orders.clear();
     notes.clear();
     journals.clear();
+    silence = Optional.empty();
     first = Instant.MAX;
   }
 
@@ -207,6 +209,9 @@ public final class IncidentHistory {
       if (current(seen.id()).filter(outage -> outage.continues(seen)).isEmpty()) {
         outages.computeIfAbsent(seen.id(), any -> new ArrayList<>()).add(new OutageTracker(seen));
       }
+    } else if (event instanceof IncidentEvent.Silence seen) {
+      first = seen.since().isBefore(first) ? seen.since() : first;
+      silence = Optional.of(silence.map(seen::with).orElse(seen));
     } else if (event instanceof Decided decided) {
       current(decided.id()).ifPresent(outage -> outage.decide(decided, at, by));
     } else if (event instanceof Settled settled) {
@@ -383,6 +388,8 @@ public final class IncidentHistory {
             Stream.of(unreadable, omitted, salvage.unfinished()).flatMap(List::stream).toList(),
             declarations.all(),
             uptimes.changesAfter(first),
-            repairs.checks()));
+            repairs.checks(),
+            silence,
+            repairs.affectedGroups()));
   }
 }

@@ -8,9 +8,12 @@ import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.files.Json;
+import dev.kafkarecovery.repair.AffectedGroups;
 import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.repair.RepairResult;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
@@ -23,13 +26,14 @@ import java.util.stream.Stream;
  * The latest incident of a cluster, computed from its journals alone
  * (docs/reference/incident-report.md).
  *
- * @param begunAt when the first partition was seen offline
+ * @param begunAt when the first partition was seen offline, or no broker answered
  * @param recoveredAt when the last one was seen online; empty while any is not
  * @param orders replica orders that were left changed
  * @param journals the files that it rests on
  * @param unread journals, or lines of them, that it does not cover
  * @param brokers when they went down or came back during the incident
  * @param checks oldest first
+ * @param silence from the first to the last time that no broker answered
  */
 public record IncidentReport(
     int version,
@@ -45,7 +49,9 @@ public record IncidentReport(
     List<String> unread,
     @JsonIgnore List<Declarations.Lost> declaredLost,
     @JsonIgnore List<Uptimes.Change> brokers,
-    @JsonIgnore List<RepairHistory.LastCheck> checks) {
+    @JsonIgnore List<RepairHistory.LastCheck> checks,
+    @JsonIgnore Optional<IncidentEvent.Silence> silence,
+    @JsonIgnore AffectedGroups groups) {
   static final int VERSION = 1;
 
   /** What the owners of a topic ask about. */
@@ -79,7 +85,12 @@ public record IncidentReport(
 
   /** What became of the records of all topics but Kafka's own, which are never restored. */
   public NetResult net() {
-    return NetResult.of(topics(/* internal= */ false));
+    return NetResult.of(topics(/* internal= */ false), silence.isPresent());
+  }
+
+  /** The same for one topic. */
+  public NetResult net(Topic topic) {
+    return NetResult.of(List.of(topic), silence.isPresent());
   }
 
   /** When the last of these outages ended; empty if one has not. */
@@ -107,7 +118,9 @@ public record IncidentReport(
         unread,
         declaredLost,
         brokers,
-        Stream.concat(checks.stream(), Stream.of(check)).toList());
+        Stream.concat(checks.stream(), Stream.of(check)).toList(),
+        silence,
+        groups);
   }
 
   /** The part about one topic; empty if the incident did not concern it. */
@@ -125,18 +138,34 @@ public record IncidentReport(
                     List.of(topic),
                     orders.stream().filter(order -> order.id().topic().equals(name)).toList(),
                     List.of(),
-                    repairs.stream()
-                        .filter(
-                            entry ->
-                                entry.result().what() instanceof RepairChange.Reset reset
-                                    && reset.id().topic().equals(name))
-                        .toList(),
+                    repairs.stream().filter(entry -> concerns(entry.result(), name)).toList(),
                     Optional.empty(),
                     journals,
                     unread,
                     declaredLost,
                     List.of(),
-                    checks));
+                    checks,
+                    silence,
+                    groups));
+  }
+
+  private static boolean concerns(RepairResult repair, String topic) {
+    if (repair.what() instanceof RepairChange.Move move) {
+      return repair.loweredFactor() && move.id().topic().equals(topic);
+    }
+    return repair.what() instanceof RepairChange.Reset reset && reset.id().topic().equals(topic);
+  }
+
+  /** The moves that left partitions with fewer replicas, by topic. */
+  public Map<String, List<RepairChange.Move>> lowered() {
+    Map<String, List<RepairChange.Move>> lowered = new TreeMap<>();
+    for (RepairHistory.Entry entry : repairs) {
+      if (entry.result().loweredFactor()
+          && entry.result().what() instanceof RepairChange.Move move) {
+        lowered.computeIfAbsent(move.id().topic(), any -> new ArrayList<>()).add(move);
+      }
+    }
+    return lowered;
   }
 
   /** The report as JSON. */
@@ -157,7 +186,9 @@ public record IncidentReport(
                 unread,
                 declaredLost,
                 brokers,
-                checks));
+                checks,
+                silence,
+                groups));
 
     for (Topic topic : topics) {
       ObjectNode node =

@@ -30,6 +30,7 @@ import java.util.TreeSet;
  * @param interrupted whether a restore may have written more
  * @param upperBound whether some offsets that were not saved may have held no record
  * @param missingFrom the topics that have {@link #missing} records
+ * @param unwatched whether other partitions may have been offline while no broker answered
  * @param open whether some partitions have no leader yet, so that more may be truncated
  */
 public record NetResult(
@@ -46,10 +47,15 @@ public record NetResult(
     boolean interrupted,
     boolean upperBound,
     List<String> missingFrom,
+    boolean unwatched,
     boolean open) {
   private static final Set<Fate> NOT_LOST = Set.of(Fate.NOT_TRUNCATED, Fate.DUPLICATE);
 
   public static NetResult of(Collection<IncidentReport.Topic> topics) {
+    return of(topics, /* unwatched= */ false);
+  }
+
+  static NetResult of(Collection<IncidentReport.Topic> topics, boolean unwatched) {
     Sums sums = new Sums();
     topics.forEach(sums::add);
     return new NetResult(
@@ -66,6 +72,7 @@ public record NetResult(
         sums.interrupted,
         sums.upperBound,
         sums.missingFrom,
+        unwatched,
         sums.open);
   }
 
@@ -116,7 +123,7 @@ public record NetResult(
 
   /** Whether it is certain that no record is missing. */
   public boolean nothingMissing() {
-    return !alarming() && unreadLeaders.isEmpty();
+    return !alarming() && unreadLeaders.isEmpty() && !unwatched;
   }
 
   /** Whether it is certain that no record was lost at any time. */

@@ -123,7 +123,7 @@ public final class RecoveryContext {
 
   /** Records new outages, and partitions that got a leader without an election from here. */
   public void witnessed(
-      List<IncidentEvent.Offline> outages, List<ElectionResult> returned, Instant at) {
+      List<? extends IncidentEvent> outages, List<ElectionResult> returned, Instant at) {
     if (readOnly.isEmpty()) {
       List<IncidentEvent> events =
           new ArrayList<>(

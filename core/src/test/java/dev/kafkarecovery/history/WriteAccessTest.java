@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.finding.Unread;
+import dev.kafkarecovery.repair.AffectedGroups;
 import dev.kafkarecovery.repair.FindingSummary;
 import dev.kafkarecovery.repair.RepairHistory.LastCheck;
 import java.time.Instant;
@@ -57,7 +58,9 @@ final class WriteAccessTest {
             List.of(),
             List.of(),
             List.of(),
-            List.of(checks));
+            List.of(checks),
+            Optional.empty(),
+            new AffectedGroups());
     return new WriteAccess(report).of(topic).writableAt().map(Instant::getEpochSecond);
   }
 
