@@ -1,6 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.history.NetResult;
+import dev.kafkarecovery.salvage.Fate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,13 +32,15 @@ public record NetText(NetResult net) {
 
   /** {@code 1,945 records were truncated}, without a full stop. */
   public String headline() {
+    String scope = net.internalLoss() ? " outside Kafka's internal topics" : "";
     if (net.nothingLost()) {
-      return net.open() ? "No record is known to be lost so far" : "No record was lost";
+      return (net.open() ? "No record is known to be lost so far" : "No record was lost") + scope;
     }
     long all = net.truncated();
-    if (all == 0 && !net.unknown()) {
+    if (!net.anyLoss()) {
       return "No loss was seen"
           + (net.open() ? " so far" : "")
+          + scope
           + (net.unreadLeaders().isEmpty() ? "" : "; " + unreadLeaders());
     }
     if (all == 0) {
@@ -63,7 +66,7 @@ public record NetText(NetResult net) {
     for (Part part : counted()) {
       terms.add(part.amount() + " " + part.name());
     }
-    if (!net.alarming()) {
+    if (!net.alarming() && !net.salvaged().containsKey(Fate.INTERNAL)) {
       terms.add(net.nothingMissing() ? "none missing" : "none known to be missing");
     }
     return "%s: %s.".formatted(headline(), String.join(", ", terms))

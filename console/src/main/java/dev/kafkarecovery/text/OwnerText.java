@@ -124,7 +124,7 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
       advice.add(
           "To do: if every record matters, compare the last ones before the outage with their source. A broker that crashed can return without them.");
     }
-    if (net.truncated() > 0 || net.unknown()) {
+    if (net.anyLoss()) {
       advice.add(
           "To do: if you store offsets outside Kafka, check them. New records reuse the truncated offsets.");
     }

@@ -91,7 +91,7 @@ public record ReportText(IncidentReport report, String cluster) {
 
   private Optional<String> internalLoss() {
     NetResult internal = NetResult.of(report.topics(/* internal= */ true));
-    if (internal.truncated() == 0 && !internal.unknown()) {
+    if (!internal.anyLoss()) {
       return Optional.empty();
     }
     String amount = "an unknown number of records";
@@ -102,7 +102,7 @@ public record ReportText(IncidentReport report, String cluster) {
               + (internal.unknown() ? " and perhaps more" : "");
     }
     return Optional.of(
-        "Not in this result: Kafka's internal topics lost %s, such as commits, which are never restored."
+        "Not in this result: Kafka's internal topics, which are never restored, lost %s."
             .formatted(amount));
   }
 

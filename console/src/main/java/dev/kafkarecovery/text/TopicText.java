@@ -29,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -300,17 +301,24 @@ record TopicText(IncidentReport report) {
   }
 
   private static String lowered(List<RepairChange.Move> moves, int named) {
-    List<String> partitions =
-        moves.stream()
-            .map(
-                move ->
-                    "%d (from %d to %d)"
-                        .formatted(move.id().partition(), move.from().size(), move.to().size()))
-            .toList();
-    return "The replication factor was lowered, so fewer failures are survived until the Kafka operators raise it again: %s %s."
-        .formatted(
-            moves.size() == 1 ? "partition" : "partitions",
-            Words.few(partitions, Math.min(named, 20)));
+    Map<String, Set<Integer>> changes = new TreeMap<>();
+    for (RepairChange.Move move : moves) {
+      String change = "from %d to %d".formatted(move.from().size(), move.to().size());
+      changes.computeIfAbsent(change, any -> new TreeSet<>()).add(move.id().partition());
+    }
+    List<String> parts = new ArrayList<>();
+    changes.forEach(
+        (change, partitions) ->
+            parts.add(
+                "%s in %s %s"
+                    .formatted(
+                        change,
+                        partitions.size() == 1 ? "partition" : "partitions",
+                        Words.few(
+                            partitions.stream().map(String::valueOf).toList(),
+                            Math.min(named, 20)))));
+    return "The replication factor was lowered %s. The topic survives fewer failures until the Kafka operators raise it again."
+        .formatted(String.join("; ", parts));
   }
 
   private TextTable outages(Topic topic) {

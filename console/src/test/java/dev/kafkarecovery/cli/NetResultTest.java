@@ -422,6 +422,17 @@ final class NetResultTest {
     HeadlessConsole console = rig.console();
 
     assertThat(console.settled()).contains("replication factor of 1 partition");
-    assertThat(repair("report", "--topic", "pay").out()).contains("0 (from 2 to 1)");
+    assertThat(repair("report", "--topic", "pay").out()).contains("from 2 to 1 in partition 0");
+  }
+
+  @Test
+  void a_loss_in_an_internal_topic_limits_the_all_clear() throws IOException {
+    rig.cluster.put(
+        pay().alive(1, "0:10").onDisk(3, "0:10").isr(3),
+        partition("__consumer_offsets", 0).alive(1, "0:10").onDisk(3, "0:17").isr(3));
+    rig.recover("--salvage-dir", "@saved");
+
+    assertThat(incident.report().lines().toList().get(2)).contains("No record", "internal");
+    assertThat(incident.report()).doesNotContain("none missing");
   }
 }

@@ -85,12 +85,13 @@ public record IncidentReport(
 
   /** What became of the records of all topics but Kafka's own, which are never restored. */
   public NetResult net() {
-    return NetResult.of(topics(/* internal= */ false), silence.isPresent());
+    boolean internalLoss = NetResult.of(topics(/* internal= */ true)).anyLoss();
+    return NetResult.of(topics(/* internal= */ false), silence.isPresent(), internalLoss);
   }
 
   /** The same for one topic. */
   public NetResult net(Topic topic) {
-    return NetResult.of(List.of(topic), silence.isPresent());
+    return NetResult.of(List.of(topic), silence.isPresent(), /* internalLoss= */ false);
   }
 
   /** When the last of these outages ended; empty if one has not. */

@@ -31,6 +31,7 @@ import java.util.TreeSet;
  * @param upperBound whether some offsets that were not saved may have held no record
  * @param missingFrom the topics that have {@link #missing} records
  * @param unwatched whether other partitions may have been offline while no broker answered
+ * @param internalLoss whether Kafka's own topics, which are not in the sums, lost records
  * @param open whether some partitions have no leader yet, so that more may be truncated
  */
 public record NetResult(
@@ -48,14 +49,16 @@ public record NetResult(
     boolean upperBound,
     List<String> missingFrom,
     boolean unwatched,
+    boolean internalLoss,
     boolean open) {
   private static final Set<Fate> NOT_LOST = Set.of(Fate.NOT_TRUNCATED, Fate.DUPLICATE);
 
   public static NetResult of(Collection<IncidentReport.Topic> topics) {
-    return of(topics, /* unwatched= */ false);
+    return of(topics, /* unwatched= */ false, /* internalLoss= */ false);
   }
 
-  static NetResult of(Collection<IncidentReport.Topic> topics, boolean unwatched) {
+  static NetResult of(
+      Collection<IncidentReport.Topic> topics, boolean unwatched, boolean internalLoss) {
     Sums sums = new Sums();
     topics.forEach(sums::add);
     return new NetResult(
@@ -73,6 +76,7 @@ public record NetResult(
         sums.upperBound,
         sums.missingFrom,
         unwatched,
+        internalLoss,
         sums.open);
   }
 
@@ -114,6 +118,11 @@ public record NetResult(
   /** Whether more may have been truncated than was counted. */
   public boolean unknown() {
     return uncounted || !unread.isEmpty();
+  }
+
+  /** Whether records were truncated, or there is a reason to think so. */
+  public boolean anyLoss() {
+    return truncated() > 0 || unknown();
   }
 
   /** Whether records are missing, or there is a reason to think so. */
