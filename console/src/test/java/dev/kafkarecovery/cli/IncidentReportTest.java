@@ -91,7 +91,8 @@ final class IncidentReportTest {
 
     assertThat(rig.report().findValuesAsText("state"))
         .containsExactly("RETURNED", "RETURNED", "ELECTED");
-    assertThat(rig.report().findValuesAsText("lost")).containsExactly("4", "unknown", "30");
+    assertThat(rig.report().findValuesAsText("lost")).containsExactly("unknown", "unknown", "30");
+    assertThat(rig.report().at("/topics/0/outages/0/impact/loss/counted").asLong()).isEqualTo(4);
   }
 
   @Test

@@ -185,7 +185,8 @@ public final class IncidentHistory {
         || event instanceof IncidentEvent.DiskSupplied
         || event instanceof IncidentEvent.Unsaved
         || (event instanceof IncidentEvent.Repairs repair
-            && repair.event() instanceof RepairEvent.GroupsStored);
+            && (repair.event() instanceof RepairEvent.GroupsStored
+                || repair.event() instanceof RepairEvent.CommitsLost));
   }
 
   /** A console that only watched an election may know less than the run that sent it. */
@@ -360,10 +361,18 @@ public final class IncidentHistory {
     concerned.addAll(salvage.partitions());
     for (TopicPartition id : concerned) {
       PartitionLedger ledger = salvage.of(id);
-      SalvageBalance balance =
-          ledger.balance(
-              outages.getOrDefault(id, List.of()).stream().map(OutageTracker::outage).toList());
-      if (!balance.fates().isEmpty() || !balance.gone().isEmpty() || !balance.remote().isEmpty()) {
+      List<Outage> own =
+          outages.getOrDefault(id, List.of()).stream().map(OutageTracker::outage).toList();
+      SalvageBalance balance = ledger.balance(own);
+      boolean mayHaveSavedAbandoned =
+          balance.untracked().isPresent()
+              && own.stream()
+                  .flatMap(one -> one.impact().stream())
+                  .anyMatch(one -> one.loss().abandoned() > 0);
+      if (!balance.fates().isEmpty()
+          || !balance.gone().isEmpty()
+          || !balance.remote().isEmpty()
+          || mayHaveSavedAbandoned) {
         topic.apply(id).saved().addAll(ledger.saved());
         topic.apply(id).restored().addAll(ledger.restored());
         topic.apply(id).balances().add(balance);

@@ -179,6 +179,10 @@ public record NetResult(
       long missingBefore = missing();
       for (SalvageBalance balance : topic.balances()) {
         long notSavedBefore = unsalvaged + remote + untracked;
+        if (balance.untracked().isPresent()) {
+          untracked += older.getOrDefault(balance.partition(), 0L);
+          older.remove(balance.partition());
+        }
         add(balance, counted.getOrDefault(balance.partition(), 0L));
         upperBound |=
             sparse.contains(balance.partition())
