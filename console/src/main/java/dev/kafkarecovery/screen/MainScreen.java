@@ -192,8 +192,11 @@ final class MainScreen extends Screen {
   }
 
   private Optional<String> noOtherStep() {
-    boolean there = table.atNextStep() && onTable();
-    return there ? Optional.of("The cursor is on the next step.") : noneOffline();
+    boolean repairing = whole.nextRepair().isPresent();
+    if (repairing ? whole.atNextRepair() : table.atNextStep() && onTable()) {
+      return Optional.of("The cursor is on the next step.");
+    }
+    return repairing ? Optional.empty() : noneOffline();
   }
 
   private void goToNextStep() {
@@ -411,6 +414,13 @@ final class MainScreen extends Screen {
     above +=
         ResultPane.draw(
             canvas.part(0, 1 + above, canvas.width(), canvas.height() - 1 - above), session);
+    if (live && whole.nextRepair().isPresent()) {
+      above +=
+          NextLine.draw(
+              canvas.part(0, 1 + above, canvas.width(), canvas.height()),
+              whole.nextRepair().get(),
+              whole.atNextRepair());
+    }
     if (1 + above >= canvas.height()) {
       return;
     }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.screen;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.presenter.Incident;
+import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
@@ -11,8 +12,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The line above the table, with the best step for all offline partitions. The groups come in the
- * order of their steps, so it is that of the first group for which something can be done.
+ * The line above the table, with the best step for the whole incident. The groups come in the order
+ * of their steps, so it is that of the first group for which something can be done.
  *
  * @param onTable whether the cursor is on the partitions
  */
@@ -21,8 +22,22 @@ record NextLine(Incident incident, PartitionTable table, boolean onTable, boolea
 
   /** Gives the lines that it used. */
   int draw(Canvas canvas) {
+    return draw(canvas, steps());
+  }
+
+  /** The same for a step that follows the elections. */
+  static int draw(Canvas canvas, StepRow step, boolean underCursor) {
+    if (step.progress().isPresent()) {
+      return draw(canvas, List.of(NextText.running(step.problem())));
+    }
+    String words =
+        NextText.repair(step.problem(), step.next(), keys(underCursor), step.review().isPresent());
+    return draw(canvas, List.of(words));
+  }
+
+  private static int draw(Canvas canvas, List<String> steps) {
     int width = canvas.width() - LABEL.length() - 2;
-    List<String> steps = steps();
+
     if (steps.isEmpty()) {
       return 0;
     }
@@ -66,8 +81,11 @@ record NextLine(Incident incident, PartitionTable table, boolean onTable, boolea
 
   /** What has to be pressed before a key acts on the partitions of the next step. */
   private String keys() {
-    return (table.selection().count() > 0 ? "esc, " : "")
-        + (onTable && table.atNextStep() ? "" : "tab, then ");
+    return (table.selection().count() > 0 ? "esc, " : "") + keys(onTable && table.atNextStep());
+  }
+
+  private static String keys(boolean underCursor) {
+    return underCursor ? "" : "tab, then ";
   }
 
   private String words(PartitionGroup group, List<PartitionGroup> all, String keys) {

@@ -65,8 +65,18 @@ final class RecoveryTable {
   }
 
   void goToNextStep() {
-    onSteps = false;
+    onSteps = nextRepair().isPresent();
+    steps.goToNext();
     partitions.goToNextStep();
+  }
+
+  /** The next step once no partition is offline. */
+  Optional<StepRow> nextRepair() {
+    return offline ? Optional.empty() : steps.next();
+  }
+
+  boolean atNextRepair() {
+    return step().map(StepRow::key).equals(nextRepair().map(StepRow::key));
   }
 
   void home() {

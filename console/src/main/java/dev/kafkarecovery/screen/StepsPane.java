@@ -39,14 +39,25 @@ final class StepsPane {
   }
 
   int position() {
-    return IntStream.range(0, rows.size())
-        .filter(
-            i ->
-                chosen
-                    .map(rows.get(i).key()::equals)
-                    .orElse(rows.get(i).ready() || rows.get(i).progress().isPresent()))
-        .findFirst()
-        .orElse(0);
+    for (int i = 0; i < rows.size(); i++) {
+      if (chosen.isPresent() ? chosen.get().equals(rows.get(i).key()) : isNext(rows.get(i))) {
+        return i;
+      }
+    }
+    return 0;
+  }
+
+  /** The step that is running, or the next one that is safe and is more than a notice. */
+  Optional<StepRow> next() {
+    return rows.stream().filter(row -> isNext(row) && row.role() != Role.DIM).findFirst();
+  }
+
+  private static boolean isNext(StepRow row) {
+    return row.ready() || row.progress().isPresent();
+  }
+
+  void goToNext() {
+    chosen = next().map(StepRow::key);
   }
 
   void moveTo(int position) {

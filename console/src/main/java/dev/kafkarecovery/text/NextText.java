@@ -94,6 +94,16 @@ public final class NextText {
     };
   }
 
+  /** A step after the elections, in the words of its row. */
+  public static String repair(String problem, String step, String keys, boolean hasReview) {
+    String key = hasReview ? "c reviews" : "enter shows";
+    return "%s%s the step for %s: %s.".formatted(keys, key, problem, step);
+  }
+
+  public static String running(String problem) {
+    return "wait for the step that is under way: %s.".formatted(problem);
+  }
+
   private static String are(int partitions) {
     return Words.count(partitions, "partition") + " " + Words.are(partitions);
   }

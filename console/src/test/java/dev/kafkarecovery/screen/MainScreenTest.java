@@ -51,6 +51,16 @@ final class MainScreenTest {
   }
 
   @Test
+  void the_next_line_goes_on_with_the_repairs() {
+    ConsoleRig console = show(Scene.REPAIRS);
+    String step = console.row("▶");
+    assertThat(console.row("Next:")).contains("1 internal partition").doesNotContain("tab");
+    console.press("down");
+    assertThat(console.row("Next:")).contains("tab, then c");
+    assertThat(console.press("tab").row("▶")).isEqualTo(step);
+  }
+
+  @Test
   void starting_the_in_sync_broker_comes_before_waiting_for_a_stale_one() {
     PartitionState partition =
         partition("orders.archive", 0).alive(1, "0:100").dead(3).onDisk(4, "0:170").isr(4).build();
