@@ -441,7 +441,7 @@ class KeysTest {
 
   @Test
   void the_help_ends_with_the_keys_of_the_offsets_and_restore_reviews() {
-    assertThat(ledger("?", "end").text())
+    assertThat(ledger("?", " ", " ", " ", " ").text())
         .containsSubsequence("Offsets review", "^k", "^o", "Restore review", "^a", "^p");
   }
 }
