@@ -240,6 +240,21 @@ final class ProgressSourceTest {
         .contains("--jmx=", "--metrics-url=");
   }
 
+  @Test
+  void broker_whose_disk_shows_that_it_is_down_needs_no_source() throws IOException {
+    DiskFolder disk = new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID);
+    disk.log(rig.fake.state(new TopicPartition("foo", 0))).fill(5, 100);
+    console(
+        console -> {
+          console.press("p", "^u", "env A=b", "enter", "n");
+          console.press("r", "^u", "3=" + disk.directory, "enter", "f");
+          await(console, "its disk shows no fault");
+          assertThat(console.press("escape"))
+              .contains("Partitions")
+              .doesNotContain("needs a source");
+        });
+  }
+
   private Path diskWithForeignFolder(int broker, String topic) throws IOException {
     DiskFolder disk = new DiskFolder(folder.resolve("disk-" + broker), broker, FakeCluster.ID);
     disk.log(rig.fake.state(new TopicPartition(topic, 0))).fill(5, 100);
