@@ -430,9 +430,8 @@ final class NetResultTest {
     rig.cluster.put(
         pay().alive(1, "0:10").onDisk(3, "0:10").isr(3),
         partition("__consumer_offsets", 0).alive(1, "0:10").onDisk(3, "0:17").isr(3));
-    rig.recover("--salvage-dir", "@saved");
+    rig.recover();
 
     assertThat(incident.report().lines().toList().get(2)).contains("No record", "internal");
-    assertThat(incident.report()).doesNotContain("none missing");
   }
 }

@@ -7,9 +7,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /** The consumer groups of each topic that an incident has affected, even if they are repaired. */
-public final class AffectedGroups {
-  private final Map<String, Set<String>> pastTruncation = new TreeMap<>();
-  private final Map<String, Set<String>> lostCommits = new TreeMap<>();
+public record AffectedGroups(
+    Map<String, Set<String>> pastTruncation, Map<String, Set<String>> lostCommits) {
+  public AffectedGroups() {
+    this(new TreeMap<>(), new TreeMap<>());
+  }
 
   void take(RepairEvent event) {
     if (event instanceof RepairEvent.CommitSeen seen) {
