@@ -2,6 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.history.Outage;
@@ -121,10 +122,26 @@ public final class ProposalText {
                 .toList(),
             MemoryText.replacedNotice(proposal).stream().toList(),
             ResultText.causes(proposal.unsent(), "left out"),
+            guessedDisks(),
             advice(),
             risks())
         .flatMap(List::stream)
         .toList();
+  }
+
+  private List<Notice> guessedDisks() {
+    List<Notice> notices = new ArrayList<>();
+    for (Gap gap : proposal.snapshot().gaps()) {
+      if (gap.kind() == Gap.Kind.GUESSED_LOG_DIRS) {
+        notices.add(
+            new Notice(
+                "The disk of broker %s was guessed: if it moved, more is lost"
+                    .formatted(gap.subject()),
+                GapText.sentence(gap),
+                List.of()));
+      }
+    }
+    return notices;
   }
 
   private List<Notice> risks() {
