@@ -33,8 +33,12 @@ record Draft(Proposal proposal, Optional<LeaderWorkflow> workflow) {
   }
 
   static Draft elections(Desk desk, RecoveryPlan plan) {
+    return elections(desk, plan, desk.incident().decisions());
+  }
+
+  /** The same where the decisions about the plan's partitions are at hand. */
+  static Draft elections(Desk desk, RecoveryPlan plan, Collection<Decision> decisions) {
     ClusterSnapshot snapshot = desk.incident().snapshot().orElseThrow();
-    Collection<Decision> decisions = desk.incident().decisions();
     return desk.connection()
         .live()
         .map(

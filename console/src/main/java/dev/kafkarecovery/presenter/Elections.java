@@ -79,7 +79,8 @@ public final class Elections {
 
   /** Opens the review of these partitions' elections. */
   public void review(Collection<TopicPartition> partitions) {
-    Draft draft = incident.choices().review(Draft.elections(desk, incident.plan(partitions)));
+    List<Decision> idle = incident.idle(partitions);
+    Draft draft = incident.choices().review(Draft.elections(desk, incident.planFor(idle), idle));
     Set<TopicPartition> planned = draft.proposal().partitions();
     List<TopicPartition> without =
         planned.size() == partitions.size()
@@ -117,14 +118,15 @@ public final class Elections {
             one -> new ProposalText(one, recovery),
             notices,
             draft.workflow().isPresent());
-    app.open(
+    ConsentScreen screen =
         new ConsentScreen(
             app,
             page,
             proposal.consent(),
             page::incomplete,
             options(proposal),
-            () -> apply(draft.workflow().orElseThrow())));
+            () -> apply(draft.workflow().orElseThrow()));
+    app.open(screen);
     Runnable addClients =
         () ->
             draft
@@ -141,8 +143,10 @@ public final class Elections {
         .start(
             () -> page.worded(proposal),
             show -> {
-              show.run();
-              addClients.run();
+              if (app.isOpen(screen)) {
+                show.run();
+                addClients.run();
+              }
             });
   }
 
@@ -150,7 +154,8 @@ public final class Elections {
     List<Binding> options = new ArrayList<>();
     List<PlannedElection> elections = proposal.plan().elections();
     boolean existing = proposal.newReplicas().isEmpty();
-    if (existing && proposal.lossy() > 0 && proposal.lossy() < elections.size()) {
+    int lossy = proposal.lossy();
+    if (existing && lossy > 0 && lossy < elections.size()) {
       options.add(
           instead(
               ReviewKey.LOSSLESS.key(),

@@ -452,8 +452,12 @@ public final class Incident {
 
   /** Elections of these partitions, but for those without a candidate or already under way. */
   RecoveryPlan plan(Collection<TopicPartition> ids) {
+    return planFor(idle(ids));
+  }
+
+  RecoveryPlan planFor(List<Decision> idle) {
     return ElectionWorkflow.plan(
-        snapshot().orElseThrow(), idle(ids), lostBrokers(), choices.leaders(), choices.notes());
+        snapshot().orElseThrow(), idle, lostBrokers(), choices.leaders(), choices.notes());
   }
 
   /** The decisions about those of these partitions that are offline and not being changed. */

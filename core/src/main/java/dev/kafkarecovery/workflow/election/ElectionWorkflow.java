@@ -95,14 +95,10 @@ public final class ElectionWorkflow extends LeaderWorkflow {
       OptionalLong maxLoss,
       BrokerWait wait,
       Optional<Path> salvageDirectory) {
-    int capacity = 2 * plan.elections().size();
-    Set<TopicPartition> concerned = new HashSet<>(capacity);
-    concerned.addAll(wait.partitions());
-    plan.elections().forEach(one -> concerned.add(one.id()));
-    Map<TopicPartition, Decision> byId = new HashMap<>(capacity);
-    decisions.stream()
-        .filter(one -> concerned.contains(one.id()))
-        .forEach(one -> byId.put(one.id(), one));
+    Map<TopicPartition, Decision> byId = new HashMap<>(2 * decisions.size());
+    for (Decision decision : decisions) {
+      byId.put(decision.id(), decision);
+    }
     List<PlannedElection> ready = new ArrayList<>();
     List<ElectionResult> unsent = new ArrayList<>();
     List<PlannedElection> overLimit = new ArrayList<>();
@@ -118,6 +114,11 @@ public final class ElectionWorkflow extends LeaderWorkflow {
       } else if (!wait.partitions().contains(one.election().id())) {
         overLimit.add(one.election());
       }
+    }
+    if (ready.size() < byId.size()) {
+      Set<TopicPartition> concerned = new HashSet<>(wait.partitions());
+      plan.elections().forEach(one -> concerned.add(one.id()));
+      byId.keySet().retainAll(concerned);
     }
     return new Proposal(
         snapshot,

@@ -66,7 +66,8 @@ public record Proposal(
     if (plan.elections().isEmpty()) {
       return Consent.NONE;
     }
-    return lossy() == 0 ? Consent.YES : Consent.typed("elect " + lossy());
+    int lossy = lossy();
+    return lossy == 0 ? Consent.YES : Consent.typed("elect " + lossy);
   }
 
   /**
