@@ -93,18 +93,21 @@ final class OutageFindingsTest {
   void a_corrupt_batch_blocks_and_is_skipped_only_to_a_known_end(long next, long expected)
       throws InterruptedException {
     rig.kafka.committed("g", ORDERS, 70);
-    rig.kafka.corrupt.put(
-        1,
+        BatchCheck batch =
         new BatchCheck(
             ORDERS,
             70,
             /* corrupt= */ true,
-            next < 0 ? OptionalLong.empty() : OptionalLong.of(next)));
+            next < 0 ? OptionalLong.empty() : OptionalLong.of(next));
+    rig.kafka.corrupt.put(1, batch);
     Findings found = rig.check();
     assertThat(found.applicationsWork()).isFalse();
     assertThat(found.evidence(GroupCheck.AT_CORRUPT_BATCH).get(0).batch().intactCopies())
         .containsExactly(2);
-    assertThat(RepairRig.step(found, GroupCheck.AT_CORRUPT_BATCH).unattended()).isEmpty();
+    
+    rig.kafka.corrupt.put(2, batch);
+    assertThat(RepairRig.step(rig.check(), GroupCheck.AT_CORRUPT_BATCH).unattended()).isEmpty();
+
     apply(rig.step(GroupCheck.AT_CORRUPT_BATCH));
     assertThat(committed()).isEqualTo(expected);
   }
