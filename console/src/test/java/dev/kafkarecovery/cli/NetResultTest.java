@@ -7,6 +7,7 @@ import static dev.kafkarecovery.cli.RestoreRig.transactional;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.execute.ExecutionSettings;
@@ -290,6 +291,10 @@ final class NetResultTest {
         .doesNotContain("▲", "all records");
     assertThat(console.verdict()).isEqualTo(Role.TEXT);
     assertThat(incident.report()).doesNotContain("No record was lost", "Missing");
+    JsonNode impact = repair("report", "--output", "json").tree().at("/topics/0/outages/0/impact");
+    assertThat(impact.at("/loss/lost").asText()).isEqualTo("unknown");
+    assertThat(impact.at("/loss/unseen").toString()).isEqualTo("[3]");
+    assertThat(impact.has("unreadLeader")).as("a key that released schemas refuse").isFalse();
   }
 
   @Test

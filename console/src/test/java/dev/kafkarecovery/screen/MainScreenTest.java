@@ -4,6 +4,8 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -102,6 +104,19 @@ final class MainScreenTest {
     console.look();
     assertThat(console.row("Next:")).contains("50 abandoned");
     assertThat(console.row("pay-0")).contains("50 abandoned");
+  }
+
+  @Test
+  void the_review_warns_of_a_disk_that_was_guessed() {
+    ConsoleRig console = show(Scene.ALL_LED);
+    PartitionState partition =
+        partition("pay", 0).alive(1, "0:100").onDisk(4, "0:100").isr(4).build();
+    Gap guessed = new Gap(Gap.Kind.GUESSED_LOG_DIRS, "4", "/old/logs");
+    ClusterSnapshot seen =
+        new ClusterSnapshot("id", console.now, List.of(), 1, List.of(partition), List.of(guessed));
+    console.session.see(new Watcher.Look(seen, Map.of()));
+    console.text();
+    assertThat(console.press("c").row("▲")).contains("broker 4", "guessed");
   }
 
   private static Situation whileThreeLoads(PartitionState partition) {

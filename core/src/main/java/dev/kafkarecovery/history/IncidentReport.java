@@ -199,7 +199,7 @@ public record IncidentReport(
       topic.outages.forEach(
           outage ->
               node.withArrayProperty("outages")
-                  .addRawValue(new RawValue(Json.lineForSums(outage))));
+                  .addRawValue(new RawValue(Json.lineForSums(outage.withUnreadLeaderAsUnseen()))));
       topic.balances.forEach(
           balance ->
               node.withArrayProperty("balances").addRawValue(new RawValue(Json.line(balance))));

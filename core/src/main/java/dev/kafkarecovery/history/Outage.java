@@ -3,6 +3,7 @@ package dev.kafkarecovery.history;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
+import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
@@ -56,6 +57,35 @@ public record Outage(
    * @param by {@code user@host}
    */
   public record Choice(int leader, OptionalInt overrides, String note, String by) {}
+
+  /** For the report's JSON, whose schema has only one way to say that a log was not read. */
+  Outage withUnreadLeaderAsUnseen() {
+    OptionalInt unread = impact.map(Impact::unreadLeader).orElse(OptionalInt.empty());
+    if (unread.isEmpty()) {
+      return this;
+    }
+    DataLoss seen = impact.orElseThrow().loss();
+    DataLoss loss =
+        new DataLoss(
+            seen.lost(),
+            seen.older(),
+            seen.abandoned(),
+            seen.revived(),
+            List.of(unread.getAsInt()),
+            seen.gone(),
+            seen.upperBound());
+    return new Outage(
+        partition,
+        leaderEpoch,
+        state,
+        offlineSince,
+        backOnlineAt,
+        leader,
+        choice,
+        result,
+        detail,
+        Optional.of(Impact.of(loss)));
+  }
 
   /** Its last election as a result, without the logs that were seen then. */
   public Optional<ElectionResult> asResult(TopicPartition id) {
