@@ -100,6 +100,15 @@ public sealed interface IncidentEvent {
       return new Settled(result.id(), at, result.code(), result.leader(), result.detail(), impact);
     }
 
+    /** Whether the leader came back with a log that was read before, and lacks nothing of it. */
+    boolean returnedWhole() {
+      return code == ResultCode.CAME_BACK
+          && leader.isPresent()
+          && impact.isPresent()
+          && impact.get().loss().none()
+          && impact.get().unreadLeader().isEmpty();
+    }
+
     /** The divergence of a leader other than the one decided on. */
     public static Optional<RepairEvent> divergence(ElectionResult result) {
       return OtherLeader.of(result).map(leader -> new RepairEvent.Diverged(leader.divergence()));

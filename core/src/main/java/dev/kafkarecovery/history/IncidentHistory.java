@@ -209,6 +209,7 @@ public final class IncidentHistory {
       first = seen.since().isBefore(first) ? seen.since() : first;
       if (current(seen.id()).filter(outage -> outage.continues(seen)).isEmpty()) {
         outages.computeIfAbsent(seen.id(), any -> new ArrayList<>()).add(new OutageTracker(seen));
+        salvage.wentOffline(seen.id());
       }
     } else if (event instanceof IncidentEvent.Silence seen) {
       first = seen.since().isBefore(first) ? seen.since() : first;

@@ -30,6 +30,12 @@ final class PartitionLedger {
   private final TopicPartition id;
   private final Set<Saved> saved = new LinkedHashSet<>();
 
+  /** Those saved since the partition last went offline. */
+  private final Set<Saved> savedInOutage = new HashSet<>();
+
+  /** Those of them whose broker then led with its whole log. */
+  private final Set<Saved> kept = new HashSet<>();
+
   /** Newest first. */
   private final Deque<IncidentEvent.Accounted> accounts = new ArrayDeque<>();
 
@@ -48,6 +54,8 @@ final class PartitionLedger {
 
   void add(Saved event) {
     saved.add(event);
+    savedInOutage.add(event);
+
     directories.add(event.directory());
   }
 
@@ -98,6 +106,16 @@ final class PartitionLedger {
             whole(Fate.RESTORED, event.span()),
             /* running= */ false,
             Optional.empty()));
+  }
+
+  /** Whoever leads next may truncate what was kept so far. */
+  void wentOffline() {
+    savedInOutage.clear();
+    kept.clear();
+  }
+
+  void returnedWhole(int broker) {
+    savedInOutage.stream().filter(one -> one.span().broker() == broker).forEach(kept::add);
   }
 
   /** Another election may truncate what was restored so far. */
@@ -216,15 +234,18 @@ final class PartitionLedger {
     // The longest replica knows best how transactions ended.
     saved.stream()
         .sorted(Comparator.comparingLong(PartitionLedger::end).reversed())
-        .forEach(
-            one ->
-                layers.addBelow(
-                    one.detail()
-                        .map(SavedContent.Detail::fates)
-                        .orElseGet(
-                            () ->
-                                whole(id.internal() ? Fate.INTERNAL : Fate.PENDING, one.span()))));
+        .forEach(one -> layers.addBelow(fatesWhenSaved(one)));
     return layers.toList();
+  }
+
+  private List<FateRange> fatesWhenSaved(Saved one) {
+    List<FateRange> fates =
+        one.detail()
+            .map(SavedContent.Detail::fates)
+            .orElseGet(() -> whole(id.internal() ? Fate.INTERNAL : Fate.PENDING, one.span()));
+    return kept.contains(one)
+        ? fates.stream().map(range -> range.withFate(Fate.NOT_TRUNCATED)).toList()
+        : fates;
   }
 
   private static long end(Saved one) {

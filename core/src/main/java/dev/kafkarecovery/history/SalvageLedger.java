@@ -59,6 +59,9 @@ public final class SalvageLedger {
     } else if (event instanceof IncidentEvent.Decided decided && !decided.impact().loss().none()) {
       Optional.ofNullable(partitions.get(decided.id())).ifPresent(PartitionLedger::elected);
       Optional.ofNullable(earlier.get(decided.id())).ifPresent(PartitionLedger::elected);
+    } else if (event instanceof IncidentEvent.Settled settled && settled.returnedWhole()) {
+      Optional.ofNullable(partitions.get(settled.id()))
+          .ifPresent(ledger -> ledger.returnedWhole(settled.leader().orElseThrow()));
     } else if (event instanceof IncidentEvent.Collected disk) {
       disk.complete().forEach(id -> open(id).collected(disk.broker()));
       if (disk.running()) {
@@ -67,6 +70,10 @@ public final class SalvageLedger {
         collecting.remove(disk.broker());
       }
     }
+  }
+
+  void wentOffline(TopicPartition id) {
+    Optional.ofNullable(partitions.get(id)).ifPresent(PartitionLedger::wentOffline);
   }
 
   /** One restore can cover the records of this incident and of earlier ones. */
