@@ -13,7 +13,9 @@ import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.FindingText;
+import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.text.RunText;
@@ -173,8 +175,8 @@ public final class Checks {
     ReportText text = new ReportText(report.get(), "");
     NetResult net = report.get().net();
     List<String> remarks = new ArrayList<>();
-    if (net.remote() > 0) {
-      remarks.add("Copy the remote segments before Kafka deletes them: l lists their offsets.");
+    if (net.remote() > 0 && !findings.finished()) {
+      remarks.add(DecisionText.capital(NextText.copyRemote(net.remote())));
     }
     remarks.addAll(text.limits());
     if (findings.applicationsWork()) {

@@ -414,12 +414,12 @@ final class MainScreen extends Screen {
     above +=
         ResultPane.draw(
             canvas.part(0, 1 + above, canvas.width(), canvas.height() - 1 - above), session);
-    if (live && whole.nextRepair().isPresent()) {
+    if (live && incident.decisions().isEmpty()) {
       above +=
           NextLine.draw(
               canvas.part(0, 1 + above, canvas.width(), canvas.height()),
-              whole.nextRepair().get(),
-              whole.atNextRepair());
+              whole,
+              session.checks().result());
     }
     if (1 + above >= canvas.height()) {
       return;

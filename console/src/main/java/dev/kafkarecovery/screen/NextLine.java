@@ -2,6 +2,7 @@ package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.presenter.Checks;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Canvas;
@@ -10,6 +11,7 @@ import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.NextText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The line above the table, with the best step for the whole incident. The groups come in the order
@@ -25,14 +27,22 @@ record NextLine(Incident incident, PartitionTable table, boolean onTable, boolea
     return draw(canvas, steps());
   }
 
-  /** The same for a step that follows the elections. */
-  static int draw(Canvas canvas, StepRow step, boolean underCursor) {
-    if (step.progress().isPresent()) {
-      return draw(canvas, List.of(NextText.running(step.problem())));
+  /** The same once no partition is offline. */
+  static int draw(Canvas canvas, RecoveryTable table, Optional<Checks.Result> result) {
+    List<String> steps = new ArrayList<>();
+    if (table.nextRepair().isPresent()) {
+      steps.add(words(table.nextRepair().get(), table.atNextRepair()));
+    } else if (result.isPresent() && result.get().finished() && result.get().net().remote() > 0) {
+      steps.add(NextText.copyRemote(result.get().net().remote()));
     }
-    String words =
-        NextText.repair(step.problem(), step.next(), keys(underCursor), step.review().isPresent());
-    return draw(canvas, List.of(words));
+    return draw(canvas, steps);
+  }
+
+  private static String words(StepRow step, boolean underCursor) {
+    return step.progress().isPresent()
+        ? NextText.running(step.problem())
+        : NextText.repair(
+            step.problem(), step.next(), keys(underCursor), step.review().isPresent());
   }
 
   private static int draw(Canvas canvas, List<String> steps) {

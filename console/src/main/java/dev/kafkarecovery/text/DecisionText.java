@@ -217,8 +217,8 @@ public final class DecisionText {
     List<Integer> disks = disksWithMore(decision.partition(), decision.leader().orElseThrow());
     if (!disks.isEmpty()) {
       sentences.add(
-          ("The disk of %s has records that the new leader lacks: use a salvage"
-                  + " directory to save them first.")
+          ("The disk of %s has records that the new leader lacks. The review of the election says"
+                  + " whether it salvages them first.")
               .formatted(Words.brokers(disks)));
     }
     if (loss.older() > 0) {

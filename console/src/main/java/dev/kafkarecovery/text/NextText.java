@@ -15,6 +15,12 @@ public final class NextText {
 
   private NextText() {}
 
+  /** What nobody can do from here for the records that only tiered storage has. */
+  public static String copyRemote(long records) {
+    return "copy the remote segments of %s with your object store's tools, before Kafka deletes them. The report has their offsets, under each topic."
+        .formatted(Words.count(records, "missing record"));
+  }
+
   /**
    * An election.
    *
@@ -35,7 +41,10 @@ public final class NextText {
     if (loss.none()) {
       return elects + (readOnly ? " that can be elected" : "") + " without loss.";
     }
-    String cost = "Data loss: %s.".formatted(DecisionText.loss(loss));
+    boolean salvageable = !readOnly && loss.removed() > 0;
+    String cost =
+        "Data loss: %s%s."
+            .formatted(DecisionText.loss(loss), salvageable ? ", less what it salvages" : "");
     return switch (situation.step()) {
       case ELECT_WITHOUT_LOSS -> "check the leaders that you chose (o). " + cost;
       case KEEP_DOWN_AND_ELECT ->

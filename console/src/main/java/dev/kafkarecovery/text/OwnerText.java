@@ -38,7 +38,8 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
     if (led.isEmpty()) {
       long without = topic.latest().stream().filter(one -> one.backOnlineAt().isEmpty()).count();
       return List.of(
-          "%s; %s not seen with a leader since.".formatted(begin, Words.number(without)));
+          "%s. Not seen with a leader since: %s."
+              .formatted(begin, Words.count(without, "partition")));
     }
     String writing = "Whether acks=all writes work again is unknown: no complete check saw it.";
     if (writes.writableAt().isPresent()) {

@@ -148,7 +148,7 @@ public final class PlanSummary {
       return "Nothing can be salvaged";
     }
     String saved = DecisionText.records(total, removed - unreadable, "record");
-    return "%s salvaged first and can be restored%s"
+    return "%s salvaged first, to be restored%s"
         .formatted(
             DecisionText.capital(saved) + " " + Words.are(removed - unreadable),
             unreadable == 0 ? "" : "; %s cannot".formatted(Words.number(unreadable)));

@@ -153,6 +153,10 @@ public record ReportText(IncidentReport report, String cluster) {
     }
     state.addAll(limits());
     lines.add(String.join(" ", state));
+    long remote = report.net().remote();
+    if (remote > 0) {
+      lines.add("To do: " + NextText.copyRemote(remote));
+    }
     return lines;
   }
 

@@ -51,7 +51,9 @@ public record RestoreReview(RestoreProposal proposal) {
   }
 
   public static String label(Fate fate) {
-    return fate.name().toLowerCase(Locale.ROOT).replace('_', ' ');
+    return fate == Fate.OPEN_TRANSACTION
+        ? "in open transactions"
+        : fate.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
   public String effect() {

@@ -254,7 +254,7 @@ record TopicText(IncidentReport report) {
     List<String> past = new ArrayList<>(ImpactText.groups(groups));
     for (String group : report.groups().pastTruncation(topic.topic())) {
       if (!groups.containsKey(group)) {
-        past.add(group + " (seen by a check)");
+        past.add(group + " (found after the election)");
       }
     }
     boolean known = impacts(topic).allMatch(Impact::clientsKnown) || groupsChecked(topic);

@@ -309,10 +309,7 @@ public final class VerdictText {
   public static String warning(StartAdvice advice, boolean starting) {
     StartVerdict verdict = advice.outcome();
     if (advice.step() == StartAdvice.Step.SAVE) {
-      return "%s: would truncate %s"
-          .formatted(
-              starting ? "STOP IT" : "SAVE FIRST",
-              Words.count(verdict.unsaved().size(), "unsaved log"));
+      return (starting ? "STOP IT" : "SAVE FIRST") + ": would truncate unsaved records";
     }
     for (StartRisk risk : verdict.risks()) {
       String partitions = Words.count(risk.partitions().size(), "partition");

@@ -73,7 +73,8 @@ public final class WarningText {
       notices.add(
           0,
           new Notice(
-              "Copy remote segments of %s first".formatted(Words.count(tiered.size(), "partition")),
+              "Copy remote segments of %s first, or more may be lost"
+                  .formatted(Words.count(tiered.size(), "partition")),
               remote,
               List.of()));
     }

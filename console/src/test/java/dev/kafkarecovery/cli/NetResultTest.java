@@ -100,6 +100,14 @@ final class NetResultTest {
     assertThat(firstFact(report, "pay")).contains("890 missing");
     assertThat(report).contains("850 may still be in remote storage, 40 not saved");
     assertThat(report).contains("pay-0 10-859");
+
+    rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(1).isr(1, 3));
+    HeadlessConsole console = rig.console();
+    console.settled();
+    assertThat(console.inWindow(200, 50).lines().filter(line -> line.contains("Next:")))
+        .singleElement()
+        .asString()
+        .contains("850");
   }
 
   @Test
@@ -344,6 +352,20 @@ final class NetResultTest {
 
     assertThat(sums(incident.report()))
         .isEqualTo("2 records were truncated: 2 left out, none missing");
+  }
+
+  @Test
+  void saved_records_of_a_broker_that_then_leads_with_them_are_not_missing() throws IOException {
+    incident.leaveRecordsOnDisk();
+    rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").isr(3));
+    rig.tools.run(SalvageCommand::new, "collect", "@saved", "--log-dirs", "@disk");
+    assertThat(incident.report()).contains("2 missing");
+
+    watch(
+        pay().alive(1, "0:10").onDisk(3, "0:12").isr(3),
+        pay().alive(1, "0:12").alive(3, "0:12").leader(3).isr(1, 3));
+
+    assertThat(incident.report()).contains("No record was lost").doesNotContain("2 missing");
   }
 
   @Test
