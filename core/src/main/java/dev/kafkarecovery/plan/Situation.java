@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
@@ -217,7 +218,12 @@ public record Situation(
       return naming(emptied, decision, Cause.RECORDS_LOST, Step.KEEP_DOWN_AND_ELECT);
     }
     if (!loss.unseen().isEmpty()) {
-      return naming(loss.unseen(), decision, Cause.UNREADABLE, Step.REPAIR);
+      // A broker that is starting needs no repair.
+      List<Integer> faulty = new ArrayList<>(loss.unseen());
+      faulty.removeAll(decision.better());
+      return faulty.isEmpty()
+          ? naming(loss.unseen(), decision, Cause.UNREADABLE, Step.ELECT)
+          : naming(faulty, decision, Cause.UNREADABLE, Step.REPAIR);
     }
     return naming(
         loss.gone(),
