@@ -1,5 +1,6 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.unfinished.DismissWorkflow;
@@ -9,6 +10,7 @@ import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.finding.MoveProgress;
 import dev.kafkarecovery.finding.NextStep;
 import dev.kafkarecovery.finding.Severity;
+import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.Families;
@@ -99,6 +101,26 @@ public final class Repairs {
     return List.copyOf(rows.values());
   }
 
+  private boolean movesUndeclared(Checks.Step step) {
+    return step.finding().step().action() == ReplicaCheck.Step.MOVE
+        && desk.incident().lostBrokers().isEmpty();
+  }
+
+  /** The stopped brokers whose return is better than the move of this row, with their steps. */
+  public Map<Integer, StartAdvice.Step> toBringBack(StepRow row) {
+    Map<Integer, StartAdvice.Step> brokers = new TreeMap<>();
+    for (Checks.Step step : checks.steps()) {
+      if (step.kind().code().equals(row.key())
+          && movesUndeclared(step)
+          && step.finding().step().repair().orElse(null) instanceof MoveRequest move) {
+        for (int broker : move.lost()) {
+          desk.incident().advice(broker).ifPresent(advice -> brokers.put(broker, advice.step()));
+        }
+      }
+    }
+    return brokers;
+  }
+
   private StepRow row(Checks.Step step) {
     Role role =
         switch (step.kind().severity()) {
@@ -112,9 +134,7 @@ public final class Repairs {
         StepRow.order(step.kind()),
         step.problem(),
         step.effect(),
-        next.action() == ReplicaCheck.Step.MOVE && desk.incident().lostBrokers().isEmpty()
-            ? "bring back, or move"
-            : step.label(),
+        movesUndeclared(step) ? "bring back, or move" : step.label(),
         role,
         OptionalDouble.empty(),
         step.finding().due()

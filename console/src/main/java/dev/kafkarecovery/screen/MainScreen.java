@@ -416,10 +416,7 @@ final class MainScreen extends Screen {
             canvas.part(0, 1 + above, canvas.width(), canvas.height() - 1 - above), session);
     if (live && incident.decisions().isEmpty()) {
       above +=
-          NextLine.draw(
-              canvas.part(0, 1 + above, canvas.width(), canvas.height()),
-              whole,
-              session.checks().result());
+          NextLine.draw(canvas.part(0, 1 + above, canvas.width(), canvas.height()), whole, session);
     }
     if (1 + above >= canvas.height()) {
       return;

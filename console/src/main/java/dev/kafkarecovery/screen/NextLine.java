@@ -2,6 +2,7 @@ package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.presenter.Checks;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.presenter.StepRow;
@@ -11,6 +12,7 @@ import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.NextText;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -28,21 +30,25 @@ record NextLine(Incident incident, PartitionTable table, boolean onTable, boolea
   }
 
   /** The same once no partition is offline. */
-  static int draw(Canvas canvas, RecoveryTable table, Optional<Checks.Result> result) {
+  static int draw(Canvas canvas, RecoveryTable table, Session session) {
+    Optional<Checks.Result> result = session.checks().result();
     List<String> steps = new ArrayList<>();
     if (table.nextRepair().isPresent()) {
-      steps.add(words(table.nextRepair().get(), table.atNextRepair()));
+      StepRow step = table.nextRepair().get();
+      steps.add(words(step, session.repairs().toBringBack(step), keys(table.atNextRepair())));
     } else if (result.isPresent() && result.get().finished() && result.get().net().remote() > 0) {
       steps.add(NextText.copyRemote(result.get().net().remote()));
     }
     return draw(canvas, steps);
   }
 
-  private static String words(StepRow step, boolean underCursor) {
-    return step.progress().isPresent()
-        ? NextText.running(step.problem())
-        : NextText.repair(
-            step.problem(), step.next(), keys(underCursor), step.review().isPresent());
+  private static String words(StepRow step, Map<Integer, StartAdvice.Step> stopped, String keys) {
+    if (step.progress().isPresent()) {
+      return NextText.running(step.problem());
+    }
+    return stopped.isEmpty()
+        ? NextText.repair(step.problem(), step.next(), keys, step.review().isPresent())
+        : NextText.bringBack(stopped, keys);
   }
 
   private static int draw(Canvas canvas, List<String> steps) {
@@ -102,13 +108,25 @@ record NextLine(Incident incident, PartitionTable table, boolean onTable, boolea
     Situation cause = group.cause();
     if (cause.elects()) {
       int electable = group.count(PartitionIndex.Profile::electable);
-      return NextText.election(cause, electable, group.loss(), keys + "c", readOnly);
+      List<Integer> guessed = group.loss().none() ? guessedDisks() : List.of();
+      return NextText.election(cause, electable, group.loss(), keys + "c", readOnly)
+          + (guessed.isEmpty() ? "" : NextText.ifGuessedRight(guessed));
     }
     int partitions = 0;
     for (PartitionGroup other : all) {
       partitions += other == group || sameStep(cause, other.cause()) ? other.entries().size() : 0;
     }
     return NextText.other(cause, partitions, keys, incident.recovery());
+  }
+
+  private List<Integer> guessedDisks() {
+    List<Integer> brokers = new ArrayList<>();
+    for (Gap gap : incident.snapshot().orElseThrow().gaps()) {
+      if (gap.kind() == Gap.Kind.GUESSED_LOG_DIRS) {
+        brokers.add(Integer.parseInt(gap.subject()));
+      }
+    }
+    return brokers;
   }
 
   /** Whether one action on brokers serves both, with the same outcome. */

@@ -58,6 +58,6 @@ final class TableColumns {
   /** Counts the replicas from this place on. It goes when the replica before it does. */
   private static Column hidden(int place) {
     return Column.right(
-        "", row -> row.hidden(place), place == 0 ? Column.NEVER : dropOrder(place - 1));
+        "MORE", row -> row.hidden(place), place == 0 ? Column.NEVER : dropOrder(place - 1));
   }
 }

@@ -3,7 +3,10 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.StartAdvice;
+import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The best next step of the whole incident: what to do, with which key, and what it costs. */
 public final class NextText {
@@ -86,7 +89,10 @@ public final class NextText {
                   situation.actOn().size() == 1 ? "it" : "them",
                   situation.returnsWhole() ? are(partitions) + " waiting" : stale);
       case REPAIR ->
-          "repair the log directories of %s (f): %s waiting.".formatted(brokers, are(partitions));
+          situation.cause() == Situation.Cause.UNREADABLE
+              ? "check %s (f), whose logs may reduce the loss in %s.".formatted(brokers, count)
+              : "repair the log directories of %s (f): %s waiting."
+                  .formatted(brokers, are(partitions));
       case FIX_LOG ->
           "keep %s down and fix %s logs (f): %s waiting.".formatted(brokers, its, are(partitions));
       case KEEP_DOWN ->
@@ -107,6 +113,23 @@ public final class NextText {
   public static String repair(String problem, String step, String keys, boolean hasReview) {
     String key = hasReview ? "c reviews" : "enter shows";
     return "%s%s the step for %s: %s.".formatted(keys, key, problem, step);
+  }
+
+  /** The return of stopped brokers, in place of a move of their replicas. */
+  public static String bringBack(Map<Integer, StartAdvice.Step> brokers, String keys) {
+    boolean safe = Set.copyOf(brokers.values()).equals(Set.of(StartAdvice.Step.START));
+    String names = Words.brokers(brokers.keySet());
+    return "%s. If the data is lost for good, %sc moves the replicas."
+        .formatted(
+            safe
+                ? "start " + names
+                : "bring back %s once f says that a start is safe".formatted(names),
+            keys);
+  }
+
+  /** What an election rests on that is said to lose nothing. */
+  public static String ifGuessedRight(List<Integer> brokers) {
+    return " That rests on the guessed disk of %s (d).".formatted(Words.brokers(brokers));
   }
 
   public static String running(String problem) {

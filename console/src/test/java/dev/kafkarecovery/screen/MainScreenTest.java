@@ -56,10 +56,11 @@ final class MainScreenTest {
   void the_next_line_goes_on_with_the_repairs() {
     ConsoleRig console = show(Scene.REPAIRS);
     String step = console.row("▶");
-    assertThat(console.row("Next:")).contains("1 internal partition").doesNotContain("tab");
+    assertThat(console.row("Next:")).contains("bring back brokers 3 and 4").doesNotContain("tab");
     console.press("down");
-    assertThat(console.row("Next:")).contains("tab, then c");
+    assertThat(console.text()).containsPattern("tab,\\s+then\\s+c");
     assertThat(console.press("tab").row("▶")).isEqualTo(step);
+    assertThat(console.press("c", "y", "escape").row("Next:")).contains("1 internal partition");
   }
 
   @Test
@@ -115,11 +116,20 @@ final class MainScreenTest {
     ClusterSnapshot seen =
         new ClusterSnapshot("id", console.now, List.of(), 1, List.of(partition), List.of(guessed));
     console.session.see(new Watcher.Look(seen, Map.of()));
-    console.text();
+    assertThat(console.row("Next:")).contains("guessed", "broker 4");
     assertThat(console.press("c").row("▲")).contains("broker 4", "guessed");
   }
 
-  private static Situation whileThreeLoads(PartitionState partition) {
+  @Test
+  void a_broker_that_is_loading_is_waited_for_once_the_in_sync_one_is_lost() {
+    PartitionState partition =
+        partition("orders", 0).alive(1, "0:100").dead(3).dead(4).isr(4).build();
+    Situation situation = whileThreeLoads(partition, 4);
+    assertThat(situation.step()).isEqualTo(Situation.Step.WAIT_FOR_MORE);
+    assertThat(situation.actOn()).containsExactly(3);
+  }
+
+  private static Situation whileThreeLoads(PartitionState partition, Integer... lost) {
     BrokerRecovery loading =
         new BrokerRecovery(
             3,
@@ -130,7 +140,7 @@ final class MainScreenTest {
             0,
             "");
     RecoveryPlanner planner =
-        new RecoveryPlanner(Set.of(), Map.of(3, loading), Map.of(4, StartAdvice.Step.START));
+        new RecoveryPlanner(Set.of(lost), Map.of(3, loading), Map.of(4, StartAdvice.Step.START));
     return Situation.of(planner.decide(partition));
   }
 
