@@ -66,7 +66,10 @@ final class RecoveryTable {
 
   void goToNextStep() {
     onSteps = nextRepair().isPresent();
-    steps.goToNext();
+        if (onSteps) {
+      steps.goToNext();
+    }
+
     partitions.goToNextStep();
   }
 

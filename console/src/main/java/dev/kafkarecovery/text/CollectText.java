@@ -134,11 +134,11 @@ public final class CollectText {
         : "truncated at startup";
   }
 
-  /** Why the brokers' rows count fewer logs; empty if they do not. */
+  /** Why a start would truncate fewer logs now; empty if it would not. */
   public static Optional<String> afterElections(CollectProposal proposal) {
     int offline = proposal.unsaved().size() - proposal.untilElections(Set.of()).unsaved().size();
     return Optional.of(
-            "This count includes %s of offline partitions, as they are once other replicas are elected. A broker's row counts only what its start would truncate now."
+            "This count includes %s of offline partitions, as they are once other replicas are elected. "
                 .formatted(Words.count(offline, "log")))
         .filter(any -> offline > 0);
   }
