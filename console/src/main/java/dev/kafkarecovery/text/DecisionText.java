@@ -328,8 +328,8 @@ public final class DecisionText {
     if (decision.brokers().isEmpty()) {
       sentences.add(
           decision.partition().replicas().stream().anyMatch(Replica::readable)
-              ? "All its brokers are declared lost. Their records are on the supplied"
-                  + " disks: create empty replicas, then restore the records."
+              ? "All its brokers are declared lost. Their records are on the"
+                  + " disks that were read: create empty replicas, then restore the records."
               : "All its brokers are declared lost, and with them all its records. It"
                   + " can be recreated with empty replicas.");
     } else if (inSync.containsAll(decision.brokers()) && !emptied.containsAll(decision.brokers())) {

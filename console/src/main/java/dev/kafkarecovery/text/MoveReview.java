@@ -150,6 +150,13 @@ final class MoveReview {
   }
 
   private void describeCopy() {
+    long blocked = moves.stream().filter(one -> one.partition().belowMinIsr()).count();
+    if (blocked > 0 && blocked < moves.size()) {
+      remarks.add(
+          "%s of these %s below min ISR. The others only lack replicas."
+              .formatted(Words.number(blocked), Words.are(blocked)));
+    }
+
     if (move.request().throttle().isPresent()) {
       warnings.add(
           "Keep the throttle above the producers' rate. A lower one can stall the copy, and delay acks=all writes to these partitions.");

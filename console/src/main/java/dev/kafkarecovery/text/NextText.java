@@ -103,7 +103,8 @@ public final class NextText {
           "add the other log directories of %s (r): %s not in those read."
               .formatted(brokers, are(partitions));
       case RECREATE ->
-          "%sc creates empty replicas for %s: all their records are lost.".formatted(keys, count);
+          "%sc creates empty replicas for %s: their records are lost, unless it salvages them from a disk."
+              .formatted(keys, count);
       case INSPECT, ELECT_WITHOUT_LOSS, ELECT, KEEP_DOWN_AND_ELECT, NONE ->
           "inspect %s (%s).".formatted(count, keys.isEmpty() ? "the box below says why" : "tab");
     };

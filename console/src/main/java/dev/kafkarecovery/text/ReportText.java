@@ -81,7 +81,7 @@ public record ReportText(IncidentReport report, String cluster) {
             silence ->
                 limits.add(
                     silence(silence, report.begunAt())
-                        + " Partitions that had a leader again by then were not checked."));
+                        + " All other partitions may have been offline too. They had leaders by then, and were not checked."));
     RepairText.lowered(report).ifPresent(limits::add);
     if (!report.unread().isEmpty()) {
       limits.add("The report is incomplete: see its notes.");

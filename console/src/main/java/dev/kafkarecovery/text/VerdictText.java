@@ -291,7 +291,7 @@ public final class VerdictText {
               .formatted(brokers, partitions);
 
       case NOT_IN_SYNC ->
-          "it is not in sync for %s. Keep it down if the controllers' own configuration has unclean.leader.election.enable=true, which cannot be read from here: Kafka would elect it."
+          "it is not in sync for %s. One condition cannot be checked from here: the controllers' own configuration must not have unclean.leader.election.enable=true, or Kafka would elect it."
               .formatted(partitions);
       case TRUNCATES_DISMISSED ->
           "it truncates records of %s that were dismissed and never saved. Until it starts, kafka-salvage collect can still save them."
