@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.history.Outage;
@@ -218,6 +219,14 @@ public final class Incident {
   void unsaved(UnsavedRecords checked) {
     unsaved = checked;
     decideAgain();
+  }
+
+  /** Whether the step is to start a broker only because its first reading is not complete. */
+  public boolean awaitsVerdict(Situation situation) {
+    return situation.step() == Situation.Step.START_IF_INTACT
+        && situation.actOn().stream()
+            .flatMap(broker -> advice(broker).stream())
+            .anyMatch(one -> one.verdict().has(StartRisk.Kind.BEING_READ));
   }
 
   /** Whether to start a broker; empty if it is live. */

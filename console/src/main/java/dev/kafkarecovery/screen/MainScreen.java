@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** What is wrong, what to do now, and what it costs: one line for each cause. */
@@ -211,7 +212,8 @@ final class MainScreen extends Screen {
     if (electable == 0) {
       return anyAllLost() ? "create empty replicas" : "elect";
     }
-    boolean advised = table.count(one -> one.electable() && !one.cause().allowsElection()) == 0;
+    Predicate<Situation> early = cause -> !cause.allowsElection() || incident.awaitsVerdict(cause);
+    boolean advised = table.count(one -> one.electable() && early.test(one.cause())) == 0;
     return (app.readOnly() ? "review (" : advised ? "elect (" : "elect anyway (")
         + Words.number(electable)
         + (electable == all ? "" : " of " + Words.number(all))

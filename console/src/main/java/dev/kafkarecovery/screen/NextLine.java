@@ -84,6 +84,10 @@ record NextLine(Incident incident, PartitionTable table, boolean onTable, boolea
     }
     Situation first = open.get(0).cause();
     List<String> steps = new ArrayList<>(List.of(words(open.get(0), open, keys())));
+    int beyondWaiting = beyondWaiting(open);
+    if (first.step() == Situation.Step.WAIT && beyondWaiting > 0) {
+      return List.of(steps.get(0) + NextText.beyondWaiting(beyondWaiting));
+    }
     for (PartitionGroup group : open) {
       if (!sameStep(first, group.cause())) {
         if (!group.cause().actOn().isEmpty() && !group.cause().elects()) {
@@ -93,6 +97,16 @@ record NextLine(Incident incident, PartitionTable table, boolean onTable, boolea
       }
     }
     return steps;
+  }
+
+  /** How many partitions get nothing from the return of any broker. */
+  private static int beyondWaiting(List<PartitionGroup> groups) {
+    int partitions = 0;
+    for (PartitionGroup group : groups) {
+      boolean noReturn = group.cause().elects() || group.cause().step() == Situation.Step.RECREATE;
+      partitions += noReturn ? group.entries().size() : 0;
+    }
+    return partitions;
   }
 
   /** What has to be pressed before a key acts on the partitions of the next step. */
@@ -108,9 +122,13 @@ record NextLine(Incident incident, PartitionTable table, boolean onTable, boolea
     Situation cause = group.cause();
     if (cause.elects()) {
       int electable = group.count(PartitionIndex.Profile::electable);
-      List<Integer> guessed = group.loss().none() ? guessedDisks() : List.of();
-      return NextText.election(cause, electable, group.loss(), keys + "c", readOnly)
-          + (guessed.isEmpty() ? "" : NextText.ifGuessedRight(guessed));
+      List<Integer> guessed = group.loss().none() ? guessedDisks(group) : List.of();
+      return guessed.isEmpty()
+          ? NextText.election(cause, electable, group.loss(), keys + "c", readOnly)
+          : NextText.startOrElect(guessed, electable, keys + "c");
+    }
+    if (incident.awaitsVerdict(cause)) {
+      return NextText.checking(cause.actOn());
     }
     int partitions = 0;
     for (PartitionGroup other : all) {
@@ -119,11 +137,15 @@ record NextLine(Incident incident, PartitionTable table, boolean onTable, boolea
     return NextText.other(cause, partitions, keys, incident.recovery());
   }
 
-  private List<Integer> guessedDisks() {
+  /** The brokers that were last in sync for these partitions, and whose disks are a guess. */
+  private List<Integer> guessedDisks(PartitionGroup group) {
     List<Integer> brokers = new ArrayList<>();
     for (Gap gap : incident.snapshot().orElseThrow().gaps()) {
       if (gap.kind() == Gap.Kind.GUESSED_LOG_DIRS) {
-        brokers.add(Integer.parseInt(gap.subject()));
+        Integer broker = Integer.valueOf(gap.subject());
+        if (group.entries().stream().anyMatch(one -> one.decision.brokers().contains(broker))) {
+          brokers.add(broker);
+        }
       }
     }
     return brokers;

@@ -29,6 +29,8 @@ import java.util.stream.Collectors;
 
 /** The content of the main table's rows, before it is fitted into columns. */
 final class TableCells {
+  private static final Cell ALL_RECORDS = new Cell("all", Role.LOSS);
+
   record Cell(String text, Role role) {
     static final Cell EMPTY = new Cell("", Role.TEXT);
 
@@ -161,7 +163,9 @@ final class TableCells {
         Cell.EMPTY,
         phrases,
         size(group.size() == 0 && group.entries().get(0).size < 0 ? -1 : group.size()),
-        loss(group.count(one -> one.leader().isPresent()) == 0, loss));
+        group.count(one -> one.cause().step() != Situation.Step.RECREATE) == 0
+            ? ALL_RECORDS
+            : loss(group.count(one -> one.leader().isPresent()) == 0, loss));
   }
 
   private static Cell failures(PartitionGroup group) {
@@ -299,7 +303,7 @@ final class TableCells {
             .orElse(ReplicaCells.NO_LEADER),
         others,
         size(PartitionIndex.size(decision.partition())),
-        loss(chosen.isEmpty(), loss),
+        decision.allLost() ? ALL_RECORDS : loss(chosen.isEmpty(), loss),
         remark.text().isEmpty() ? step : Cell.EMPTY);
   }
 

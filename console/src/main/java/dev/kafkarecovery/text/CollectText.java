@@ -175,7 +175,7 @@ public final class CollectText {
     if (volume != CollectProposal.Volume.RELEASABLE) {
       return volume(volume);
     }
-    return (saved ? "records saved" : "nothing to save")
+    return (saved ? "records saved" : "no unsaved records")
         + ": "
         + (lost ? volume(volume) : VerdictText.clause(step));
   }

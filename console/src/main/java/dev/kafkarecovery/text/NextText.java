@@ -128,9 +128,19 @@ public final class NextText {
             keys);
   }
 
-  /** What an election rests on that is said to lose nothing. */
-  public static String ifGuessedRight(List<Integer> brokers) {
-    return " That rests on the guessed disk of %s (d).".formatted(Words.brokers(brokers));
+  /** An election that loses nothing only if the right disks were read. */
+  public static String startOrElect(List<Integer> guessed, int partitions, String keys) {
+    return "start %s if f allows it. Otherwise %s elects %s: no loss if the guessed disk is right (d)."
+        .formatted(Words.brokers(guessed), keys, Words.count(partitions, "partition"));
+  }
+
+  public static String checking(List<Integer> brokers) {
+    return "wait a moment: %s %s still being checked."
+        .formatted(Words.brokers(brokers), Words.are(brokers.size()));
+  }
+
+  public static String beyondWaiting(int partitions) {
+    return " Waiting does not help %s below.".formatted(Words.count(partitions, "other partition"));
   }
 
   public static String running(String problem) {

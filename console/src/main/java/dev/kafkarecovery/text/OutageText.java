@@ -63,8 +63,8 @@ public final class OutageText {
     }
     if (!sequence.running().isEmpty()) {
       return Optional.of(
-          "check that %s, runs: %s cannot serve otherwise. If so, check the connection (d), and wait"
-              .formatted(CONTROLLERS, Words.brokers(sequence.running())));
+          "wait a minute for %s to answer. If not, check that %s, runs, and the connection (d)"
+              .formatted(Words.brokers(sequence.running()), CONTROLLERS));
     }
     if (sequence.order().isEmpty()) {
       return sequence.held().stream().findFirst().map(this::clause);
@@ -187,6 +187,6 @@ public final class OutageText {
       return "behind in " + Words.count(behind, "partition");
     }
     boolean allCompared = stopped.brokers().stream().allMatch(one -> ranked(one.id()));
-    return allCompared ? "no log is behind" : "no newer log was found";
+    return allCompared ? "no log is behind" : "not seen behind another disk";
   }
 }

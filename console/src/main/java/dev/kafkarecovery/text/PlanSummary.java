@@ -147,10 +147,14 @@ public final class PlanSummary {
     if (removed <= unreadable) {
       return "Nothing can be salvaged";
     }
-    String saved = DecisionText.records(total, removed - unreadable, "record");
-    return "%s salvaged first, to be restored%s"
+    long saved = removed - unreadable;
+    boolean anyCurrent = saved > abandoned;
+    return "%s %s salvaged first%s%s"
         .formatted(
-            DecisionText.capital(saved) + " " + Words.are(removed - unreadable),
+            DecisionText.capital(
+                DecisionText.records(total, saved, anyCurrent ? "record" : "abandoned record")),
+            Words.are(saved),
+            anyCurrent ? ", to be restored" : "",
             unreadable == 0 ? "" : "; %s cannot".formatted(Words.number(unreadable)));
   }
 

@@ -81,7 +81,7 @@ public record ReportText(IncidentReport report, String cluster) {
             silence ->
                 limits.add(
                     silence(silence, report.begunAt())
-                        + " All other partitions may have been offline too. They had leaders by then, and were not checked."));
+                        + " Any partition may have been offline then. Only those still offline afterwards were checked for a loss."));
     RepairText.lowered(report).ifPresent(limits::add);
     if (!report.unread().isEmpty()) {
       limits.add("The report is incomplete: see its notes.");

@@ -4,6 +4,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
@@ -108,6 +109,44 @@ final class MainScreenTest {
   }
 
   @Test
+  void no_start_or_election_is_advised_before_the_first_reading_of_a_broker() {
+    ConsoleRig console = show(Scene.ALL_LED);
+    console.cluster.put(partition("pay", 0).alive(1, "0:100").dead(3).isr(3));
+    BrokerStart pending =
+        new BrokerStart(
+            List.of(), Map.of(), List.of(), /* diskChecked= */ false, /* pending= */ true);
+    console.recovery.put(3, broker(BrokerRecovery.State.UNKNOWN).with(pending));
+    console.look();
+    assertThat(console.row("Next:")).startsWith(" Next: wait").contains("broker 3");
+    assertThat(console.row("? all keys")).contains("elect anyway");
+  }
+
+  @Test
+  void the_next_line_counts_the_partitions_that_waiting_does_not_help() {
+    ConsoleRig console = show(Scene.ALL_LED).window(200, 50);
+    console.cluster.put(
+        partition("pay", 0).alive(1, "0:100").dead(3).isr(3),
+        partition("pay", 1).alive(1, "0:100").dead(4).isr(4),
+        partition("pay", 2).dead(4).isr(4));
+    console.recovery.put(3, broker(BrokerRecovery.State.RECOVERING));
+    console.look();
+    console.session.incident().choices().toggleLost(4);
+    assertThat(console.row("Next:")).contains("broker 3", "2 other partitions");
+    assertThat(console.row("pay-2").strip()).endsWith("all");
+  }
+
+  private static BrokerRecovery broker(BrokerRecovery.State state) {
+    return new BrokerRecovery(
+        3,
+        state,
+        OptionalInt.of(9),
+        OptionalInt.of(10),
+        Observed.known(Duration.ofMinutes(31)),
+        0,
+        "");
+  }
+
+  @Test
   void the_review_warns_of_a_disk_that_was_guessed() {
     ConsoleRig console = show(Scene.ALL_LED);
     PartitionState partition =
@@ -116,7 +155,7 @@ final class MainScreenTest {
     ClusterSnapshot seen =
         new ClusterSnapshot("id", console.now, List.of(), 1, List.of(partition), List.of(guessed));
     console.session.see(new Watcher.Look(seen, Map.of()));
-    assertThat(console.row("Next:")).contains("guessed", "broker 4");
+    assertThat(console.row("Next:")).startsWith(" Next: start broker 4");
     assertThat(console.press("c").row("▲")).contains("broker 4", "guessed");
   }
 
@@ -130,15 +169,8 @@ final class MainScreenTest {
   }
 
   private static Situation whileThreeLoads(PartitionState partition, Integer... lost) {
-    BrokerRecovery loading =
-        new BrokerRecovery(
-            3,
-            BrokerRecovery.State.RECOVERING,
-            OptionalInt.of(9),
-            OptionalInt.of(10),
-            Observed.known(Duration.ofMinutes(31)),
-            0,
-            "");
+    BrokerRecovery loading = broker(BrokerRecovery.State.RECOVERING);
+
     RecoveryPlanner planner =
         new RecoveryPlanner(Set.of(lost), Map.of(3, loading), Map.of(4, StartAdvice.Step.START));
     return Situation.of(planner.decide(partition));

@@ -135,7 +135,7 @@ final class TotalOutageTest {
     down(2, 0);
     down(3, 0, StartRisk.Kind.RUNNING);
     look();
-    assertThat(console.row("Next:")).contains("controllers").doesNotContain("wait");
+    assertThat(console.row("Next:")).contains("a minute", "check that a majority");
 
     controllers = Set.of(1);
     look();

@@ -202,7 +202,7 @@ final class BrokerInspection implements AutoCloseable {
                   broker.id(),
                   Reason.NOT_REQUESTED,
                   site.host().remote()
-                      ? "its log is in none of the usual places: add --broker-log or --broker-log-command"
+                      ? "its server.log is in none of the usual places: add --broker-log or --broker-log-command"
                       : ""));
         }
       }
