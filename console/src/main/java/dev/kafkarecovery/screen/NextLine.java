@@ -123,9 +123,12 @@ record NextLine(Incident incident, PartitionTable table, boolean onTable, boolea
     if (cause.elects()) {
       int electable = group.count(PartitionIndex.Profile::electable);
       List<Integer> guessed = group.loss().none() ? guessedDisks(group) : List.of();
-      return guessed.isEmpty()
-          ? NextText.election(cause, electable, group.loss(), keys + "c", readOnly)
-          : NextText.startOrElect(guessed, electable, keys + "c");
+      if (!guessed.isEmpty()) {
+        return NextText.startOrElect(guessed, electable, keys + "c");
+      }
+      String first =
+          group.count(PartitionIndex.Profile::risksRemote) > 0 ? NextText.COPY_FIRST : "";
+      return first + NextText.election(cause, electable, group.loss(), keys + "c", readOnly);
     }
     if (incident.awaitsVerdict(cause)) {
       return NextText.checking(cause.actOn());

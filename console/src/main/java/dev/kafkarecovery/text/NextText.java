@@ -16,6 +16,9 @@ public final class NextText {
   public static final String CANNOT_LEAD =
       "wait for the leaders that you chose, or choose others (o): they cannot lead now.";
 
+  public static final String COPY_FIRST =
+      "copy the remote segments that the review lists, or more may be lost. Then ";
+
   private NextText() {}
 
   /** What nobody can do from here for the records that only tiered storage has. */

@@ -1,4 +1,5 @@
 package dev.kafkarecovery.text;
+import dev.kafkarecovery.plan.Decision;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Dependents;
@@ -90,7 +91,11 @@ public final class ProposalText {
 
   /** What the console's review begins with. */
   public List<String> decision() {
-    return proposal.newReplicas().isEmpty() ? List.of(summary.decision()) : cost();
+    if (!proposal.newReplicas().isEmpty()) {
+      return cost();
+    }
+    boolean remote = proposal.decisions().values().stream().anyMatch(Decision::risksRemote);
+    return List.of(summary.decision() + (remote ? " Tiered storage may lose more." : ""));
   }
 
   private List<Notice> advice() {

@@ -135,6 +135,21 @@ final class MainScreenTest {
     assertThat(console.row("pay-2").strip()).endsWith("all");
   }
 
+  @Test
+  void remote_segments_are_to_be_copied_before_an_election_that_endangers_them() {
+    ConsoleRig console = show(Scene.ALL_LED).window(200, 50);
+    console.cluster.put(
+        partition("pay", 0)
+            .alive(1, "0:50")
+            .with(one -> one.withLog(one.log().map(log -> log.offloadedBefore(40))))
+            .onDisk(3, "0:90")
+            .isr(3));
+    console.look();
+    console.session.incident().choices().toggleLost(3);
+    assertThat(console.row("Next:")).containsSubsequence("remote segments", "c elects 1");
+    assertThat(console.press("c").row("40 records")).contains("Tiered storage");
+  }
+
   private static BrokerRecovery broker(BrokerRecovery.State state) {
     return new BrokerRecovery(
         3,

@@ -1,4 +1,5 @@
 package dev.kafkarecovery.plan;
+import dev.kafkarecovery.cluster.Replica;
 
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -104,6 +105,20 @@ public record Decision(
     ReplicaLog log = partition.log(leader.orElseThrow()).orElseThrow();
     long uncommitted = Math.max(0, log.endOffset() - log.highWatermark());
     return Math.max(0, loss.revived() - uncommitted);
+  }
+
+  /** Whether the recommended election endangers records that only tiered storage has. */
+  public boolean risksRemote() {
+    if (leader.isEmpty() || loss.none()) {
+      return false;
+    }
+    for (Replica replica : partition.replicas()) {
+      if (replica.log() instanceof Observed.Known<ReplicaLog> log
+          && log.value().localStartOffset().isPresent()) {
+        return !RemoteRange.of(partition, leader.getAsInt()).isEmpty();
+      }
+    }
+    return false;
   }
 
   /** Brokers whose return would help this partition, but truncate another. */
