@@ -175,8 +175,8 @@ public final class Checks {
     ReportText text = new ReportText(report.get(), "");
     NetResult net = report.get().net();
     List<String> remarks = new ArrayList<>();
-    if (net.remote() > 0 && !findings.finished()) {
-      remarks.add(DecisionText.capital(NextText.copyRemote(net.remote())));
+    if (net.needsRemoteCopy() && !findings.finished()) {
+      remarks.add(DecisionText.capital(NextText.COPY_REMOTE));
     }
     remarks.addAll(text.limits());
     if (findings.applicationsWork()) {

@@ -36,8 +36,10 @@ record NextLine(Incident incident, PartitionTable table, boolean onTable, boolea
     if (table.nextRepair().isPresent()) {
       StepRow step = table.nextRepair().get();
       steps.add(words(step, session.repairs().toBringBack(step), keys(table.atNextRepair())));
-    } else if (result.isPresent() && result.get().finished() && result.get().net().remote() > 0) {
-      steps.add(NextText.copyRemote(result.get().net().remote()));
+    } else if (result.isPresent()
+        && result.get().finished()
+        && result.get().net().needsRemoteCopy()) {
+      steps.add(NextText.COPY_REMOTE);
     }
     return draw(canvas, steps);
   }

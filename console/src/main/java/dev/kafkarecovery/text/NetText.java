@@ -82,6 +82,16 @@ public record NetText(NetResult net) {
     return Optional.of("No other loss was seen; %s.".formatted(unreadLeaders()));
   }
 
+  /** What tiered storage may lose besides the sum. */
+  Optional<String> unverified() {
+    if (net.unverified() == 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "Not verified: %s that the new leaders have only in tiered storage. Kafka may have deleted some of them too."
+            .formatted(Words.count(net.unverified(), "offset")));
+  }
+
   private String unreadLeaders() {
     String brokers = Words.brokers(net.unreadLeaders());
     return net.unreadLeaders().size() == 1

@@ -19,13 +19,10 @@ public final class NextText {
   public static final String COPY_FIRST =
       "copy the remote segments that the review lists, or more may be lost. Then ";
 
-  private NextText() {}
+  public static final String COPY_REMOTE =
+      "copy the remote segments with your object store's tools, before Kafka deletes them. The report has their offsets, under each topic.";
 
-  /** What nobody can do from here for the records that only tiered storage has. */
-  public static String copyRemote(long records) {
-    return "copy the remote segments of %s with your object store's tools, before Kafka deletes them. The report has their offsets, under each topic."
-        .formatted(Words.count(records, "missing record"));
-  }
+  private NextText() {}
 
   /**
    * An election.

@@ -73,6 +73,7 @@ public record ReportText(IncidentReport report, String cluster) {
   /** What the sums do not cover. */
   public List<String> limits() {
     List<String> limits = new ArrayList<>();
+    new NetText(report.net()).unverified().ifPresent(limits::add);
     internalLoss().ifPresent(limits::add);
     otherCount().ifPresent(limits::add);
     report
@@ -153,9 +154,8 @@ public record ReportText(IncidentReport report, String cluster) {
     }
     state.addAll(limits());
     lines.add(String.join(" ", state));
-    long remote = report.net().remote();
-    if (remote > 0) {
-      lines.add("To do: " + NextText.copyRemote(remote));
+    if (report.net().needsRemoteCopy()) {
+      lines.add("To do: " + NextText.COPY_REMOTE);
     }
     return lines;
   }

@@ -200,12 +200,7 @@ record TopicText(IncidentReport report) {
           "Committed offsets prove at least %s truncated."
               .formatted(Words.count(proven, "offset")));
     }
-    long atRisk = all.stream().mapToLong(impact -> impact.atRisk().orElse(0)).sum();
-    if (atRisk > 0) {
-      facts.add(
-          "Not verified: %s that the new leaders have only in tiered storage. Kafka may have deleted some of them too."
-              .formatted(Words.count(atRisk, "offset")));
-    }
+    new NetText(NetResult.of(List.of(topic))).unverified().ifPresent(facts::add);
     ImpactText.revived(counted).ifPresent(facts::add);
     if (counted.abandoned() > 0) {
       facts.add(

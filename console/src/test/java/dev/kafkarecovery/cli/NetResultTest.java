@@ -107,7 +107,22 @@ final class NetResultTest {
     assertThat(console.inWindow(200, 50).lines().filter(line -> line.contains("Next:")))
         .singleElement()
         .asString()
-        .contains("850");
+        .contains("remote segments");
+  }
+
+  @Test
+  void offsets_at_risk_in_remote_storage_keep_the_result_from_being_certain() throws IOException {
+    incident.holds(3, plain(0, 10, "a b"));
+    incident.elect(
+        pay()
+            .alive(1, "0:10")
+            .with(one -> one.withLog(one.log().map(log -> log.offloadedBefore(8))))
+            .onDisk(3, "0:12")
+            .isr(3));
+    incident.produce();
+
+    String beforeTopics = incident.report().split("\n## ", -1)[0];
+    assertThat(beforeTopics).contains("2 restored", "8 offsets").doesNotContain("none missing");
   }
 
   @Test

@@ -21,6 +21,8 @@ import java.util.TreeSet;
  * @param unsalvaged lost offsets that no salvage directory holds, without the remote ones
  * @param abandoned truncated offsets of older histories that no salvage directory holds
  * @param remote lost offsets that were last seen in remote storage
+ * @param unverified offsets that new leaders have only in remote storage, where Kafka may delete
+ *     them
  * @param untracked lost offsets of which the journals do not tell whether they were saved
  * @param empty counted offsets that turned out to hold no record
  * @param others saved records that were not lost: duplicate, or still in the log
@@ -39,6 +41,7 @@ public record NetResult(
     long unsalvaged,
     long abandoned,
     long remote,
+    long unverified,
     long untracked,
     long empty,
     long others,
@@ -66,6 +69,7 @@ public record NetResult(
         sums.unsalvaged,
         sums.abandoned,
         sums.remote,
+        sums.unverified,
         sums.untracked,
         sums.empty,
         sums.others,
@@ -120,6 +124,11 @@ public record NetResult(
     return uncounted || !unread.isEmpty();
   }
 
+  /** Whether segments in remote storage are to be copied before Kafka deletes them. */
+  public boolean needsRemoteCopy() {
+    return remote + unverified > 0;
+  }
+
   /** Whether records were truncated, or there is a reason to think so. */
   public boolean anyLoss() {
     return truncated() > 0 || unknown();
@@ -132,7 +141,7 @@ public record NetResult(
 
   /** Whether it is certain that no record is missing. */
   public boolean nothingMissing() {
-    return !alarming() && unreadLeaders.isEmpty() && !unwatched;
+    return !alarming() && unreadLeaders.isEmpty() && !unwatched && unverified == 0;
   }
 
   /** Whether it is certain that no record was lost at any time. */
@@ -148,6 +157,8 @@ public record NetResult(
     long unsalvaged;
     long abandoned;
     long remote;
+    long unverified;
+
     long untracked;
     long empty;
     long others;
@@ -165,6 +176,8 @@ public record NetResult(
         if (outage.impact().isPresent()) {
           DataLoss loss = outage.impact().get().loss();
           outage.impact().get().unreadLeader().ifPresent(unreadLeaders::add);
+          unverified += outage.impact().get().atRisk().orElse(0);
+
           // What an earlier election of this incident dropped was counted then.
           long uncountedSoFar = loss.abandoned() - counted.getOrDefault(outage.partition(), 0L);
           if (uncountedSoFar > 0) {
