@@ -66,7 +66,7 @@ final class RecoveryTable {
 
   void goToNextStep() {
     onSteps = nextRepair().isPresent();
-        if (onSteps) {
+    if (onSteps) {
       steps.goToNext();
     }
 

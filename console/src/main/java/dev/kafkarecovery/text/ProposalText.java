@@ -1,5 +1,4 @@
 package dev.kafkarecovery.text;
-import dev.kafkarecovery.plan.Decision;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Dependents;
@@ -8,6 +7,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.text.TextTable.Align;

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.plan;
-import dev.kafkarecovery.cluster.Replica;
 
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Duration;

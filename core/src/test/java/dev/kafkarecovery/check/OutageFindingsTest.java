@@ -93,7 +93,7 @@ final class OutageFindingsTest {
   void a_corrupt_batch_blocks_and_is_skipped_only_to_a_known_end(long next, long expected)
       throws InterruptedException {
     rig.kafka.committed("g", ORDERS, 70);
-        BatchCheck batch =
+    BatchCheck batch =
         new BatchCheck(
             ORDERS,
             70,
@@ -104,7 +104,7 @@ final class OutageFindingsTest {
     assertThat(found.applicationsWork()).isFalse();
     assertThat(found.evidence(GroupCheck.AT_CORRUPT_BATCH).get(0).batch().intactCopies())
         .containsExactly(2);
-    
+
     rig.kafka.corrupt.put(2, batch);
     assertThat(RepairRig.step(rig.check(), GroupCheck.AT_CORRUPT_BATCH).unattended()).isEmpty();
 
