@@ -2,6 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.cluster.SettingKey;
@@ -150,11 +151,13 @@ final class MoveReview {
   }
 
   private void describeCopy() {
-    long blocked = moves.stream().filter(one -> one.partition().belowMinIsr()).count();
+    int blocked =
+        findings.subjects(ReplicaCheck.INTERNAL_BELOW_MIN_ISR).size()
+            + (move.request().internalOnly()
+                ? 0
+                : findings.subjects(ReplicaCheck.BELOW_MIN_ISR).size());
     if (blocked > 0 && blocked < moves.size()) {
-      remarks.add(
-          "%s of these %s below min ISR. The others only lack replicas."
-              .formatted(Words.number(blocked), Words.are(blocked)));
+      remarks.add("This covers partitions that only lack replicas, besides those below min ISR.");
     }
 
     if (move.request().throttle().isPresent()) {
