@@ -140,7 +140,8 @@ public final class NextText {
   }
 
   public static String beyondWaiting(int partitions) {
-    return " Waiting does not help %s below.".formatted(Words.count(partitions, "other partition"));
+    return " Waiting does not help %s: move to them, then c."
+        .formatted(Words.count(partitions, "other partition"));
   }
 
   public static String running(String problem) {

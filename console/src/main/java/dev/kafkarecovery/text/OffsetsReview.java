@@ -78,7 +78,7 @@ final class OffsetsReview {
   private static String cost(String group, List<Rewind> own) {
     long distance = own.stream().mapToLong(Rewind::distance).sum();
     long again = own.stream().mapToLong(Rewind::again).sum();
-    return "%s %s, and reads %s again; a restore can repeat more."
+    return "%s %s, and reads %s again; a later restore can repeat records."
         .formatted(
             group,
             distance < 0

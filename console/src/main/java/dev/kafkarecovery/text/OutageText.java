@@ -187,6 +187,6 @@ public final class OutageText {
       return "behind in " + Words.count(behind, "partition");
     }
     boolean allCompared = stopped.brokers().stream().allMatch(one -> ranked(one.id()));
-    return allCompared ? "no log is behind" : "not seen behind another disk";
+    return allCompared ? "no log is behind" : "no disk that was read is newer";
   }
 }

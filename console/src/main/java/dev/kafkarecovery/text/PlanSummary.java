@@ -154,8 +154,8 @@ public final class PlanSummary {
             DecisionText.capital(
                 DecisionText.records(total, saved, anyCurrent ? "record" : "abandoned record")),
             Words.are(saved),
-            anyCurrent ? ", to be restored" : "",
-            unreadable == 0 ? "" : "; %s cannot".formatted(Words.number(unreadable)));
+            unreadable == 0 ? "" : "; %s cannot".formatted(Words.number(unreadable)),
+            anyCurrent ? ". A restore follows" : "");
   }
 
   /** {@code 30 abandoned records}. */

@@ -287,7 +287,7 @@ public final class VerdictText {
           "%s, so its logs were not compared with the leaders'. A start truncates records that an unclean election left only on its disk. If the cluster needs this broker to come back, copy its disk first if there may have been one."
               .formatted(risk.detail());
       case OTHERS_ARE_NEWER ->
-          "%s has newer records of %s. To keep them in the topic, bring that broker back first, and run this again before you start this one."
+          "%s has newer records of %s. To keep them in the topic, bring that broker back first, and run this again before you start this one. If each is ahead somewhere, salvage both and start either."
               .formatted(brokers, partitions);
 
       case NOT_IN_SYNC ->
