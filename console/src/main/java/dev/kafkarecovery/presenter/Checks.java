@@ -12,6 +12,7 @@ import dev.kafkarecovery.history.NetResult;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.FindingText;
@@ -275,7 +276,10 @@ public final class Checks {
     if (net.isPresent() && !net.get().nothingLost()) {
       sentences.add("l shows the report by topic.");
     }
-    boolean whole = net.map(NetResult::nothingMissing).orElse(true);
+    // Abandoned records are left out by default, although they may have been acknowledged.
+    boolean whole =
+        net.map(sums -> sums.nothingMissing() && !sums.reasonsLeftOut().containsKey(Fate.ABANDONED))
+            .orElse(true);
     return new TextScreen.Line(String.join(" ", sentences), whole ? Role.DONE : Role.TEXT);
   }
 }

@@ -95,7 +95,7 @@ public final class RestoreStep {
                   Role.DIM,
                   /* ready= */ false,
                   List.of(
-                      "These need no restore. Of all the records that are left out, only these are yours to choose. Restoring them could repeat records, or bring back ones that were dropped, deleted or never committed. They stay in the salvage directory, and the review shows them."),
+                      "Decide on these with the topics' owners. Some may have been acknowledged, but restoring them could repeat records, or bring back ones that were dropped, deleted or never committed. They stay in the salvage directory, and the review shows them."),
                   review));
     }
     List<Unrestored> pending =

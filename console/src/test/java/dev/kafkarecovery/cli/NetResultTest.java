@@ -367,6 +367,17 @@ final class NetResultTest {
 
     assertThat(sums(incident.report()))
         .isEqualTo("2 records were truncated: 2 left out, none missing");
+
+    rig.cluster.put(
+        pay()
+            .alive(1, "0:10 2:15")
+            .alive(3, "0:10 2:15")
+            .alive(4, "0:10 2:15")
+            .leader(1)
+            .isr(1, 3, 4));
+    HeadlessConsole console = rig.console();
+    console.settled();
+    assertThat(console.verdict()).isEqualTo(Role.TEXT);
   }
 
   @Test
