@@ -136,10 +136,9 @@ final class BrokersPane {
                       .formatted(automatic.get().subject()))
               + more);
     }
-    for (Gap gap : snapshot.gaps()) {
-      if (gap.kind() == Gap.Kind.GUESSED_LOG_DIRS) {
-        return Optional.of(gap.subject() + ": its disk was guessed or remembered" + more);
-      }
+    List<Gap> guessed = snapshot.gaps(Gap.Kind.GUESSED_LOG_DIRS);
+    if (!guessed.isEmpty()) {
+      return Optional.of(guessed.get(0).subject() + ": its disk was guessed or remembered" + more);
     }
     List<BrokerRecovery> known =
         awaited.stream()

@@ -145,12 +145,10 @@ record NextLine(Incident incident, PartitionTable table, boolean onTable, boolea
   /** The brokers that were last in sync for these partitions, and whose disks are a guess. */
   private List<Integer> guessedDisks(PartitionGroup group) {
     List<Integer> brokers = new ArrayList<>();
-    for (Gap gap : incident.snapshot().orElseThrow().gaps()) {
-      if (gap.kind() == Gap.Kind.GUESSED_LOG_DIRS) {
-        Integer broker = Integer.valueOf(gap.subject());
-        if (group.entries().stream().anyMatch(one -> one.decision.brokers().contains(broker))) {
-          brokers.add(broker);
-        }
+    for (Gap gap : incident.snapshot().orElseThrow().gaps(Gap.Kind.GUESSED_LOG_DIRS)) {
+      Integer broker = Integer.valueOf(gap.subject());
+      if (group.entries().stream().anyMatch(one -> one.decision.brokers().contains(broker))) {
+        brokers.add(broker);
       }
     }
     return brokers;

@@ -136,15 +136,13 @@ public final class ProposalText {
 
   private List<Notice> guessedDisks() {
     List<Notice> notices = new ArrayList<>();
-    for (Gap gap : proposal.snapshot().gaps()) {
-      if (gap.kind() == Gap.Kind.GUESSED_LOG_DIRS) {
-        notices.add(
-            new Notice(
-                "The disk of broker %s was guessed: if it moved, more is lost"
-                    .formatted(gap.subject()),
-                GapText.sentence(gap),
-                List.of()));
-      }
+    for (Gap gap : proposal.snapshot().gaps(Gap.Kind.GUESSED_LOG_DIRS)) {
+      notices.add(
+          new Notice(
+              "The disk of broker %s was guessed: if it moved, more is lost"
+                  .formatted(gap.subject()),
+              GapText.sentence(gap),
+              List.of()));
     }
     return notices;
   }

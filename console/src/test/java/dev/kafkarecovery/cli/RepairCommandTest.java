@@ -247,14 +247,18 @@ final class RepairCommandTest {
         .containsOnlyOnce("Groups rewound");
   }
 
-  @Test
-  void the_refresh_of_a_coordinator_reaches_the_cluster_as_the_check_did() {
+  private void electWithACoordinatorBehind() {
     rig.recover();
     rig.cluster.repairs().defaultMinIsr = OptionalInt.of(1);
     rig.cluster
         .repairs()
         .coordinatorFaults
         .put(new TopicPartition("__consumer_offsets", 0), CoordinatorFault.BEHIND);
+  }
+
+  @Test
+  void the_refresh_of_a_coordinator_reaches_the_cluster_as_the_check_did() {
+    electWithACoordinatorBehind();
     assertThat(repair("check", "--connect-via=sh").out())
         .containsPattern(
             "offsets --refresh-coordinators --bootstrap-server b:9092 --connect-via \\S+");
@@ -262,12 +266,7 @@ final class RepairCommandTest {
 
   @Test
   void a_refused_refresh_fails() {
-    rig.recover();
-    rig.cluster.repairs().defaultMinIsr = OptionalInt.of(1);
-    rig.cluster
-        .repairs()
-        .coordinatorFaults
-        .put(new TopicPartition("__consumer_offsets", 0), CoordinatorFault.BEHIND);
+    electWithACoordinatorBehind();
     rig.cluster.repairs().refuse("GROUP_AUTHORIZATION_FAILED");
     var run = repair("offsets", "--refresh-coordinators", "--yes", "--output=json");
     assertThat(run.status()).isEqualTo(1);

@@ -69,6 +69,10 @@ public record ClusterSnapshot(
     return brokers.stream().filter(broker -> broker.id() == id).findFirst();
   }
 
+  public List<Gap> gaps(Gap.Kind kind) {
+    return gaps.stream().filter(gap -> gap.kind() == kind).toList();
+  }
+
   public boolean has(Gap.Kind kind) {
     return gaps.stream().anyMatch(gap -> gap.kind() == kind);
   }

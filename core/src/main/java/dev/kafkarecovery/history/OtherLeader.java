@@ -45,18 +45,7 @@ public record OtherLeader(int broker, ResultCode code, PartitionState seen, Part
     if (loss.none()) {
       return Impact.of(loss, OptionalInt.of(broker));
     }
-    List<Integer> unseen = new ArrayList<>(loss.unseen());
-    unseen.add(broker);
-    DataLoss atLeast =
-        new DataLoss(
-            loss.lost(),
-            loss.older(),
-            loss.abandoned(),
-            loss.revived(),
-            unseen,
-            loss.gone(),
-            loss.upperBound());
-    return Impact.of(compared, broker, atLeast, clients);
+    return Impact.of(compared, broker, loss.withUnseen(broker), clients);
   }
 
   Divergence divergence() {

@@ -64,16 +64,7 @@ public record Outage(
     if (unread.isEmpty()) {
       return this;
     }
-    DataLoss seen = impact.orElseThrow().loss();
-    DataLoss loss =
-        new DataLoss(
-            seen.lost(),
-            seen.older(),
-            seen.abandoned(),
-            seen.revived(),
-            List.of(unread.getAsInt()),
-            seen.gone(),
-            seen.upperBound());
+    DataLoss loss = impact.orElseThrow().loss().withUnseen(unread.getAsInt());
     return new Outage(
         partition,
         leaderEpoch,

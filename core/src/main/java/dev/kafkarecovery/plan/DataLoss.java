@@ -102,6 +102,13 @@ public record DataLoss(
     return List.copyOf(unread);
   }
 
+  /** The same, and whatever else this broker had. */
+  public DataLoss withUnseen(int broker) {
+    List<Integer> all = new ArrayList<>(unseen);
+    all.add(broker);
+    return new DataLoss(lost, older, abandoned, revived, all, gone, upperBound);
+  }
+
   private boolean sameUnread(DataLoss other) {
     return unseen.equals(other.unseen) && gone.equals(other.gone);
   }

@@ -135,8 +135,7 @@ public record Situation(
           decision.loss().none()
               ? plain(decision, Cause.IN_SYNC_UP, Step.ELECT_WITHOUT_LOSS)
               : plain(decision, Cause.IN_SYNC_WITH_LESS, Step.INSPECT);
-      case AWAIT_BROKER ->
-          waiting(decision, diverged(decision) ? Cause.DIVERGED : Cause.LAST_IN_SYNC);
+      case AWAIT_BROKER -> waiting(decision, Cause.LAST_IN_SYNC);
       case ELECT_NEWEST -> orBetter(decision, newest(decision));
       case UNDECIDED -> plain(decision, undecided(decision.partition()), Step.INSPECT);
       case NO_REPLICA ->
@@ -203,9 +202,7 @@ public record Situation(
     if (loss.none()) {
       return plain(decision, Cause.LIVE_HAVE_ALL, Step.ELECT_WITHOUT_LOSS);
     }
-    if (!decision.brokers().isEmpty() && diverged(decision)) {
-      return waiting(decision, Cause.DIVERGED);
-    }
+
     if (!decision.brokers().isEmpty()) {
       return waiting(decision, newerOnDisk(decision) ? Cause.NEWER_ON_DISK : Cause.LAST_IN_SYNC);
     }
@@ -232,10 +229,6 @@ public record Situation(
         Step.ELECT);
   }
 
-  private static boolean diverged(Decision decision) {
-    return decision.committedOnlyOnLeader() > 0;
-  }
-
   private static boolean newerOnDisk(Decision decision) {
     PartitionState partition = decision.partition();
     ReplicaLog elected = partition.log(decision.leader().orElseThrow()).orElseThrow();
@@ -248,7 +241,9 @@ public record Situation(
     return true;
   }
 
-  private static Situation waiting(Decision decision, Cause cause) {
+  private static Situation waiting(Decision decision, Cause unlessDiverged) {
+    Cause cause = decision.committedOnlyOnLeader() > 0 ? Cause.DIVERGED : unlessDiverged;
+
     List<Replica> awaited =
         decision.brokers().stream()
             .flatMap(broker -> decision.partition().replica(broker).stream())
