@@ -138,7 +138,7 @@ public final class CollectText {
   public static Optional<String> afterElections(CollectProposal proposal) {
     int offline = proposal.unsaved().size() - proposal.untilElections(Set.of()).unsaved().size();
     return Optional.of(
-            "This count includes %s of offline partitions, as they are once other replicas are elected. "
+            "This count includes %s of offline partitions, as they are once other replicas are elected."
                 .formatted(Words.count(offline, "log")))
         .filter(any -> offline > 0);
   }
