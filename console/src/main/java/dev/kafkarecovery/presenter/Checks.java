@@ -179,7 +179,7 @@ public final class Checks {
     if (net.needsRemoteCopy() && !findings.finished()) {
       remarks.add(DecisionText.capital(NextText.COPY_REMOTE));
     }
-    remarks.addAll(text.limits());
+    remarks.addAll(text.limits(net));
     if (findings.applicationsWork()) {
       text.writable().ifPresent(remarks::add);
     }

@@ -63,17 +63,10 @@ public record ReportText(IncidentReport report, String cluster) {
     return "Recovery of %s, %s".formatted(cluster, Words.moment(report.begunAt()));
   }
 
-  /** The sums of all topics but Kafka's own; empty if no other topic was concerned. */
-  public Optional<String> sums() {
-    return report.topics(/* internal= */ false).isEmpty()
-        ? Optional.empty()
-        : Optional.of(new NetText(report.net()).sentence());
-  }
-
   /** What the sums do not cover. */
-  public List<String> limits() {
+  public List<String> limits(NetResult net) {
     List<String> limits = new ArrayList<>();
-    new NetText(report.net()).unverified().ifPresent(limits::add);
+    new NetText(net).unverified().ifPresent(limits::add);
     internalLoss().ifPresent(limits::add);
     otherCount().ifPresent(limits::add);
     report
@@ -140,21 +133,30 @@ public record ReportText(IncidentReport report, String cluster) {
 
   /** What became of the records, in a few lines. */
   public List<String> records() {
-    List<String> lines = new ArrayList<>(sums().stream().toList());
-    new NetText(report.net()).details().forEach(detail -> lines.add("- " + detail));
+    return records(report.net());
+  }
+
+  private List<String> records(NetResult net) {
+    NetText text = new NetText(net);
+    List<String> lines = new ArrayList<>();
+    if (!report.topics(/* internal= */ false).isEmpty()) {
+      lines.add(text.sentence());
+    }
+    text.details().forEach(detail -> lines.add("- " + detail));
     return lines;
   }
 
   /** The same, then the state of the partitions. */
   public List<String> result() {
-    List<String> lines = records();
+    NetResult net = report.net();
+    List<String> lines = records(net);
     List<String> state = new ArrayList<>(List.of(status()));
     if (report.recoveredAt().isPresent()) {
       state.add(writable().orElse("acks=all writes were not yet seen to be possible everywhere."));
     }
-    state.addAll(limits());
+    state.addAll(limits(net));
     lines.add(String.join(" ", state));
-    if (report.net().needsRemoteCopy()) {
+    if (net.needsRemoteCopy()) {
       lines.add("To do: " + NextText.COPY_REMOTE);
     }
     return lines;

@@ -78,7 +78,7 @@ record TopicText(IncidentReport report) {
                 .filter(one -> one.state() == Outage.State.RECREATED_EMPTY)
                 .map(one -> "recreated empty."),
         facts);
-    otherEffects(topic, facts);
+    otherEffects(topic, net, facts);
     clients(topic, named, facts);
     Optional.ofNullable(rewound.get(topic.topic()))
         .ifPresent(
@@ -191,16 +191,16 @@ record TopicText(IncidentReport report) {
         impacts(topic).map(Impact::loss).filter(loss -> loss.lost().isPresent()).toList());
   }
 
-  private static void otherEffects(Topic topic, List<String> facts) {
+  private static void otherEffects(Topic topic, NetResult net, List<String> facts) {
     List<Impact> all = impacts(topic).toList();
     DataLoss counted = counted(topic);
     long proven = all.stream().mapToLong(impact -> impact.atLeast().orElse(0)).sum();
-    if (proven > 0 && NetResult.of(List.of(topic)).unknown()) {
+    if (proven > 0 && net.unknown()) {
       facts.add(
           "Committed offsets prove at least %s truncated."
               .formatted(Words.count(proven, "offset")));
     }
-    new NetText(NetResult.of(List.of(topic))).unverified().ifPresent(facts::add);
+    new NetText(net).unverified().ifPresent(facts::add);
     ImpactText.revived(counted).ifPresent(facts::add);
     if (counted.abandoned() > 0) {
       facts.add(
