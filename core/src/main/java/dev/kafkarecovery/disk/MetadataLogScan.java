@@ -8,16 +8,18 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
-import java.util.Comparator;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
 import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.apache.kafka.common.record.internal.ControlRecordUtils;
+import org.apache.kafka.common.record.internal.MemoryRecords;
 import org.apache.kafka.common.record.internal.Record;
 import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.ByteUtils;
@@ -25,6 +27,8 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 /** Reads a KRaft metadata log as a starting node would: the latest snapshot, then the segments. */
 final class MetadataLogScan {
   static final String FOLDER = "__cluster_metadata-0";
+
+  private static final int CHUNK = 1 << 20;
   private static final Pattern SNAPSHOT = Pattern.compile("(00\\d{18})-(0\\d{9})\\.checkpoint");
 
   /**
@@ -35,7 +39,20 @@ final class MetadataLogScan {
    */
   record Result(Observed<MetadataLog.Content> content, Optional<String> fatalDamage) {}
 
-  private final Optional<MetadataRecords> records;
+  /** Takes the records. */
+  interface Receiver {
+    /**
+     * Takes a record's value, from behind its type.
+     *
+     * @param timestamp when it was appended; {@link RecordBatch#NO_TIMESTAMP} in a snapshot
+     */
+    void take(int type, ByteBuffer value, long timestamp);
+  }
+
+  private final Receiver records;
+
+  /** How many offsets before the latest snapshot are wanted. */
+  private final long history;
 
   private final Map<Integer, String> voters = new TreeMap<>();
   private int epoch;
@@ -43,18 +60,25 @@ final class MetadataLogScan {
   private int topics;
   private boolean footerSeen;
 
-  private MetadataLogScan(Optional<MetadataRecords> records) {
+  private MetadataLogScan(Receiver records, long history) {
     this.records = records;
+    this.history = history;
   }
 
   /** Blocks while the disk hangs. */
   static Observed<MetadataLog.Content> read(DiskFile folder) {
-    return new MetadataLogScan(Optional.empty()).scan(folder).content();
+    return new MetadataLogScan((type, value, timestamp) -> {}, 0).scan(folder).content();
   }
 
   /** The same, and it passes the records on. */
   static Result read(DiskFile folder, MetadataRecords records) {
-    return new MetadataLogScan(Optional.of(records)).scan(folder);
+    return new MetadataLogScan((type, value, timestamp) -> records.take(type, value), 0)
+        .scan(folder);
+  }
+
+  /** The same from an older snapshot on, at most so many offsets before the latest one. */
+  static Result replay(DiskFile folder, long history, Receiver records) {
+    return new MetadataLogScan(records, history).scan(folder);
   }
 
   private Result scan(DiskFile folder) {
@@ -85,25 +109,42 @@ final class MetadataLogScan {
 
   /** Returns the damage, if any. */
   private Optional<String> readSnapshot(DiskFile folder) throws IOException {
-    Optional<Matcher> latest =
-        folder.names().stream()
-            .map(SNAPSHOT::matcher)
-            .filter(Matcher::matches)
-            .max(Comparator.comparing(name -> name.group()));
-    if (latest.isEmpty()) {
+    Optional<Matcher> first = firstSnapshot(folder);
+    if (first.isEmpty()) {
       return Optional.empty();
     }
-    Matcher name = latest.get();
+    Matcher name = first.get();
     end = Long.parseLong(name.group(1));
     epoch = Integer.parseInt(name.group(2));
     try (Segment snapshot = new Segment(0, folder.resolve(name.group()))) {
       for (ValidBatch next = snapshot.first(); next != null; next = snapshot.after(next)) {
-        apply(next.batch(), 0);
+        apply(next.batch(), 0, RecordBatch.NO_TIMESTAMP);
       }
       return snapshot.damaged() || !footerSeen
           ? Optional.of("snapshot " + name.group() + " is damaged")
           : Optional.empty();
     }
+  }
+
+  /** The oldest one within the wanted history that the segments continue. None to begin at 0. */
+  private Optional<Matcher> firstSnapshot(DiskFile folder) throws IOException {
+    NavigableMap<Long, Matcher> snapshots = new TreeMap<>();
+    for (String file : new TreeSet<>(folder.names())) {
+      Matcher name = SNAPSHOT.matcher(file);
+      if (name.matches()) {
+        snapshots.put(Long.valueOf(name.group(1)), name);
+      }
+    }
+    if (snapshots.isEmpty()) {
+      return Optional.empty();
+    }
+    long latest = snapshots.lastKey();
+    NavigableMap<Long, DiskFile> segments = SegmentFiles.list(folder).present();
+    long from = Math.max(latest - history, segments.isEmpty() ? latest : segments.firstKey());
+    if (from == 0) {
+      return Optional.ofNullable(snapshots.get(0L));
+    }
+    return Optional.of(snapshots.tailMap(Math.min(from, latest), true).firstEntry().getValue());
   }
 
   /** Returns the damage, if any. A torn last batch is none: Kafka truncates it at startup. */
@@ -115,14 +156,22 @@ final class MetadataLogScan {
         return missingBefore(file.getKey());
       }
       try (Segment segment = new Segment(file.getKey(), file.getValue())) {
-        for (ValidBatch next = segment.find(end); next != null; next = segment.after(next)) {
-          RecordBatch batch = next.batch();
-          if (batch.baseOffset() > end) {
-            return missingBefore(batch.baseOffset());
+        ValidBatch next = segment.find(end);
+        while (next != null) {
+          // An idle controller writes a batch for each record, so they are read many at a time.
+          int position = next.position();
+          for (RecordBatch batch :
+              MemoryRecords.readableRecords(segment.read(next, CHUNK)).batches()) {
+            if (batch.baseOffset() > end) {
+              return missingBefore(batch.baseOffset());
+            }
+            apply(batch, end, batch.maxTimestamp());
+            end = batch.nextOffset();
+            epoch = batch.partitionLeaderEpoch();
+            next = new ValidBatch(position, batch);
+            position = next.end();
           }
-          apply(batch, end);
-          end = batch.nextOffset();
-          epoch = batch.partitionLeaderEpoch();
+          next = segment.after(next);
         }
       }
     }
@@ -135,7 +184,7 @@ final class MetadataLogScan {
     return Optional.of("offsets %d to %d are damaged or missing".formatted(end, offset - 1));
   }
 
-  private void apply(RecordBatch batch, long from) {
+  private void apply(RecordBatch batch, long from, long timestamp) {
     for (Record record : batch) {
       if (record.offset() < from || !record.hasValue()) {
         continue;
@@ -151,7 +200,7 @@ final class MetadataLogScan {
         } else if (type == MetadataRecords.REMOVE_TOPIC) {
           topics--;
         }
-        records.ifPresent(wanted -> wanted.take(type, value));
+        records.take(type, value, timestamp);
       }
     }
   }

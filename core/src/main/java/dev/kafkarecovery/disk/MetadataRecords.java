@@ -20,8 +20,8 @@ import org.apache.kafka.common.utils.internals.ByteUtils;
 public final class MetadataRecords {
   static final int TOPIC = 2;
   static final int REMOVE_TOPIC = 9;
-  private static final int PARTITION = 3;
-  private static final int PARTITION_CHANGE = 5;
+  static final int PARTITION = 3;
+  static final int PARTITION_CHANGE = 5;
   private static final int REPLICAS_TAG = 2;
   private static final int DIRECTORIES_TAG = 8;
 
@@ -129,7 +129,7 @@ public final class MetadataRecords {
     return found;
   }
 
-  private static int length(ByteBuffer value) {
+  static int length(ByteBuffer value) {
     int length = Math.max(0, ByteUtils.readUnsignedVarint(value) - 1);
     if (length > value.remaining()) {
       throw new BufferUnderflowException();
@@ -137,7 +137,7 @@ public final class MetadataRecords {
     return length;
   }
 
-  private static Uuid uuid(ByteBuffer value) {
+  static Uuid uuid(ByteBuffer value) {
     return new Uuid(value.getLong(), value.getLong());
   }
 

@@ -1,0 +1,121 @@
+package dev.kafkarecovery.cluster;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * What metadata logs and the logs of brokers and controllers show of unclean elections, whoever
+ * made them.
+ *
+ * @param truncations also those after clean elections, which remove only uncommitted records
+ */
+public record ElectionTraces(
+    List<Elected> elections, List<Truncated> truncations, List<Searched> searched) {
+
+  public static final ElectionTraces NONE = new ElectionTraces(List.of(), List.of(), List.of());
+
+  /** In place of a node: a folder that the operator named. */
+  public static final int NO_NODE = -1;
+
+  /** Where a trace is. */
+  public enum Source {
+    METADATA_LOG,
+    LOG,
+    DISK
+  }
+
+  /**
+   * A time by a node's clock.
+   *
+   * @param zoned false if the log names no time zone, and the time is read as if it were in UTC
+   */
+  public record Time(Instant instant, boolean zoned) {}
+
+  /**
+   * A controller elected a replica that was not in sync.
+   *
+   * @param topicId empty if the source does not name it
+   * @param epoch the last leader epoch before the election
+   * @param lastInSync empty if the source does not name them
+   * @param rejoined those of them that were seen in the ISR again
+   */
+  public record Elected(
+      TopicPartition id,
+      String topicId,
+      int epoch,
+      int leader,
+      List<Integer> lastInSync,
+      List<Integer> rejoined,
+      Optional<Instant> offlineSince,
+      Optional<Time> at,
+      Source source) {}
+
+  /**
+   * A follower removed the end of its log.
+   *
+   * @param topicId empty if the log does not name it
+   * @param epoch the last one that it shared with the leader; {@link ReplicaLog#NO_EPOCH} if
+   *     unknown
+   * @param to the log reached at least to this offset
+   * @param committed its high watermark, if that was beyond {@code from}; else {@code from}
+   */
+  public record Truncated(
+      TopicPartition id,
+      String topicId,
+      int broker,
+      int epoch,
+      long from,
+      long to,
+      long committed,
+      Optional<Time> at) {}
+
+  /**
+   * One source, and how far it reaches.
+   *
+   * @param until empty if its node is running
+   * @param problem why it was not read, or not to its end; empty if it was
+   */
+  public record Searched(
+      Source source, int node, Optional<Time> since, Optional<Time> until, String problem) {
+
+    public static Searched failed(Source source, int node, String problem) {
+      return new Searched(source, node, Optional.empty(), Optional.empty(), problem);
+    }
+
+    /** Whether it covers the time up to now. */
+    public boolean current() {
+      return problem.isEmpty() && until.isEmpty();
+    }
+  }
+
+  public static ElectionTraces of(Searched only) {
+    return new ElectionTraces(List.of(), List.of(), List.of(only));
+  }
+
+  public static ElectionTraces join(List<ElectionTraces> parts) {
+    ElectionTraces all =
+        new ElectionTraces(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    for (ElectionTraces part : parts) {
+      all.elections.addAll(part.elections);
+      all.truncations.addAll(part.truncations);
+      all.searched.addAll(part.searched);
+    }
+    return all;
+  }
+
+  /**
+   * The replicas that Kafka elects without an unclean election, as in {@link
+   * PartitionState#lastInSync}. Kafka itself counts the return of the last known leader as unclean,
+   * although nobody chose it.
+   */
+  public static List<Integer> lastInSync(
+      List<Integer> isr, List<Integer> elr, List<Integer> lastKnownElr) {
+    Set<Integer> members = new TreeSet<>(isr);
+    members.addAll(elr);
+    return members.isEmpty() && lastKnownElr.size() == 1 ? lastKnownElr : List.copyOf(members);
+  }
+}

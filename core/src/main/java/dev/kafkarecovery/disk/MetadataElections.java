@@ -1,0 +1,233 @@
+package dev.kafkarecovery.disk;
+
+import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.ElectionTraces.Elected;
+import dev.kafkarecovery.cluster.ElectionTraces.Searched;
+import dev.kafkarecovery.cluster.ElectionTraces.Source;
+import dev.kafkarecovery.cluster.ElectionTraces.Time;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.host.Host;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.apache.kafka.common.utils.internals.ByteUtils;
+
+/**
+ * Finds the unclean elections in a KRaft metadata log, by following each partition's changes. The
+ * fields are read by position, as in {@link MetadataRecords}.
+ */
+public final class MetadataElections {
+
+  /** In offsets. An idle controller writes 170,000 a day, which take 12 MB. */
+  private static final long LOCAL_HISTORY = 3_000_000;
+
+  private static final long REMOTE_HISTORY = 400_000;
+  private static final int NO_LEADER = -1;
+  private static final int SAME_LEADER = -2;
+  private static final int RECOVERING = 1;
+
+  private record Key(Uuid topicId, int partition) {}
+
+  private static final class Partition {
+    List<Integer> isr = List.of();
+    List<Integer> elr = List.of();
+    List<Integer> lastKnownElr = List.of();
+    int leader;
+    int epoch;
+    boolean recovering;
+    Optional<Instant> offlineSince = Optional.empty();
+    final List<Elected> elections = new ArrayList<>(0);
+  }
+
+  private final Map<Uuid, String> names = new HashMap<>();
+  private final Map<Key, Partition> partitions = new HashMap<>();
+  private final List<Elected> elections = new ArrayList<>();
+  private long first = RecordBatch.NO_TIMESTAMP;
+  private long last = RecordBatch.NO_TIMESTAMP;
+
+  private MetadataElections() {}
+
+  /** The metadata log that is this directory, or is in it. Blocks while the disk hangs. */
+  public static Optional<Path> folder(Host host, Path directory) {
+    DiskFile given = new DiskFile(host, directory);
+    DiskFile inside = given.resolve(MetadataLogScan.FOLDER);
+    if (inside.exists()) {
+      return Optional.of(inside.path());
+    }
+    boolean isLog =
+        given.name().equals(MetadataLogScan.FOLDER)
+            ? given.exists()
+            : given.resolve(MetadataFolder.QUORUM_STATE).exists();
+    return isLog ? Optional.of(directory) : Optional.empty();
+  }
+
+  /**
+   * Searches a metadata log, as far as it is intact. Blocks while the disk hangs.
+   *
+   * @param topicIds of the cluster, of which the log must have at least one
+   * @param now a log that has no record of the last minutes is of a stopped node, or a copy
+   */
+  public static ElectionTraces read(
+      Host host, Path folder, int node, Set<String> topicIds, Instant now) {
+    MetadataElections found = new MetadataElections();
+    long history = host.remote() ? REMOTE_HISTORY : LOCAL_HISTORY;
+    MetadataLogScan.Result scan =
+        MetadataLogScan.replay(new DiskFile(host, folder), history, found::take);
+    String problem = scan.content().why().map(Observed.Unknown::detail).orElse("");
+    boolean ofCluster =
+        topicIds.isEmpty()
+            || found.names.keySet().stream().anyMatch(id -> topicIds.contains(id.toString()));
+    if (problem.isEmpty() && !ofCluster) {
+      return ElectionTraces.of(
+          Searched.failed(Source.METADATA_LOG, node, "it has none of this cluster's topics"));
+    }
+    Optional<Time> until =
+        time(found.last).filter(end -> end.instant().isBefore(now.minusSeconds(10)));
+    return new ElectionTraces(
+        found.elections,
+        List.of(),
+        List.of(new Searched(Source.METADATA_LOG, node, time(found.first), until, problem)));
+  }
+
+  private static Optional<Time> time(long timestamp) {
+    return timestamp < 0
+        ? Optional.empty()
+        : Optional.of(new Time(Instant.ofEpochMilli(timestamp), /* zoned= */ true));
+  }
+
+  private void take(int type, ByteBuffer value, long timestamp) {
+    first = first < 0 ? timestamp : first;
+    last = timestamp;
+    int version = ByteUtils.readUnsignedVarint(value);
+    if (type == MetadataRecords.TOPIC) {
+      byte[] name = new byte[MetadataRecords.length(value)];
+      value.get(name);
+      names.put(MetadataRecords.uuid(value), new String(name, StandardCharsets.UTF_8));
+    } else if (type == MetadataRecords.PARTITION) {
+      partitions.put(key(value), partition(version, value));
+    } else if (type == MetadataRecords.PARTITION_CHANGE) {
+      Key key = key(value);
+      Partition partition = partitions.get(key);
+      if (partition != null) {
+        change(key, partition, tags(value), timestamp);
+      }
+    }
+  }
+
+  private static Partition partition(int version, ByteBuffer value) {
+    Partition partition = new Partition();
+    var unusedReplicas = brokers(value);
+    partition.isr = brokers(value);
+    var unusedRemoving = brokers(value);
+    var unusedAdding = brokers(value);
+    partition.leader = value.getInt();
+    partition.epoch = value.getInt();
+    int unusedPartitionEpoch = value.getInt();
+    int directories = version >= 1 ? MetadataRecords.length(value) : 0;
+    value.position(value.position() + directories * 2 * Long.BYTES);
+    tags(value)
+        .forEach(
+            (tag, field) -> {
+              switch (tag) {
+                case 0 -> partition.recovering = field.get() == RECOVERING;
+                case 1 -> partition.elr = brokers(field);
+                case 2 -> partition.lastKnownElr = brokers(field);
+                default -> {}
+              }
+            });
+    return partition;
+  }
+
+  private void change(
+      Key key, Partition partition, Map<Integer, ByteBuffer> fields, long timestamp) {
+    List<Integer> inSync =
+        ElectionTraces.lastInSync(partition.isr, partition.elr, partition.lastKnownElr);
+    int leader = SAME_LEADER;
+    for (Map.Entry<Integer, ByteBuffer> field : fields.entrySet()) {
+      switch (field.getKey()) {
+        case 0 -> partition.isr = brokers(field.getValue());
+        case 1 -> leader = field.getValue().getInt();
+        case 5 -> partition.recovering = field.getValue().get() == RECOVERING;
+        case 6 -> partition.elr = brokers(field.getValue());
+        case 7 -> partition.lastKnownElr = brokers(field.getValue());
+        default -> {}
+      }
+    }
+    noteReturns(partition);
+    if (leader == SAME_LEADER) {
+      return;
+    }
+    // A reassignment can complete by adding a replica to the ISR and electing it in one change, so
+    // the ISR alone does not tell.
+    if (leader != NO_LEADER && partition.recovering && !inSync.contains(leader)) {
+      TopicPartition id =
+          new TopicPartition(names.getOrDefault(key.topicId(), ""), key.partition());
+      Elected elected =
+          new Elected(
+              id,
+              key.topicId().toString(),
+              partition.epoch,
+              leader,
+              inSync,
+              new ArrayList<>(0),
+              partition.offlineSince,
+              time(timestamp),
+              Source.METADATA_LOG);
+      partition.elections.add(elected);
+      elections.add(elected);
+    }
+    if (leader != partition.leader) {
+      partition.offlineSince =
+          leader == NO_LEADER ? time(timestamp).map(Time::instant) : Optional.empty();
+    }
+    partition.leader = leader;
+    partition.epoch++;
+  }
+
+  private static void noteReturns(Partition partition) {
+    for (Elected earlier : partition.elections) {
+      for (Integer broker : earlier.lastInSync()) {
+        if (partition.isr.contains(broker) && !earlier.rejoined().contains(broker)) {
+          earlier.rejoined().add(broker);
+        }
+      }
+    }
+    partition.elections.removeIf(
+        earlier -> earlier.rejoined().size() == earlier.lastInSync().size());
+  }
+
+  private static Key key(ByteBuffer value) {
+    int partition = value.getInt();
+    return new Key(MetadataRecords.uuid(value), partition);
+  }
+
+  private static Map<Integer, ByteBuffer> tags(ByteBuffer value) {
+    Map<Integer, ByteBuffer> fields = new HashMap<>();
+    for (int left = ByteUtils.readUnsignedVarint(value); left > 0; left--) {
+      int tag = ByteUtils.readUnsignedVarint(value);
+      int size = ByteUtils.readUnsignedVarint(value);
+      int start = value.position();
+      value.position(start + size);
+      fields.put(tag, value.slice(start, size));
+    }
+    return fields;
+  }
+
+  private static List<Integer> brokers(ByteBuffer value) {
+    Integer[] brokers = new Integer[MetadataRecords.length(value)];
+    for (int i = 0; i < brokers.length; i++) {
+      brokers[i] = value.getInt();
+    }
+    return List.of(brokers);
+  }
+}
