@@ -15,6 +15,7 @@ import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.host.HostException;
+import dev.kafkarecovery.host.PerBroker;
 import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,6 +28,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -118,6 +120,7 @@ public final class BrokerDisks {
   private final Map<Integer, BrokerSite> localSites = new ConcurrentSkipListMap<>();
   private final Set<Path> diagnosed = ConcurrentHashMap.newKeySet();
   private final DiskFinder finder;
+  private final BrokerShells shells;
 
   /** What is known of the directories that nobody named, by {@link BrokerDisk#key}. */
   private final Map<String, LastUse> guessed = new ConcurrentHashMap<>();
@@ -145,6 +148,7 @@ public final class BrokerDisks {
    */
   public BrokerDisks(
       List<String> directories, Running running, BrokerShells shells, List<String> bootstrapHosts) {
+    this.shells = shells;
     finder = new DiskFinder(shells, bootstrapHosts, this::takeFound);
     for (Named named : directories.stream().map(Named::of).toList()) {
       if (finder.claim(named.broker(), named.directory())) {
@@ -317,6 +321,11 @@ public final class BrokerDisks {
         : CompletableFuture.completedFuture(localSites.getOrDefault(broker.id(), BrokerSite.HERE));
   }
 
+  /** The commands that open the brokers' shells. */
+  public PerBroker shells() {
+    return shells.commands();
+  }
+
   /** The nodes that a directory or a shell was given for. */
   public Set<Integer> nodes() {
     Set<Integer> nodes = finder.named();
@@ -454,6 +463,26 @@ public final class BrokerDisks {
                       .anyMatch(disk -> disk.contents() != BrokerDisk.Contents.PARTITIONS)));
         });
     return contents;
+  }
+
+  /** The directories that hold a metadata log, by node. */
+  public Map<Integer, BrokerSite> metadataSites() {
+    Map<Integer, BrokerSite> sites = new TreeMap<>();
+    for (BrokerDisk disk : withMetadata.values()) {
+      sites.put(
+          disk.broker(),
+          BrokerSite.named(disk.directory().host(), List.of(disk.directory().path())));
+    }
+    return sites;
+  }
+
+  /** What a broker's checkpoint has for a log on its disks. */
+  public OptionalLong checkpointedHighWatermark(int broker, TopicPartition id) {
+    return disks()
+        .filter(disk -> disk.broker() == broker && disk.logs().containsKey(id))
+        .flatMap(disk -> disk.checkpoints().highWatermarks().offset(id).stream())
+        .mapToLong(Long::longValue)
+        .min();
   }
 
   /** All partitions that have a log on one of them. */

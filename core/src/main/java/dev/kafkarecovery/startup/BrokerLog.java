@@ -1,5 +1,6 @@
 package dev.kafkarecovery.startup;
 
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.startup.BrokerRun.Stage;
@@ -85,6 +86,7 @@ final class BrokerLog {
   private final List<BrokerRun> runs = new ArrayList<>();
   private final Set<Integer> nodes = new TreeSet<>();
   private final LoggedErrors errors = new LoggedErrors();
+  private final LoggedElections elections = new LoggedElections();
   private final byte[] pending = new byte[LONGEST_LINE];
   private int length;
   private boolean whole;
@@ -158,6 +160,11 @@ final class BrokerLog {
   /** Since the logs were last loaded. */
   List<ErrorLog.Entry> errors() {
     return errors.entries();
+  }
+
+  /** Of all starts. */
+  ElectionTraces elections(int node) {
+    return elections.traces(node, namesOnly(node));
   }
 
   Optional<LogTime> lastTime() {
@@ -255,6 +262,7 @@ final class BrokerLog {
                 .replace("\\t", "\t")
                 .replace("\\\"", "\"");
     LogLine line = new LogLine(text);
+    elections.take(line);
     if (line.contains("kafka.Log4jController") && line.contains("Registered")) {
       begin(Stage.LAUNCHED, text);
     } else if (line.contains("Registered signal handlers")) {

@@ -6,18 +6,12 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.disk.BrokerDisks;
-import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.time.Ahead;
 import dev.kafkarecovery.time.Deadline;
-import java.io.IOException;
-import java.nio.file.InvalidPathException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 
 /** Reads the errors of a live broker from the same sources as the log of a stopped one. */
 public final class LiveBrokerLogs implements ErrorLog {
@@ -25,8 +19,6 @@ public final class LiveBrokerLogs implements ErrorLog {
 
   /** The console checks every few seconds, and a reading can be megabytes over SSH. */
   private static final Duration KEPT_FOR = Duration.ofSeconds(30);
-
-  private static final long POLL_MS = 100;
 
   private record Reading(Observed<List<Entry>> errors, Deadline kept) {}
 
@@ -62,38 +54,15 @@ public final class LiveBrokerLogs implements ErrorLog {
   }
 
   private Observed<List<Entry>> read(Broker broker) throws InterruptedException {
-    try {
-      Optional<LogFeed> feed = sources.command(broker);
-      if (feed.isEmpty()) {
-        feed = sources.file(broker, disks.site(broker).get());
-      }
-      if (feed.isEmpty()) {
-        return Observed.unknown(Reason.NOT_REQUESTED, "");
-      }
-      try (LogFeed open = feed.get()) {
-        return errors(open, broker);
-      }
-    } catch (ExecutionException e) {
-      return Observed.unknown(
-          Reason.FAILED, String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
-    } catch (IOException | HostException | InvalidPathException e) {
-      return Observed.unknown(Reason.FAILED, String.valueOf(e.getMessage()));
-    }
-  }
-
-  private static Observed<List<Entry>> errors(LogFeed feed, Broker broker)
-      throws IOException, InterruptedException {
-    while (true) {
-      synchronized (feed) {
-        Optional<LogFeed.Reading> reading = feed.read();
-        if (reading.isPresent()) {
-          BrokerLog log = reading.get().log();
-          return log.namesOnly(broker.id())
-              ? Observed.known(log.errors())
-              : Observed.unknown(Reason.FAILED, "its log has lines of other nodes");
-        }
-      }
-      Thread.sleep(POLL_MS);
-    }
+    return sources
+        .readOnce(
+            broker,
+            disks,
+            log ->
+                log.namesOnly(broker.id())
+                    ? Observed.known(log.errors())
+                    : Observed.<List<Entry>>unknown(
+                        Reason.FAILED, "its log has lines of other nodes"))
+        .flatMap(errors -> errors);
   }
 }

@@ -1,18 +1,26 @@
 package dev.kafkarecovery.startup;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.disk.BrokerSite;
 import dev.kafkarecovery.host.Host;
+import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.host.PerBroker;
 import dev.kafkarecovery.host.ShellCommand;
 import dev.kafkarecovery.host.ShellHost;
 import java.io.IOException;
+import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -20,6 +28,7 @@ import java.util.stream.Stream;
 public record LogSources(PerBroker files, PerBroker commands) {
   public static final LogSources NONE = new LogSources(PerBroker.NONE, PerBroker.NONE);
 
+  private static final long POLL_MS = 100;
   private static final List<String> USUAL =
       List.of(
           "/var/log/kafka/server.log",
@@ -36,6 +45,11 @@ public record LogSources(PerBroker files, PerBroker commands) {
         .collect(Collectors.toSet());
   }
 
+  /** Whether a file or a command is given for this node. */
+  boolean covers(int node) {
+    return files.of(node).isPresent() || commands.of(node).isPresent();
+  }
+
   /** A command runs here, so it needs no shell on the broker's host. */
   Optional<LogFeed> command(Broker broker) {
     return commands
@@ -49,6 +63,10 @@ public record LogSources(PerBroker files, PerBroker commands) {
 
   /** The named file, or else the one that is found behind a shell. */
   Optional<LogFeed> file(Broker broker, BrokerSite site) throws IOException {
+    return path(broker, site).map(path -> new LogFile(site.host(), path));
+  }
+
+  Optional<Path> path(Broker broker, BrokerSite site) throws IOException {
     Optional<Path> file =
         files
             .of(broker.id())
@@ -56,7 +74,42 @@ public record LogSources(PerBroker files, PerBroker commands) {
     if (file.isEmpty() && site.host() instanceof ShellHost shell) {
       file = find(shell, site);
     }
-    return file.map(path -> new LogFile(site.host(), path));
+    return file;
+  }
+
+  /** Reads a node's log up to now, and evaluates it. Blocks for as long as its source hangs. */
+  <T> Observed<T> readOnce(Broker broker, BrokerDisks disks, Function<BrokerLog, T> result)
+      throws InterruptedException {
+    try {
+      Optional<LogFeed> feed = command(broker);
+      if (feed.isEmpty()) {
+        feed = file(broker, disks.site(broker).get());
+      }
+      return feed.isEmpty()
+          ? Observed.unknown(Reason.NOT_REQUESTED, "")
+          : Observed.known(readOnce(feed.get(), result));
+    } catch (ExecutionException e) {
+      return Observed.unknown(
+          Reason.FAILED, String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+    } catch (IOException | HostException | InvalidPathException e) {
+      return Observed.unknown(Reason.FAILED, String.valueOf(e.getMessage()));
+    }
+  }
+
+  /** The same for a feed, which it closes. */
+  static <T> T readOnce(LogFeed feed, Function<BrokerLog, T> result)
+      throws IOException, InterruptedException {
+    try (feed) {
+      while (true) {
+        synchronized (feed) {
+          Optional<LogFeed.Reading> reading = feed.read();
+          if (reading.isPresent()) {
+            return result.apply(reading.get().log());
+          }
+        }
+        Thread.sleep(POLL_MS);
+      }
+    }
   }
 
   /** The log of its process, or else one in a known place, beside its disk or in a usual place. */

@@ -1,0 +1,36 @@
+package dev.kafkarecovery.cluster;
+
+import java.util.Map;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** The metadata logs, logs and disks in which elections by others can be found. Thread-safe. */
+public interface ElectionSources {
+
+  ElectionSources NONE =
+      new ElectionSources() {
+        @Override
+        public ElectionTraces read(ClusterHealth health) {
+          return ElectionTraces.NONE;
+        }
+
+        @Override
+        public Map<Integer, Set<TopicPartition>> onDisks() {
+          return Map.of();
+        }
+
+        @Override
+        public OptionalLong checkpointedHighWatermark(int broker, TopicPartition id) {
+          return OptionalLong.empty();
+        }
+      };
+
+  /** Searches the metadata logs and the logs. Blocks for a limited time. */
+  ElectionTraces read(ClusterHealth health) throws InterruptedException;
+
+  /** The partitions on the supplied disks, by broker. A snapshot reads their logs. */
+  Map<Integer, Set<TopicPartition>> onDisks();
+
+  /** Empty if the disk has no checkpoint for it. A snapshot then shows a guess. */
+  OptionalLong checkpointedHighWatermark(int broker, TopicPartition id);
+}
