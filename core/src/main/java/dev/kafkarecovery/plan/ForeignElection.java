@@ -1,0 +1,176 @@
+package dev.kafkarecovery.plan;
+
+import dev.kafkarecovery.cluster.ElectionTraces.Elected;
+import dev.kafkarecovery.cluster.ElectionTraces.Source;
+import dev.kafkarecovery.cluster.ElectionTraces.Time;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.Divergence.Branch;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * A change of leader that none of the journalled runs made, and that dropped records or may have.
+ * It is known from the controller's record of an unclean election, from logs that have what the
+ * leader lacks, or from both.
+ *
+ * @param epoch the leader's log has no epoch between this one and the change; {@link
+ *     Divergence#NO_EPOCH} if unknown
+ * @param leaderEnd the new leader's log end at that time; empty until a leader was asked
+ * @param holders the replicas that may have had records which the leader lacks
+ * @param readUpTo the highest commit of a group that had read beyond the leader's log
+ */
+public record ForeignElection(
+    TopicPartition id,
+    String topicId,
+    int epoch,
+    Optional<Elected> elected,
+    OptionalLong leaderEnd,
+    List<Integer> holders,
+    List<Tail> tails,
+    long readUpTo,
+    Instant foundAt) {
+
+  /**
+   * What one replica had and the leader lacks.
+   *
+   * @param epoch up to which the leader's log was asked for its end; {@link Divergence#NO_EPOCH} if
+   *     unknown
+   * @param leaderEnd that end
+   * @param to equal to {@code from} if the replica had nothing more
+   * @param committed up to where its high watermark shows the records to be committed
+   * @param whole whether its log is known to have ended at {@code to}
+   * @param sparse whether offsets may outnumber records
+   */
+  public record Tail(
+      int broker,
+      Source source,
+      int epoch,
+      long leaderEnd,
+      long from,
+      long to,
+      long committed,
+      boolean whole,
+      boolean sparse) {
+
+    public long offsets() {
+      return to - from;
+    }
+
+    /** After a clean election, a replica has at most uncommitted records that the leader lacks. */
+    public boolean provesLoss() {
+      return committed > from;
+    }
+
+    /** Whether its broker has removed the records. */
+    public boolean truncated() {
+      return source == Source.LOG;
+    }
+  }
+
+  /** False if a clean election explains all that was seen. Such a one is reported nowhere. */
+  public boolean proven() {
+    return elected.isPresent() || tails.stream().anyMatch(Tail::provesLoss);
+  }
+
+  /** The holders of which it is not known how much they had. */
+  public List<Integer> unread() {
+    List<Integer> unread = new ArrayList<>(holders);
+    for (Tail tail : tails) {
+      if (tail.whole()) {
+        unread.remove(Integer.valueOf(tail.broker()));
+      }
+    }
+    return unread;
+  }
+
+  /** The history that consumers read last. */
+  public Optional<Tail> newest() {
+    return tails.stream()
+        .filter(tail -> tail.offsets() > 0)
+        .max(Comparator.comparingInt(Tail::epoch).thenComparingLong(Tail::to));
+  }
+
+  /** The first offset that differs; empty until a leader was asked. */
+  public OptionalLong from() {
+    return newest().isPresent() ? OptionalLong.of(newest().get().from()) : leaderEnd;
+  }
+
+  /**
+   * How many offsets are known to be dropped. More may be, unless none of the holders is unread.
+   */
+  public long lostAtLeast() {
+    long to = Math.max(newest().map(Tail::to).orElse(0L), unread().isEmpty() ? 0 : readUpTo);
+    return from().isPresent() ? Math.max(0, to - from().getAsLong()) : 0;
+  }
+
+  /** The time of the election, if a source tells it with its time zone. */
+  public Optional<Instant> at() {
+    return elected.flatMap(Elected::at).filter(Time::zoned).map(Time::instant);
+  }
+
+  /** Empty until a leader was asked. */
+  public Optional<Divergence> divergence() {
+    if (leaderEnd.isEmpty()) {
+      return Optional.empty();
+    }
+    Set<Branch> branches = new LinkedHashSet<>();
+    for (Tail tail : tails) {
+      if (tail.offsets() > 0) {
+        branches.add(new Branch(tail.from(), OptionalLong.of(tail.to()), proven()));
+      }
+    }
+    if (proven() && !unread().isEmpty()) {
+      branches.add(Branch.unread(from().orElseThrow()));
+    }
+    return Optional.of(
+        new Divergence(id, topicId, epoch, leaderEnd.getAsLong(), List.copyOf(branches)));
+  }
+
+  public Impact impact() {
+    if (leaderEnd.isEmpty()) {
+      return Impact.of(DataLoss.UNKNOWN);
+    }
+    long from = from().orElseThrow();
+    long lost = lostAtLeast();
+    List<Integer> unread = unread();
+    Optional<Boolean> sparse = newest().filter(Tail::sparse).map(any -> true);
+    DataLoss loss =
+        new DataLoss(
+            OptionalLong.of(lost), 0, 0, leaderEnd.getAsLong() - from, unread, List.of(), sparse);
+    if (loss.none()) {
+      return Impact.of(loss);
+    }
+    return new Impact(
+        loss,
+        OptionalLong.of(from),
+        unread.isEmpty() ? OptionalLong.of(from + lost) : OptionalLong.empty(),
+        Optional.empty(),
+        Optional.empty(),
+        OptionalLong.empty(),
+        OptionalLong.empty(),
+        Map.of(),
+        0,
+        /* clientsKnown= */ false,
+        OptionalInt.empty());
+  }
+
+  /** Whether this is that election, perhaps with more evidence. */
+  public boolean sameAs(ForeignElection other) {
+    if (!topicId.equals(other.topicId)) {
+      return false;
+    }
+    if (epoch == other.epoch && epoch != Divergence.NO_EPOCH) {
+      return true;
+    }
+    boolean bothRecorded = elected.isPresent() && other.elected.isPresent();
+    return !bothRecorded && leaderEnd.isPresent() && leaderEnd.equals(other.leaderEnd);
+  }
+}

@@ -1,0 +1,327 @@
+package dev.kafkarecovery.plan;
+
+import dev.kafkarecovery.cluster.ElectionTraces.Elected;
+import dev.kafkarecovery.cluster.ElectionTraces.Source;
+import dev.kafkarecovery.cluster.ElectionTraces.Truncated;
+import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.GroupCommit;
+import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.plan.ForeignElection.Tail;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Works out the foreign elections of one partition from all that was seen of it, now or earlier.
+ *
+ * <ol>
+ *   <li>Each unclean election that a controller recorded is one, unless it is a journalled one.
+ *   <li>Each tail belongs to the election after which its replica could not follow the leader.
+ *   <li>A tail that no election explains shows one more.
+ * </ol>
+ */
+public final class ForeignElections {
+
+  /** An election while its evidence is collected. */
+  private static final class Draft {
+    final int epoch;
+    final Optional<Elected> elected;
+    final OptionalLong leaderEnd;
+    final Set<Integer> holders = new TreeSet<>();
+    final Map<Integer, Tail> tails = new TreeMap<>();
+
+    Draft(int epoch, Optional<Elected> elected, OptionalLong leaderEnd) {
+      this.epoch = epoch;
+      this.elected = elected;
+      this.leaderEnd = leaderEnd;
+    }
+
+    boolean explains(Tail tail) {
+      return leaderEnd.isPresent()
+          && ForeignElections.explains(epoch, leaderEnd.getAsLong(), leaderEnd.getAsLong(), tail);
+    }
+  }
+
+  private final PartitionHealth partition;
+  private final List<Divergence> own;
+  private final List<ForeignElection> known;
+  private final Map<Integer, Elected> elections = new TreeMap<>();
+  private final List<Tail> tails = new ArrayList<>();
+  private final List<Tail> salvaged = new ArrayList<>();
+
+  /**
+   * Begins with what the journals have.
+   *
+   * @param own the elections of the journalled runs
+   */
+  public ForeignElections(
+      PartitionHealth partition, List<Divergence> own, List<ForeignElection> known) {
+    this.partition = partition;
+    this.own = own;
+    this.known = known;
+    for (ForeignElection one : known) {
+      one.elected().ifPresent(this::add);
+      tails.addAll(one.tails());
+    }
+  }
+
+  /** A metadata log tells more than a log line, and a later reading more than an earlier one. */
+  public void add(Elected election) {
+    boolean journalled =
+        own.stream()
+            .anyMatch(
+                one ->
+                    one.epoch() == Divergence.NO_EPOCH
+                        || PartitionState.sameOutage(one.epoch(), election.epoch()));
+    // A controller's log can hold a change that was never committed.
+    if (isOfTopic(election.topicId())
+        && election.epoch() < partition.leaderEpoch()
+        && !journalled) {
+      elections.merge(
+          election.epoch(),
+          election,
+          (old, next) ->
+              next.source().compareTo(old.source()) < 0
+                      || next.rejoined().size() > old.rejoined().size()
+                  ? next
+                  : old);
+    }
+  }
+
+  /** Takes a broker's truncation, if the leader's log fits it. */
+  public void add(Truncated truncation, LeaderLog leader) {
+    Optional<EpochEnd> end = leader.endOf(truncation.epoch());
+    long leaderEnd = end.map(EpochEnd::endOffset).orElse(truncation.from());
+    // A later election can have cut the leader's log before that offset.
+    if (isOfTopic(truncation.topicId())
+        && truncation.from() <= Math.min(leaderEnd, leader.endOffset())) {
+      tails.add(
+          new Tail(
+              truncation.broker(),
+              Source.LOG,
+              truncation.epoch(),
+              leaderEnd,
+              truncation.from(),
+              truncation.to(),
+              truncation.committed(),
+              /* whole= */ false,
+              /* sparse= */ false));
+    }
+  }
+
+  /** Takes what the disk of a stopped broker has more than the leader. */
+  public void add(Tail tail) {
+    tails.add(tail);
+  }
+
+  /**
+   * Takes a range that was salvaged. It completes a recorded election, and shows no further one.
+   */
+  public void addSalvaged(int broker, long from, long to) {
+    salvaged.add(
+        new Tail(
+            broker,
+            Source.DISK,
+            Divergence.NO_EPOCH,
+            from,
+            from,
+            to,
+            from,
+            /* whole= */ true,
+            /* sparse= */ true));
+  }
+
+  private boolean isOfTopic(String topicId) {
+    return topicId.isEmpty() || topicId.equals(partition.topicId());
+  }
+
+  public boolean anyRecorded() {
+    return !elections.isEmpty();
+  }
+
+  /** The epochs whose ends {@link #result} needs. */
+  public Set<Integer> epochs() {
+    Set<Integer> epochs = new TreeSet<>(elections.keySet());
+    epochs.removeIf(epoch -> journalledEnd(epoch).isPresent());
+    return epochs;
+  }
+
+  /** Retention and later elections change the leader's answer, so the first one is kept. */
+  private OptionalLong journalledEnd(int epoch) {
+    for (ForeignElection one : known) {
+      if (one.epoch() == epoch && one.elected().isPresent()) {
+        return one.leaderEnd();
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  /**
+   * All of them, oldest first.
+   *
+   * @param leader empty if it did not answer
+   * @param commits of the consumer groups in this partition
+   */
+  public List<ForeignElection> result(
+      Optional<LeaderLog> leader, List<GroupCommit> commits, Instant now) {
+    List<Draft> drafts = new ArrayList<>();
+    for (Elected election : elections.values()) {
+      drafts.add(recorded(election, leader));
+    }
+    tails.sort(Comparator.comparingInt(Tail::epoch).thenComparingLong(Tail::offsets).reversed());
+    for (Tail tail : tails) {
+      assign(tail, drafts, leader);
+    }
+    List<ForeignElection> found = new ArrayList<>();
+    for (Draft draft : drafts) {
+      for (Tail tail : salvaged) {
+        if (draft.elected.isPresent()
+            && draft.holders.contains(tail.broker())
+            && draft.explains(tail)) {
+          draft.tails.putIfAbsent(tail.broker(), tail);
+        }
+      }
+      found.add(finish(draft, commits, now));
+    }
+    found.sort(Comparator.comparingInt(ForeignElection::epoch));
+    return found;
+  }
+
+  private Draft recorded(Elected election, Optional<LeaderLog> leader) {
+    OptionalLong end = journalledEnd(election.epoch());
+    Optional<EpochEnd> answer = leader.flatMap(log -> log.endOf(election.epoch()));
+    if (end.isEmpty() && answer.isPresent()) {
+      end = OptionalLong.of(answer.get().endOffset());
+    }
+    Draft draft = new Draft(election.epoch(), Optional.of(election), end);
+    draft.holders.addAll(
+        election.lastInSync().isEmpty() ? partition.replicas() : election.lastInSync());
+    draft.holders.remove(election.leader());
+    return draft;
+  }
+
+  private void assign(Tail tail, List<Draft> drafts, Optional<LeaderLog> leader) {
+    List<Draft> explaining = drafts.stream().filter(draft -> draft.explains(tail)).toList();
+    Optional<Draft> match =
+        explaining.stream().filter(draft -> draft.holders.contains(tail.broker())).findFirst();
+    if (tail.offsets() == 0) {
+      match
+          .filter(draft -> showsNoLoss(tail, draft, leader))
+          .ifPresent(draft -> draft.tails.putIfAbsent(tail.broker(), tail));
+      return;
+    }
+    if (match.isEmpty()
+        && own.stream()
+            .anyMatch(
+                one ->
+                    explains(one.epoch(), one.lowest(), one.leaderEnd(), tail)
+                        && !isOfEarlier(one, tail, explaining))) {
+      return;
+    }
+    Draft draft =
+        match.or(() -> explaining.stream().findFirst()).orElseGet(() -> unrecorded(tail, drafts));
+    draft.holders.add(tail.broker());
+    draft.tails.merge(tail.broker(), tail, ForeignElections::better);
+  }
+
+  private static boolean isOfEarlier(Divergence journalled, Tail tail, List<Draft> explaining) {
+    return explaining.stream()
+        .anyMatch(draft -> draft.epoch < journalled.epoch() && draft.epoch >= tail.epoch());
+  }
+
+  /** Whoever else is down may have had more. */
+  private Draft unrecorded(Tail tail, List<Draft> drafts) {
+    Draft draft = new Draft(tail.epoch(), Optional.empty(), OptionalLong.of(tail.leaderEnd()));
+    draft.holders.addAll(partition.down());
+    drafts.add(draft);
+    return draft;
+  }
+
+  /** Whether the leader's log ended, at an election in this epoch, where the tail left it. */
+  private static boolean explains(int epoch, long lowest, long leaderEnd, Tail tail) {
+    if (tail.epoch() == Divergence.NO_EPOCH || epoch == Divergence.NO_EPOCH) {
+      return lowest <= tail.from() && tail.from() <= leaderEnd;
+    }
+    // A leader that has deleted those offsets since answers with its log start.
+    return epoch >= tail.epoch() && lowest <= tail.leaderEnd();
+  }
+
+  /** A broker that followed the new leader and stopped again has no tail either. */
+  private boolean showsNoLoss(Tail disk, Draft draft, Optional<LeaderLog> leader) {
+    if (draft.elected.isEmpty()
+        || known.stream()
+            .anyMatch(one -> one.epoch() == draft.epoch && one.tails().contains(disk))) {
+      return true;
+    }
+    Elected election = draft.elected.get();
+    long end = draft.leaderEnd.orElseThrow();
+    boolean wouldHaveCopied = leader.isPresent() && leader.get().endOffset() > end;
+    boolean stayedAway =
+        election.source() == Source.METADATA_LOG
+            ? !election.rejoined().contains(disk.broker())
+            : wouldHaveCopied;
+    return stayedAway && disk.to() >= end;
+  }
+
+  /** A disk that was read before the truncation tells more than the log does after it. */
+  private static Tail better(Tail one, Tail other) {
+    Comparator<Tail> order =
+        Comparator.comparingLong(Tail::offsets)
+            .thenComparing(Tail::whole)
+            .thenComparingLong(Tail::committed);
+    return order.compare(other, one) > 0 ? other : one;
+  }
+
+  private ForeignElection finish(Draft draft, List<GroupCommit> commits, Instant now) {
+    long readUpTo = 0;
+    for (GroupCommit commit : commits) {
+      // Some clients keep committing an old epoch, so only the epochs of the lost history count.
+      boolean ofLostHistory =
+          commit.epoch().isPresent()
+              && commit.epoch().getAsInt() <= draft.epoch
+              && commit.epoch().getAsInt() >= draft.epoch - 1;
+      if (ofLostHistory) {
+        readUpTo = Math.max(readUpTo, commit.offset());
+      }
+    }
+    ForeignElection election = of(draft, readUpTo, now);
+    for (ForeignElection earlier : known) {
+      if (election.sameAs(earlier)) {
+        if (draft.elected.isEmpty()) {
+          draft.holders.clear();
+          draft.holders.addAll(earlier.holders());
+          draft.holders.addAll(draft.tails.keySet());
+        }
+        // Later commits are in the new history, whatever their epoch.
+        return of(
+            draft,
+            earlier.readUpTo() > 0 ? earlier.readUpTo() : readUpTo,
+            earlier.proven() == election.proven() ? earlier.foundAt() : now);
+      }
+    }
+    return election;
+  }
+
+  private ForeignElection of(Draft draft, long readUpTo, Instant foundAt) {
+    long beyond = readUpTo > draft.leaderEnd.orElse(Long.MAX_VALUE) ? readUpTo : 0;
+    return new ForeignElection(
+        partition.id(),
+        partition.topicId(),
+        draft.epoch,
+        draft.elected,
+        draft.leaderEnd,
+        List.copyOf(draft.holders),
+        List.copyOf(draft.tails.values()),
+        beyond,
+        foundAt);
+  }
+}
