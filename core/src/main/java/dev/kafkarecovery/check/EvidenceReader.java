@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterRepairs;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.DiskUsage;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.LogDirectory;
 import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.PartitionHealth;
@@ -20,6 +21,7 @@ import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
 import dev.kafkarecovery.time.Ahead;
+import dev.kafkarecovery.workflow.ElectionSearch;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.UnsavedCheck;
 import java.time.Duration;
@@ -65,14 +67,21 @@ final class EvidenceReader {
           "another cluster now answers at this address: " + health.cluster().clusterId());
     }
     addUnread(health, found);
+    ElectionTraces traces = context.electionSearch().traces(health);
     // After the cluster, so that the journal has every election that the cluster shows.
     Ahead<IncidentHistory> journals = new Ahead<>("fold-journals", context::history);
     ConsumerGroups groups = cluster.groups(health, limit);
     OpenTransactionReader transactions = new OpenTransactionReader(context, health);
     OpenTransactions producers = transactions.read();
-    IncidentHistory incident = journals.get();
-
     Map<Integer, BrokerRecovery> stopped = recovery.get();
+    ElectionSearch.Result search =
+        context
+            .electionSearch()
+            .run(health, traces, journals.get(), groups, differing(stopped), found::notJournalled);
+    found.unknown(
+        "A trace of an unclean election could not be compared with the leader of",
+        search.unanswered());
+    IncidentHistory incident = search.history();
     UnsavedRecords unsaved = new UnsavedCheck(context).run(incident, stopped, found::notJournalled);
     Set<Integer> lost = new TreeSet<>();
     incident
@@ -92,7 +101,24 @@ final class EvidenceReader {
         groups,
         producers,
         transactions.judge(producers, incident.repairs(), salvaged(incident)),
-        offline);
+        offline,
+        search.searched());
+  }
+
+  /** The logs that the stopped brokers would truncate, where a verdict has compared their disks. */
+  private static Map<Integer, Set<TopicPartition>> differing(Map<Integer, BrokerRecovery> stopped) {
+    Map<Integer, Set<TopicPartition>> differing = new TreeMap<>();
+    for (BrokerRecovery broker : stopped.values()) {
+      if (broker.start().diskChecked()) {
+        Set<TopicPartition> ids = new TreeSet<>();
+        broker
+            .start()
+            .verdict()
+            .ifPresent(verdict -> verdict.unsaved().forEach(tail -> ids.add(tail.id())));
+        differing.put(broker.broker(), ids);
+      }
+    }
+    return differing;
   }
 
   private static void addUnread(ClusterHealth health, FindingList found) {

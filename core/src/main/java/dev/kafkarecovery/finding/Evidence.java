@@ -2,6 +2,7 @@ package dev.kafkarecovery.finding;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.history.IncidentHistory;
 import dev.kafkarecovery.repair.BlockingTransaction;
@@ -14,6 +15,7 @@ import java.util.List;
  *
  * @param producers what partitions and coordinators say about transactions
  * @param transactions all that are open, whether or not they block
+ * @param searched where elections by others were looked for
  */
 public record Evidence(
     ClusterHealth health,
@@ -22,7 +24,8 @@ public record Evidence(
     ConsumerGroups groups,
     OpenTransactions producers,
     List<BlockingTransaction> transactions,
-    OfflineBrokers offline) {
+    OfflineBrokers offline,
+    List<ElectionTraces.Searched> searched) {
   public RepairHistory history() {
     return incident.repairs();
   }

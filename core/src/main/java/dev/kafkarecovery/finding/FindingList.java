@@ -104,6 +104,7 @@ public final class FindingList {
         evidence.offline(),
         evidence.transactions(),
         evidence.incident().salvage().optionalRecords(),
-        List.copyOf(limits));
+        List.copyOf(limits),
+        evidence.searched());
   }
 }

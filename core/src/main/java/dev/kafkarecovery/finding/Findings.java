@@ -1,6 +1,7 @@
 package dev.kafkarecovery.finding;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.history.IncidentHistory;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.repair.BlockingTransaction;
@@ -18,6 +19,7 @@ import java.util.Optional;
  * @param openTransactions also those that are no finding
  * @param optionalRecords salvaged records that are restored only if the operator chooses them
  * @param limits what this user cannot check, or what was too much to check
+ * @param searched where elections by others were looked for
  */
 public record Findings(
     ClusterHealth health,
@@ -26,7 +28,8 @@ public record Findings(
     OfflineBrokers offline,
     List<BlockingTransaction> openTransactions,
     long optionalRecords,
-    List<String> limits) {
+    List<String> limits,
+    List<ElectionTraces.Searched> searched) {
   public RepairHistory history() {
     return incident.repairs();
   }
@@ -80,7 +83,8 @@ public record Findings(
     if (!wanted.isEmpty()) {
       left.add(new Finding<>(kind, wanted, get(kind).orElseThrow().step()));
     }
-    return new Findings(health, incident, left, offline, openTransactions, optionalRecords, limits);
+    return new Findings(
+        health, incident, left, offline, openTransactions, optionalRecords, limits, searched);
   }
 
   /** The finding whose step is taken now, after those that must not hide it. */

@@ -1,7 +1,9 @@
 package dev.kafkarecovery.history;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.LogMemory;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
@@ -10,6 +12,8 @@ import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.history.IncidentEvent.Decided;
 import dev.kafkarecovery.history.IncidentEvent.Offline;
 import dev.kafkarecovery.history.IncidentEvent.Settled;
+import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.plan.ForeignElection;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.Unfinished;
@@ -59,6 +63,11 @@ public final class IncidentHistory {
   private Optional<IncidentEvent.Silence> silence = Optional.empty();
   private int saves;
 
+  /** Elections by others that were found before this belong to an earlier incident. */
+  private Instant begun = Instant.EPOCH;
+
+  private List<ElectionTraces.Searched> searched = List.of();
+
   private IncidentHistory(String clusterId) {
     this.clusterId = clusterId;
   }
@@ -95,6 +104,8 @@ public final class IncidentHistory {
     if (!last.equals(Instant.EPOCH)) {
       breaks.put(last, since);
     }
+    begun = since;
+    searched = List.of();
     repairs.newIncident();
     salvage.newIncident();
     declarations.forget(since);
@@ -130,6 +141,11 @@ public final class IncidentHistory {
     if (next.at().isBefore(last.plus(QUIET))) {
       return false;
     }
+    for (IncidentEvent event : next.events()) {
+      if (foreign(event).stream().anyMatch(one -> one.foundAt().isAfter(last))) {
+        return true;
+      }
+    }
     List<Offline> seen =
         next.events().stream().filter(Offline.class::isInstance).map(Offline.class::cast).toList();
     return !seen.isEmpty()
@@ -138,6 +154,25 @@ public final class IncidentHistory {
                 one ->
                     knows(one.id(), one.leaderEpoch())
                         && current(one.id()).orElseThrow().state().open());
+  }
+
+  /** The proven elections by others that an event lists. */
+  private static List<ForeignElection> foreign(IncidentEvent event) {
+    if (event instanceof IncidentEvent.Repairs repair
+        && repair.event() instanceof RepairEvent.Foreign found) {
+      return found.elections().stream().filter(ForeignElection::proven).toList();
+    }
+    return List.of();
+  }
+
+  /** Takes in events that a read-only run has found. */
+  public void addUnjournalled(Instant at, List<IncidentEvent> events) {
+    HistoryReader.Line line = new HistoryReader.Line(Path.of(""), at, "", events);
+    if (isOver(line)) {
+      begin(at.minus(QUIET));
+    }
+    take(line, /* recent= */ true);
+    journals.remove("");
   }
 
   /** Takes in events that were just appended to a journal. */
@@ -186,14 +221,16 @@ public final class IncidentHistory {
         || event instanceof IncidentEvent.Unsaved
         || (event instanceof IncidentEvent.Repairs repair
             && (repair.event() instanceof RepairEvent.GroupsStored
-                || repair.event() instanceof RepairEvent.CommitsLost));
+                || repair.event() instanceof RepairEvent.CommitsLost
+                || repair.event() instanceof RepairEvent.SourcesSearched
+                || (repair.event() instanceof RepairEvent.Foreign && foreign(event).isEmpty())));
   }
 
   /** A console that only watched an election may know less than the run that sent it. */
   private boolean secondHand(RepairEvent event) {
     return event instanceof RepairEvent.Diverged seen
         && current(seen.divergence().id()).filter(OutageTracker::endedAsDecided).isPresent()
-        && repairs.elections(seen.divergence().id()).stream()
+        && repairs.journalled(seen.divergence().id()).stream()
             .map(RepairHistory.Election::divergence)
             .anyMatch(
                 known ->
@@ -205,7 +242,15 @@ public final class IncidentHistory {
     salvage.take(event);
     unsaved.take(event);
     declarations.take(event, at, by);
-    if (event instanceof Offline seen) {
+    for (ForeignElection found : foreign(event)) {
+      if (found.foundAt().isAfter(begun) && ForeignOutages.since(found).isBefore(first)) {
+        first = ForeignOutages.since(found);
+      }
+    }
+    if (event instanceof IncidentEvent.Repairs repair
+        && repair.event() instanceof RepairEvent.SourcesSearched looked) {
+      searched = looked.sources();
+    } else if (event instanceof Offline seen) {
       first = seen.since().isBefore(first) ? seen.since() : first;
       if (current(seen.id()).filter(outage -> outage.continues(seen)).isEmpty()) {
         outages.computeIfAbsent(seen.id(), any -> new ArrayList<>()).add(new OutageTracker(seen));
@@ -281,9 +326,48 @@ public final class IncidentHistory {
 
   /** The leader epochs at which a partition was seen offline. */
   public Set<Integer> offlineEpochs(TopicPartition id) {
-    return outages.getOrDefault(id, List.of()).stream()
-        .map(one -> one.outage().leaderEpoch())
-        .collect(Collectors.toSet());
+    return outages(id).stream().map(Outage::leaderEpoch).collect(Collectors.toSet());
+  }
+
+  /** Oldest first, with those that others ended. */
+  private List<Outage> outages(TopicPartition id) {
+    List<Outage> seen =
+        outages.getOrDefault(id, List.of()).stream().map(OutageTracker::outage).toList();
+    return ForeignOutages.merge(
+        seen, repairs.foreign().of(id).stream().filter(this::ofIncident).toList());
+  }
+
+  private boolean ofIncident(ForeignElection election) {
+    return election.proven() && election.foundAt().isAfter(begun);
+  }
+
+  /** The elections of this incident that others made. */
+  public List<ForeignElection> foreignElections() {
+    return repairs.foreign().all().stream().filter(this::ofIncident).toList();
+  }
+
+  /**
+   * The elections of a partition that a journalled run sent. One that it only planned or saw is
+   * none.
+   */
+  public List<Divergence> ownElections(PartitionHealth partition) {
+    List<Divergence> own = new ArrayList<>();
+    for (RepairHistory.Election election : repairs.journalled(partition.id())) {
+      Divergence divergence = election.divergence();
+      boolean ofTopic =
+          divergence.topicId().isEmpty() || divergence.topicId().equals(partition.topicId());
+      boolean notSent =
+          outages.getOrDefault(partition.id(), List.of()).stream()
+              .anyMatch(
+                  one ->
+                      one.spans(divergence.epoch())
+                          && (one.state() == Outage.State.OFFLINE
+                              || one.state() == Outage.State.RETURNED));
+      if (ofTopic && !notSent) {
+        own.add(divergence);
+      }
+    }
+    return own;
   }
 
   public RepairHistory repairs() {
@@ -356,14 +440,15 @@ public final class IncidentHistory {
                         new ArrayList<>(),
                         new ArrayList<>(),
                         new ArrayList<>()));
-    new TreeMap<>(outages)
-        .forEach((id, all) -> all.forEach(one -> topic.apply(id).outages().add(one.outage())));
     Set<TopicPartition> concerned = new TreeSet<>(outages.keySet());
     concerned.addAll(salvage.partitions());
+    foreignElections().forEach(one -> concerned.add(one.id()));
     for (TopicPartition id : concerned) {
       PartitionLedger ledger = salvage.of(id);
-      List<Outage> own =
-          outages.getOrDefault(id, List.of()).stream().map(OutageTracker::outage).toList();
+      List<Outage> own = outages(id);
+      if (!own.isEmpty()) {
+        topic.apply(id).outages().addAll(own);
+      }
       SalvageBalance balance = ledger.balance(own);
       boolean mayHaveSavedAbandoned =
           balance.untracked().isPresent()
@@ -400,6 +485,7 @@ public final class IncidentHistory {
             uptimes.changesAfter(first),
             repairs.checks(),
             silence,
-            repairs.affectedGroups()));
+            repairs.affectedGroups(),
+            searched));
   }
 }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.history;
 import com.fasterxml.jackson.annotation.JsonIgnore;
 import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.fasterxml.jackson.databind.util.RawValue;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.execute.OrderResult;
@@ -34,6 +35,7 @@ import java.util.stream.Stream;
  * @param brokers when they went down or came back during the incident
  * @param checks oldest first
  * @param silence from the first to the last time that no broker answered
+ * @param searched where elections by others were looked for, when the last was found
  */
 public record IncidentReport(
     int version,
@@ -51,7 +53,8 @@ public record IncidentReport(
     @JsonIgnore List<Uptimes.Change> brokers,
     @JsonIgnore List<RepairHistory.LastCheck> checks,
     @JsonIgnore Optional<IncidentEvent.Silence> silence,
-    @JsonIgnore AffectedGroups groups) {
+    @JsonIgnore AffectedGroups groups,
+    @JsonIgnore List<ElectionTraces.Searched> searched) {
   static final int VERSION = 1;
 
   /** What the owners of a topic ask about. */
@@ -121,7 +124,8 @@ public record IncidentReport(
         brokers,
         Stream.concat(checks.stream(), Stream.of(check)).toList(),
         silence,
-        groups);
+        groups,
+        searched);
   }
 
   /** The part about one topic; empty if the incident did not concern it. */
@@ -147,7 +151,8 @@ public record IncidentReport(
                     List.of(),
                     checks,
                     silence,
-                    groups));
+                    groups,
+                    searched));
   }
 
   private static boolean concerns(RepairResult repair, String topic) {
@@ -189,7 +194,8 @@ public record IncidentReport(
                 brokers,
                 checks,
                 silence,
-                groups));
+                groups,
+                searched));
 
     for (Topic topic : topics) {
       ObjectNode node =

@@ -1,9 +1,11 @@
 package dev.kafkarecovery.history;
 
+import com.fasterxml.jackson.annotation.JsonIgnore;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.ForeignElection;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
@@ -21,6 +23,7 @@ import java.util.OptionalInt;
  * @param result what became of that election, or how the partition came back
  * @param detail what the cluster said about it
  * @param impact empty while no election can have taken effect
+ * @param foreign the election by somebody else that ended it
  */
 public record Outage(
     int partition,
@@ -32,7 +35,8 @@ public record Outage(
     Optional<Choice> choice,
     Optional<ResultCode> result,
     String detail,
-    Optional<Impact> impact) {
+    Optional<Impact> impact,
+    @JsonIgnore Optional<ForeignElection> foreign) {
   /** How an outage stands. */
   public enum State {
     OFFLINE,
@@ -75,7 +79,8 @@ public record Outage(
         choice,
         result,
         detail,
-        Optional.of(Impact.of(loss)));
+        Optional.of(Impact.of(loss)),
+        foreign);
   }
 
   /** Its last election as a result, without the logs that were seen then. */

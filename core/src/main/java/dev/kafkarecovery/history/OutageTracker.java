@@ -168,6 +168,7 @@ final class OutageTracker {
         decided.map(one -> new Outage.Choice(one.leader(), one.overrides(), one.note(), decidedBy)),
         result.map(Settled::code),
         result.map(Settled::detail).orElse(""),
-        impact);
+        impact,
+        Optional.empty());
   }
 }

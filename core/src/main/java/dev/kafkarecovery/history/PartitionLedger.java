@@ -137,6 +137,10 @@ final class PartitionLedger {
     collected.add(broker);
   }
 
+  boolean isCollected(int broker) {
+    return collected.contains(broker);
+  }
+
   private static List<FateRange> whole(Fate fate, RecordSpan span) {
     return List.of(
         new FateRange(

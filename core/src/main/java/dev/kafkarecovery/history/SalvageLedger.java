@@ -207,6 +207,11 @@ public final class SalvageLedger {
     return totals;
   }
 
+  /** Whether this broker's disk was compared with the partition's leader in full, and saved. */
+  public boolean collected(TopicPartition id, int broker) {
+    return of(id).isCollected(broker);
+  }
+
   public boolean anySavedFrom(int broker) {
     return partitions.values().stream()
         .flatMap(one -> one.saved().stream())

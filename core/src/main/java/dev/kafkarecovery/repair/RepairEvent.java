@@ -2,10 +2,12 @@ package dev.kafkarecovery.repair;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.plan.ForeignElection;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -19,6 +21,8 @@ import java.util.Set;
 @JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
 @JsonSubTypes({
   @JsonSubTypes.Type(name = "diverged", value = RepairEvent.Diverged.class),
+  @JsonSubTypes.Type(name = "foreign", value = RepairEvent.Foreign.class),
+  @JsonSubTypes.Type(name = "searched", value = RepairEvent.SourcesSearched.class),
   @JsonSubTypes.Type(name = "commit-seen", value = RepairEvent.CommitSeen.class),
   @JsonSubTypes.Type(name = "commit-closed", value = RepairEvent.CommitClosed.class),
   @JsonSubTypes.Type(name = "examined", value = RepairEvent.Examined.class),
@@ -58,6 +62,12 @@ public sealed interface RepairEvent {
 
   /** Written before an election, and again if another replica became the leader. */
   record Diverged(Divergence divergence) implements RepairEvent {}
+
+  /** All elections of a partition that others made, oldest first. Replaces an earlier list. */
+  record Foreign(TopicPartition id, List<ForeignElection> elections) implements RepairEvent {}
+
+  /** Where a run that found such elections had looked. */
+  record SourcesSearched(List<ElectionTraces.Searched> sources) implements RepairEvent {}
 
   /**
    * A commit that may belong to another history.

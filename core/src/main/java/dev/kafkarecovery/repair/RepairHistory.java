@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.stream.Stream;
 
 /** The state that the repair events of a cluster add up to. */
 public final class RepairHistory {
@@ -34,8 +35,21 @@ public final class RepairHistory {
   /** What a check found, and since when. */
   public record LastCheck(Instant at, List<FindingSummary> findings) {}
 
-  /** A divergence, and the groups that were compared with it. */
-  public record Election(Divergence divergence, Instant at, List<RepairEvent.Examined> examined) {
+  /** Who made an election. */
+  public enum Origin {
+    JOURNALLED,
+    FOREIGN,
+    /** A replica has records that the leader lacks, as it may after a clean election too. */
+    UNPROVEN
+  }
+
+  /**
+   * A divergence, and the groups that were compared with it.
+   *
+   * @param at when it was journalled, which for an election by others may be much later
+   */
+  public record Election(
+      Divergence divergence, Instant at, List<RepairEvent.Examined> examined, Origin origin) {
     public boolean examined(String group) {
       for (RepairEvent.Examined one : examined) {
         if (one.all() != one.groups().contains(group)) {
@@ -54,6 +68,7 @@ public final class RepairHistory {
   private record CommitKey(String group, TopicPartition id) {}
 
   private final Map<TopicPartition, List<Election>> elections = new HashMap<>();
+  private final ForeignLedger foreign = new ForeignLedger();
   private final Map<CommitKey, CommitSeen> commits = new LinkedHashMap<>();
   private final Map<CommitKey, GroupCommit> kept = new HashMap<>();
   private final Set<String> abandoned = new HashSet<>();
@@ -81,7 +96,9 @@ public final class RepairHistory {
           elections.computeIfAbsent(one.divergence().id(), any -> new ArrayList<>(1));
       storedGroups.remove(one.divergence().id());
       known.removeIf(old -> old.divergence().epoch() >= one.divergence().epoch());
-      known.add(new Election(one.divergence(), at, new ArrayList<>()));
+      known.add(new Election(one.divergence(), at, new ArrayList<>(), Origin.JOURNALLED));
+    } else if (event instanceof RepairEvent.Foreign one) {
+      foreign.replace(one);
     } else if (event instanceof CommitSeen one) {
       // The first sighting of a commit knows of the earliest election that concerns it.
       commits.merge(
@@ -105,7 +122,7 @@ public final class RepairHistory {
       one.kept().ifPresent(commit -> kept.put(key, commit));
     } else if (event instanceof RepairEvent.Examined one) {
       one.partitions()
-          .forEach(id -> elections(id).forEach(election -> election.examined().add(one)));
+          .forEach(id -> withUnproven(id).forEach(election -> election.examined().add(one)));
     } else if (event instanceof RepairEvent.GroupsStored one) {
       storedGroups.putIfAbsent(one.coordinator(), one.groups());
     } else if (event instanceof RepairEvent.Accepted one) {
@@ -161,7 +178,7 @@ public final class RepairHistory {
 
   /** A disk that was read after the election can show that the histories part earlier. */
   public void salvaged(TopicPartition id, long from, long to) {
-    List<Election> known = elections(id);
+    List<Election> known = journalled(id);
     if (known.isEmpty()) {
       return;
     }
@@ -176,7 +193,8 @@ public final class RepairHistory {
               divergence.with(
                   new Divergence.Branch(from, OptionalLong.of(to), /* current= */ false)),
               last.at(),
-              last.examined()));
+              last.examined(),
+              last.origin()));
     }
   }
 
@@ -219,17 +237,40 @@ public final class RepairHistory {
   public void forgetElections(Instant until) {
     elections.values().forEach(all -> all.removeIf(one -> !one.at().isAfter(until)));
     elections.values().removeIf(List::isEmpty);
+    foreign.forget(until);
   }
 
-  /** Oldest first. */
-  public List<Election> elections(TopicPartition id) {
+  /** Those of the journalled runs, oldest first. */
+  public List<Election> journalled(TopicPartition id) {
     return elections.getOrDefault(id, List.of());
+  }
+
+  public ForeignLedger foreign() {
+    return foreign;
+  }
+
+  /** Whoever made them, oldest first. */
+  public List<Election> elections(TopicPartition id) {
+    return foreign.merged(id, journalled(id), /* unproven= */ false);
+  }
+
+  private List<Election> withUnproven(TopicPartition id) {
+    return foreign.merged(id, journalled(id), /* unproven= */ true);
   }
 
   /** The elections of this partition, if its topic was not recreated since. */
   public List<Election> elections(PartitionHealth partition) {
+    return ofTopic(partition, elections(partition.id()));
+  }
+
+  /** The same, and the changes of leader that may have been clean but left a divergence. */
+  public List<Election> withUnproven(PartitionHealth partition) {
+    return ofTopic(partition, withUnproven(partition.id()));
+  }
+
+  private static List<Election> ofTopic(PartitionHealth partition, List<Election> all) {
     List<Election> own = new ArrayList<>(1);
-    for (Election election : elections(partition.id())) {
+    for (Election election : all) {
       String topicId = election.divergence().topicId();
       if (topicId.isEmpty() || topicId.equals(partition.topicId())) {
         own.add(election);
@@ -245,10 +286,10 @@ public final class RepairHistory {
   }
 
   public Optional<Instant> lastElection() {
-    return elections.values().stream()
-        .flatMap(List::stream)
-        .map(Election::at)
-        .max(Comparator.naturalOrder());
+    Stream<Instant> journalled =
+        elections.values().stream().flatMap(List::stream).map(Election::at);
+    Stream<Instant> others = foreign.proven().stream().flatMap(one -> one.at().stream());
+    return Stream.concat(journalled, others).max(Comparator.naturalOrder());
   }
 
   public Optional<CommitSeen> seen(String group, TopicPartition id) {
@@ -388,6 +429,6 @@ public final class RepairHistory {
   }
 
   public boolean anyElection() {
-    return !elections.isEmpty();
+    return !elections.isEmpty() || foreign.any();
   }
 }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.workflow;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionSettings;
@@ -39,6 +40,8 @@ public final class RecoveryContext {
   private final Optional<SalvageTarget> salvage;
   private final ExecutionSettings settings;
   private final Instant opened;
+  private final ElectionSources sources;
+  private final ElectionSearch search;
 
   /** Partitions whose logs may have changed since they were saved in the present folder. */
   private final Set<TopicPartition> elected = new HashSet<>();
@@ -56,6 +59,19 @@ public final class RecoveryContext {
       Optional<String> readOnly,
       Optional<SalvageTarget> salvage,
       ExecutionSettings settings) {
+    this(cluster, log, readOnly, salvage, settings, ElectionSources.NONE);
+  }
+
+  /** The same with files in which elections by others can be found. */
+  public RecoveryContext(
+      Cluster cluster,
+      IncidentLog log,
+      Optional<String> readOnly,
+      Optional<SalvageTarget> salvage,
+      ExecutionSettings settings,
+      ElectionSources sources) {
+    this.sources = sources;
+    search = new ElectionSearch(this, sources);
     this.cluster = cluster;
     this.log = log;
     this.readOnly = readOnly;
@@ -118,7 +134,12 @@ public final class RecoveryContext {
 
   /** The same cluster, appending to this journal unless the user named another. */
   public RecoveryContext appendingTo(Path journal) {
-    return new RecoveryContext(cluster, log.preferring(journal), readOnly, salvage, settings);
+    return new RecoveryContext(
+        cluster, log.preferring(journal), readOnly, salvage, settings, sources);
+  }
+
+  public ElectionSearch electionSearch() {
+    return search;
   }
 
   /** Records new outages, and partitions that got a leader without an election from here. */

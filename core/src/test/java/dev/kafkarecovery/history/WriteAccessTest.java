@@ -40,6 +40,7 @@ final class WriteAccessTest {
             Optional.empty(),
             Optional.empty(),
             "",
+            Optional.empty(),
             Optional.empty());
     IncidentReport.Topic topic =
         new IncidentReport.Topic("pay", List.of(outage), List.of(), List.of(), List.of());
@@ -60,7 +61,8 @@ final class WriteAccessTest {
             List.of(),
             List.of(checks),
             Optional.empty(),
-            new AffectedGroups());
+            new AffectedGroups(),
+            List.of());
     return new WriteAccess(report).of(topic).writableAt().map(Instant::getEpochSecond);
   }
 

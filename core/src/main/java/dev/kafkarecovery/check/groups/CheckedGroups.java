@@ -31,7 +31,7 @@ record CheckedGroups(ClusterHealth health, ConsumerGroups groups, RepairHistory 
     Map<TopicPartition, Set<String>> hidden = hiddenStartOffsets();
     Map<Set<String>, List<PartitionHealth>> byHidden = new LinkedHashMap<>();
     for (PartitionHealth one : health.partitions().values()) {
-      if (one.served() && !unread.contains(one.id()) && !history.elections(one).isEmpty()) {
+      if (one.served() && !unread.contains(one.id()) && !history.withUnproven(one).isEmpty()) {
         Set<String> shareGroups = hidden.getOrDefault(one.id(), Set.of());
         byHidden.computeIfAbsent(shareGroups, any -> new ArrayList<>()).add(one);
       }
@@ -66,7 +66,7 @@ record CheckedGroups(ClusterHealth health, ConsumerGroups groups, RepairHistory 
     List<RepairEvent.Examined> compared = null;
     boolean journalled = false;
     for (PartitionHealth partition : partitions) {
-      for (Election election : history.elections(partition)) {
+      for (Election election : history.withUnproven(partition)) {
         if (!election.examined().equals(compared)) {
           compared = election.examined();
           journalled =

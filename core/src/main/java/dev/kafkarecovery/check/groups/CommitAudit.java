@@ -61,7 +61,7 @@ public final class CommitAudit {
   private static Set<Integer> ownEpochs(PartitionHealth partition, RepairHistory history) {
     Set<Integer> epochs = new TreeSet<>();
     epochs.add(partition.leaderEpoch() - 1);
-    for (Election election : history.elections(partition)) {
+    for (Election election : history.withUnproven(partition)) {
       epochs.add(election.divergence().epoch());
     }
 

@@ -9,6 +9,7 @@ import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.repair.RepairEvent.CommitSeen;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairHistory.Election;
+import dev.kafkarecovery.repair.RepairHistory.Origin;
 import dev.kafkarecovery.repair.Rewind;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,6 +77,9 @@ final class CommitComparison {
 
   private final boolean beyondEnd;
 
+  /** The partition's elections. One that may have been clean concerns only commits in its tails. */
+  private final List<Election> relevant;
+
   /** Those of the elections that the commit may be older than. */
   private final List<Divergence> divergences;
 
@@ -92,13 +96,19 @@ final class CommitComparison {
     seen =
         history.seen(group.name(), partition.id()).filter(one -> one.offset() == commit.offset());
     beyondEnd = commit.offset() > log.endOffset();
+    relevant = history.withUnproven(partition);
+    relevant.removeIf(
+        one ->
+            one.origin() == Origin.UNPROVEN
+                && one.divergence().branches().stream()
+                    .noneMatch(branch -> branch.holds(commit.offset())));
     List<Election> elections = possiblyLaterElections(now);
     divergences = confirmed(elections);
     predates = beyondEnd || knownToPredate(elections, now);
   }
 
   private List<Election> possiblyLaterElections(Instant now) {
-    List<Election> all = history.elections(partition);
+    List<Election> all = relevant;
     List<Election> later = new ArrayList<>();
     for (Election election : all) {
       boolean journalledAsLater =
@@ -122,6 +132,7 @@ final class CommitComparison {
     }
     return !group.active()
         && !elections.isEmpty()
+        && elections.get(0).origin() == Origin.JOURNALLED
         && now.isBefore(elections.get(0).at().plus(EARLY));
   }
 
@@ -149,7 +160,7 @@ final class CommitComparison {
 
   private Verdict byEpoch(int epoch, EpochEnd end) {
     List<Divergence> later =
-        confirmed(history.elections(partition)).stream()
+        confirmed(relevant).stream()
             .filter(one -> one.epoch() >= epoch || one.epoch() == Divergence.NO_EPOCH)
             .toList();
     // If the leader lacks the epoch, its answer is only an upper bound.
@@ -318,7 +329,7 @@ final class CommitComparison {
     }
     // None of the journalled elections concerns it, and a later check must not think so either.
     int epoch = partition.leaderEpoch() - 1;
-    for (Election election : history.elections(partition)) {
+    for (Election election : relevant) {
       epoch = Math.max(epoch, election.divergence().epoch() + 1);
     }
     return epoch;

@@ -149,6 +149,15 @@ public record Proposal(
         .toList();
   }
 
+  /** The partitions of __consumer_offsets that lose everything to a leader without any record. */
+  public List<TopicPartition> withoutCommits() {
+    return plan.elections().stream()
+        .filter(one -> one.id().topic().equals(ClusterHealth.OFFSETS) && !one.losesNothing())
+        .filter(one -> state(one).log(one.leader()).filter(log -> log.endOffset() == 0).isPresent())
+        .map(PlannedElection::id)
+        .toList();
+  }
+
   /** The divergence offsets and the known commits, which the elections are about to hide. */
   List<RepairEvent> evidence() {
     var committed = clients.orElse(Dependents.UNKNOWN).committed();

@@ -1,11 +1,16 @@
 package dev.kafkarecovery.workflow.salvage;
 
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.execute.RecordSaver;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.history.IncidentEvent;
@@ -13,6 +18,7 @@ import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.LogSource;
 import dev.kafkarecovery.salvage.Salvager;
 import dev.kafkarecovery.workflow.Consent;
+import dev.kafkarecovery.workflow.ElectionSearch;
 import dev.kafkarecovery.workflow.NotStartedException;
 import dev.kafkarecovery.workflow.Operation;
 import dev.kafkarecovery.workflow.Outcome;
@@ -23,6 +29,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -116,6 +123,7 @@ public final class CollectWorkflow
         NotStartedException.guarding(() -> Salvager.open(directory, before.clusterId(), logs))) {
       // The outages tell which incident the records belong to.
       journal(context.log().sightings(before.partitions()));
+      findElections(before);
       journal(
           proposal.brokers().stream()
               .map(broker -> new IncidentEvent.Collected(broker, /* running= */ true, List.of()))
@@ -158,6 +166,34 @@ public final class CollectWorkflow
             proposal.offloaded());
     journal(proposal.brokers().stream().map(broker -> ended(broker, after, saved)).toList());
     return new Collected(saved, after, journalFailure, replicasSaved.get());
+  }
+
+  /** The disks are the evidence of an election by others, and may be gone before the next check. */
+  private void findElections(ClusterSnapshot snapshot) throws InterruptedException {
+    Set<String> topics = new TreeSet<>();
+    snapshot.partitions().stream()
+        .filter(one -> !one.offline())
+        .forEach(one -> topics.add(one.id().topic()));
+    if (topics.isEmpty()) {
+      return;
+    }
+    ElectionSearch search = context.electionSearch();
+    search.take(snapshot);
+    try {
+      ClusterHealth health = context.cluster().repairs().assignments(topics, DiskComparison.LOOK);
+      ElectionTraces traces = search.traces(health);
+      var unused =
+          search.run(
+              health,
+              traces,
+              context.log().history(),
+              ConsumerGroups.NONE,
+              Map.of(),
+              failure -> journalFailure = Optional.of(failure));
+    } catch (ClusterException e) {
+      // Saving the records matters more, and the next check with these disks searches again.
+      DebugLog.failure("searching for elections by others", e);
+    }
   }
 
   private static IncidentEvent ended(int broker, CollectProposal after, RecordSaver.Saved saved) {

@@ -1,0 +1,95 @@
+package dev.kafkarecovery.repair;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.repair.RepairHistory.Election;
+import dev.kafkarecovery.repair.RepairHistory.Origin;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** The elections that others made, as the journals have them. */
+public final class ForeignLedger {
+
+  /** One of them, and the groups that were compared with it. */
+  private record Entry(ForeignElection found, Optional<Election> election) {}
+
+  private final Map<TopicPartition, List<Entry>> partitions = new TreeMap<>();
+
+  ForeignLedger() {}
+
+  /** Groups that were compared with an election stay so, unless it turns out to concern more. */
+  void replace(RepairEvent.Foreign event) {
+    List<Entry> before = partitions.getOrDefault(event.id(), List.of());
+    List<Entry> entries = new ArrayList<>();
+    for (ForeignElection found : event.elections()) {
+      List<RepairEvent.Examined> examined = new ArrayList<>();
+      for (Entry old : before) {
+        // A newly proven election, or a lower divergence, concerns commits that had passed as
+        // valid.
+        boolean widened =
+            found.proven() != old.found().proven()
+                || found.from().orElse(0) < old.found().from().orElse(0);
+        if (found.sameAs(old.found()) && !widened) {
+          old.election().ifPresent(election -> examined.addAll(election.examined()));
+        }
+      }
+      Origin origin = found.proven() ? Origin.FOREIGN : Origin.UNPROVEN;
+      entries.add(
+          new Entry(
+              found,
+              found
+                  .divergence()
+                  .map(divergence -> new Election(divergence, found.foundAt(), examined, origin))));
+    }
+    partitions.put(event.id(), entries);
+  }
+
+  void forget(Instant until) {
+    partitions.values().forEach(all -> all.removeIf(one -> !one.found().foundAt().isAfter(until)));
+    partitions.values().removeIf(List::isEmpty);
+  }
+
+  /** Of two entries for one outage, the journalled one is a plan or a sighting, and is left out. */
+  List<Election> merged(TopicPartition id, List<Election> journalled, boolean unproven) {
+    List<Entry> entries = partitions.isEmpty() ? null : partitions.get(id);
+    if (entries == null) {
+      return journalled;
+    }
+    List<Election> all = new ArrayList<>(journalled);
+    for (Entry entry : entries) {
+      if (entry.election().isPresent() && (unproven || entry.found().proven())) {
+        all.removeIf(
+            one ->
+                one.origin() == Origin.JOURNALLED
+                    && entry.found().elected().isPresent()
+                    && one.divergence().epoch() == entry.found().epoch());
+        all.add(entry.election().get());
+      }
+    }
+    all.sort(Comparator.comparingInt(one -> one.divergence().epoch()));
+    return all;
+  }
+
+  boolean any() {
+    return proven().stream().anyMatch(one -> one.leaderEnd().isPresent());
+  }
+
+  /** Also those that are not proven; oldest first. */
+  public List<ForeignElection> of(TopicPartition id) {
+    return partitions.getOrDefault(id, List.of()).stream().map(Entry::found).toList();
+  }
+
+  /** The same for all partitions. */
+  public List<ForeignElection> all() {
+    return partitions.values().stream().flatMap(List::stream).map(Entry::found).toList();
+  }
+
+  public List<ForeignElection> proven() {
+    return all().stream().filter(ForeignElection::proven).toList();
+  }
+}
