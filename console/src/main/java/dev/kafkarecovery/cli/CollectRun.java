@@ -79,6 +79,7 @@ final class CollectRun {
       RecoveryContext context =
           Contexts.of(environment, journal, Optional.empty())
               .neverReadOnly()
+              .searching(connection.electionSources(environment, disks))
               .open(cluster, snapshot.clusterId());
       Journals.notices(context.log()).forEach(output::error);
       DiskComparison comparison = new DiskComparison(context);

@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.PathsFolder;
@@ -17,6 +18,7 @@ import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.progress.SourceAddresses;
 import dev.kafkarecovery.progress.SourceTrial;
 import dev.kafkarecovery.startup.LiveBrokerLogs;
+import dev.kafkarecovery.startup.NodeSources;
 import dev.kafkarecovery.startup.StartInspector;
 import dev.kafkarecovery.startup.StoppedCluster;
 import dev.kafkarecovery.text.Words;
@@ -216,6 +218,7 @@ final class ConnectionOptions {
         addresses().stream().map(one -> one.replaceAll(":\\d+$|[\\[\\]]", "")).distinct().toList();
     try {
       var unused = through.logs();
+      var unusedFolders = through.metadataLogs();
       BrokerDisks disks = new BrokerDisks(logDirs, running, through.shells(), names);
       disks.knownPaths().expect(ports());
       disks.knownPaths().resume(pathsFolder(environment).read());
@@ -253,6 +256,11 @@ final class ConnectionOptions {
   /** The logs of live brokers, from the same sources as those of stopped ones. */
   ErrorLog errorLog(BrokerDisks disks) {
     return new LiveBrokerLogs(hosts.logs(), disks);
+  }
+
+  /** Where elections by others are looked for. */
+  ElectionSources electionSources(Environment environment, BrokerDisks disks) {
+    return new NodeSources(hosts::logs, disks, hosts.metadataLogs(), environment.clock());
   }
 
   HostOptions hosts() {

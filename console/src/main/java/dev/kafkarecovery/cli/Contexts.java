@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.files.JournalStore;
@@ -24,7 +25,8 @@ record Contexts(
     JournalStore journals,
     Function<String, Optional<String>> readOnly,
     Function<String, Optional<SalvageTarget>> salvage,
-    ExecutionSettings settings) {
+    ExecutionSettings settings,
+    ElectionSources sources) {
   private static final Duration CONNECT = Duration.ofSeconds(30);
 
   /**
@@ -42,20 +44,26 @@ record Contexts(
                         .readOnly(id)
                         .map(key -> "This cluster is read-only (%s).".formatted(key))),
         id -> Optional.empty(),
-        ExecutionSettings.DEFAULT);
+        ExecutionSettings.DEFAULT,
+        ElectionSources.NONE);
   }
 
   /** For a command that never changes the cluster, and is there to write files. */
   Contexts neverReadOnly() {
-    return new Contexts(journals, id -> Optional.empty(), salvage, settings);
+    return new Contexts(journals, id -> Optional.empty(), salvage, settings, sources);
   }
 
   Contexts savingTo(Function<String, Optional<SalvageTarget>> target) {
-    return new Contexts(journals, readOnly, target, settings);
+    return new Contexts(journals, readOnly, target, settings, sources);
+  }
+
+  /** With the files in which elections by others can be found. */
+  Contexts searching(ElectionSources files) {
+    return new Contexts(journals, readOnly, salvage, settings, files);
   }
 
   Contexts withRetries(int retries) {
-    return new Contexts(journals, readOnly, salvage, settings.withRetries(retries));
+    return new Contexts(journals, readOnly, salvage, settings.withRetries(retries), sources);
   }
 
   RecoveryContext open(Cluster cluster, String clusterId) {
@@ -64,7 +72,8 @@ record Contexts(
         new IncidentLog(journals, clusterId),
         readOnly.apply(clusterId),
         salvage.apply(clusterId),
-        settings);
+        settings,
+        sources);
   }
 
   /** The same after a first snapshot, which also finds a broker whose metadata is current. */

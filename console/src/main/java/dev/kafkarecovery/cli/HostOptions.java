@@ -1,7 +1,9 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.disk.MetadataElections;
 import dev.kafkarecovery.host.BrokerShells;
+import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.host.PerBroker;
 import dev.kafkarecovery.host.ShellCommand;
 import dev.kafkarecovery.host.Tunnel;
@@ -10,6 +12,8 @@ import dev.kafkarecovery.progress.SourceAddresses;
 import dev.kafkarecovery.startup.LogSources;
 import dev.kafkarecovery.text.Words;
 import java.net.URL;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -52,6 +56,12 @@ final class HostOptions {
       paramLabel = "<id=command>",
       description = "The same from a command's output, such as 'kubectl logs -f kafka-{id}'.")
   private List<String> logCommands = List.of();
+
+  @Option(
+      names = "--metadata-log",
+      paramLabel = "<dir>",
+      description = "A node's __cluster_metadata-0, or a copy, to find elections that others made.")
+  private List<Path> metadataLogs = List.of();
 
   @Spec private @Nullable CommandSpec spec;
 
@@ -130,6 +140,22 @@ final class HostOptions {
           "--broker-log-command", "name the broker, as in '3=COMMAND', or use {id} or {host}");
     }
     return new LogSources(files, commands);
+  }
+
+  /** The folders of {@code --metadata-log}. */
+  List<Path> metadataLogs() {
+    for (Path directory : metadataLogs) {
+      if (MetadataElections.folder(Host.local(), directory).isEmpty()) {
+        throw new UsageException(
+            "--metadata-log: %s %s. Name a node's __cluster_metadata-0, which is in its metadata.log.dir, or else in the first of its log.dirs"
+                .formatted(
+                    directory,
+                    Files.isDirectory(directory)
+                        ? "holds no readable metadata log"
+                        : "is not a directory on this machine"));
+      }
+    }
+    return metadataLogs;
   }
 
   /**

@@ -108,7 +108,7 @@ final class RepairTool {
       RecoveryContext context;
       Map<Integer, BrokerRecovery> recovery;
       try {
-        context = context(environment, cluster, Optional.empty(), output);
+        context = context(environment, cluster, disks, Optional.empty(), output);
         recovery = down.read(cluster);
       } catch (ClusterException e) {
         warnings.addAll(down.alone().sentences());
@@ -152,8 +152,9 @@ final class RepairTool {
           log, log.report(), topic, contexts.readOnly().apply(clusterId).isEmpty(), environment);
     }
     Output output = new Output(environment, format);
-    try (Cluster cluster = connection.open(environment)) {
-      RecoveryContext context = context(environment, cluster, Optional.empty(), output);
+    BrokerDisks disks = connection.disks(environment);
+    try (Cluster cluster = connection.open(environment, disks)) {
+      RecoveryContext context = context(environment, cluster, disks, Optional.empty(), output);
       Findings found = new RepairCheck(context).confirmed();
       recall(context, found, found.health().downBrokers(), output);
       Optional<IncidentReport> report = context.report().map(one -> one.checked(found.asCheck()));
@@ -265,7 +266,7 @@ final class RepairTool {
         new OperationRunner(environment, output, change.yes(), dryRun() || what.isEmpty());
     BrokerDisks disks = connection.disks(environment);
     try (Cluster cluster = connection.open(environment, disks)) {
-      RecoveryContext context = runner.admit(context(environment, cluster, salvage, output));
+      RecoveryContext context = runner.admit(context(environment, cluster, disks, salvage, output));
       if (what.isPresent()) {
         context.log().journals().check();
       }
@@ -379,11 +380,16 @@ final class RepairTool {
   }
 
   private RecoveryContext context(
-      Environment environment, Cluster cluster, Optional<Path> salvage, Output output)
+      Environment environment,
+      Cluster cluster,
+      BrokerDisks disks,
+      Optional<Path> salvage,
+      Output output)
       throws InterruptedException {
     RecoveryContext context =
         change
             .contexts(environment, journal)
+            .searching(connection.electionSources(environment, disks))
             .savingTo(
                 id ->
                     salvage.map(

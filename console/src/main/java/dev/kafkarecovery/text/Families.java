@@ -17,6 +17,7 @@ public final class Families {
           new TransactionFindingText(),
           new BrokerFindingText(),
           new ReplicaFindingText(),
+          new ElectionFindingText(),
           new UnfinishedFindingText());
 
   private static final List<FamilyText.Entry<?>> ENTRIES = entries();

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Severity;
@@ -70,6 +71,14 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
       limits.add(
           0,
           "No election is journalled here, so commits without a leader epoch were only compared with the log end.");
+    }
+    Optional<String> searched =
+        ForeignText.searched(all.searched(), all.health().cluster().takenAt());
+    searched.ifPresent(limits::add);
+    ForeignText.unproven(ElectionCheck.unproven(all)).ifPresent(limits::add);
+    if (searched.isEmpty() && !all.history().anyElection()) {
+      limits.add(
+          "To find elections by others, add --metadata-log, --broker-log or --broker-shell.");
     }
     return limits.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", limits));
   }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.history.NetResult;
 import dev.kafkarecovery.history.Outage;
@@ -22,8 +23,20 @@ import java.util.Optional;
 record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
   /** When the topic could not be read and written. Nothing if it had no outage. */
   List<String> outage(WriteAccess.Seen writes, int named) {
+    // An election by others can come without an outage, or with one that nobody has timed.
     Optional<Instant> since =
-        topic.outages().stream().map(Outage::offlineSince).min(Comparator.naturalOrder());
+        topic.outages().stream()
+            .filter(
+                one ->
+                    one.foreign().stream()
+                        .allMatch(
+                            found ->
+                                found
+                                    .elected()
+                                    .flatMap(ElectionTraces.Elected::offlineSince)
+                                    .isPresent()))
+            .map(Outage::offlineSince)
+            .min(Comparator.naturalOrder());
     if (since.isEmpty()) {
       return List.of();
     }

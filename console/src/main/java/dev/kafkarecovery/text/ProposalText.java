@@ -163,6 +163,15 @@ public final class ProposalText {
 
   /** What the check will find once there are leaders. */
   private void afterwards(Dependents clients, List<Notice> notices) {
+    List<TopicPartition> emptied = proposal.withoutCommits();
+    if (!emptied.isEmpty()) {
+      notices.add(
+          new Notice(
+              "Groups lose all their commits",
+              "%s will be empty. %s"
+                  .formatted(Words.few(Words.byTopic(emptied)), ForeignText.COMMITS_DESTROYED),
+              emptied));
+    }
     List<TopicPartition> blocked = proposal.belowMinIsr();
     if (!blocked.isEmpty()) {
       notices.add(

@@ -298,6 +298,7 @@ public record ReportText(IncidentReport report, String cluster) {
                 notes.add(
                     (note.kind() == RecoveryReport.Note.Kind.DISMISSED ? "" : "During a run: ")
                         + ResultText.note(note)));
+    ForeignText.searched(report.searched(), report.begunAt()).ifPresent(notes::add);
     report.orders().forEach(order -> notes.add(ResultText.order(order)));
     report.topics().stream()
         .flatMap(topic -> topic.saved().stream())

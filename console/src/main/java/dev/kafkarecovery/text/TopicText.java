@@ -3,6 +3,7 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.finding.Unread;
@@ -13,6 +14,7 @@ import dev.kafkarecovery.history.NetResult;
 import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.history.WriteAccess;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.ForeignElection;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
@@ -66,8 +68,22 @@ record TopicText(IncidentReport report) {
         topic,
         named,
         outage ->
+            outage
+                .foreign()
+                .map(
+                    one ->
+                        (one.elected().isPresent()
+                                ? "unclean election by somebody else: "
+                                : "its leader lacks committed records: ")
+                            + ForeignText.election(one, report.begunAt())
+                            + "."),
+        facts);
+    byPartitions(
+        topic,
+        named,
+        outage ->
             Optional.of(outage)
-                .filter(TopicText::failed)
+                .filter(one -> failed(one) && one.foreign().isEmpty())
                 .map(one -> outcome(topic.topic(), one) + "."),
         facts);
     byPartitions(
@@ -76,7 +92,12 @@ record TopicText(IncidentReport report) {
         outage ->
             Optional.of(outage)
                 .filter(one -> one.state() == Outage.State.RECREATED_EMPTY)
-                .map(one -> "recreated empty."),
+                .map(
+                    one ->
+                        "recreated empty."
+                            + (topic.topic().equals(ClusterHealth.OFFSETS)
+                                ? " " + ForeignText.COMMITS_DESTROYED
+                                : "")),
         facts);
     otherEffects(topic, net, facts);
     clients(topic, named, facts);
@@ -347,9 +368,11 @@ record TopicText(IncidentReport report) {
                   : "");
       case RECREATED_EMPTY -> "recreated empty on " + leader;
       case RETURNED ->
-          leader
-              + " became leader without an election by this tool"
-              + (failed(outage) ? ", and may lack records" : "");
+          outage.foreign().flatMap(ForeignElection::elected).isPresent()
+              ? leader + " elected uncleanly by somebody else"
+              : leader
+                  + " became leader without an election by this tool"
+                  + (failed(outage) ? ", and may lack records" : "");
       case DELETED -> "topic deleted, or no longer visible";
       case UNVERIFIED -> "election sent, leader not verified";
       case OFFLINE ->

@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.OpenTransaction.Coordinated;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.TieredReplicas;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -16,7 +17,9 @@ import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,6 +27,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Sets up a fake cluster from the state lines of a scenario. */
@@ -76,6 +80,9 @@ final class ScenarioState {
       case "deleted-before-upload" -> deletedBeforeUpload(id(name), options);
       case "corrupt" -> corrupt(id(name), options);
       case "disk" -> disk(id(name), options);
+      case "log" -> log(name, line.substring(line.indexOf(words.get(2), 5 + name.length())));
+      case "epoch" ->
+          cluster.change(id(name), state -> inEpoch(state, Integer.parseInt(words.get(2))));
 
       case "kill-after-reassignment" -> kafka.step = this::killAfterReassignment;
       default -> throw new IllegalArgumentException("unknown line: " + line);
@@ -187,6 +194,32 @@ final class ScenarioState {
           disks.check(FakeCluster.ID);
           return cluster;
         };
+  }
+
+  private void log(String node, String text) throws IOException {
+    String line =
+        Pattern.compile("ID-OF-([\\w.-]+)")
+            .matcher(text)
+            .replaceAll(found -> cluster.state(id(found.group(1))).topicId());
+    Files.writeString(
+        folder.resolve(node + ".log"),
+        "[2026-11-29 11:58:00,000] " + line + "\n",
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
+  }
+
+  private static PartitionState inEpoch(PartitionState state, int epoch) {
+    return new PartitionState(
+        state.id(),
+        state.topicId(),
+        state.leader(),
+        false,
+        epoch,
+        state.replicas(),
+        state.isr(),
+        state.elr(),
+        state.lastKnownElr(),
+        state.reassignment());
   }
 
   private void killAfterReassignment() {

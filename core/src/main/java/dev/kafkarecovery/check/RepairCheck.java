@@ -1,6 +1,7 @@
 package dev.kafkarecovery.check;
 
 import dev.kafkarecovery.check.brokers.BrokerCheck;
+import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
@@ -72,6 +73,7 @@ public final class RepairCheck implements RepairInput.Recheck {
             new TransactionCheck(),
             new BrokerCheck(context, search),
             replicas,
+            new ElectionCheck(),
             new UnfinishedCheck(context));
   }
 

@@ -1,0 +1,132 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.check.elections.ElectionCheck;
+import dev.kafkarecovery.check.elections.ElectionCheck.OldLeader;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Finding;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.plan.ForeignElection;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+
+/** The words for findings about elections that others made. */
+final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
+
+  private static final String TIMES = " Times are by the nodes' clocks.";
+
+  @Override
+  public List<Entry<?>> findings() {
+    return List.of(
+        new Entry<>(
+            ElectionCheck.OLD_LEADERS_UNREAD,
+            "stopped broker",
+            "may hold lost records",
+            "A broker was in sync before [somebody else's election](foreign-elections.md), and its disk was not read. Its start would truncate what only it has.",
+            ElectionFindingText::oldLeaders),
+        new Entry<>(
+            ElectionCheck.UNCLEAN_ELECTIONS,
+            "partition",
+            "elected uncleanly by others",
+            "A controller recorded an [unclean election](foreign-elections.md) that is not in this user's journals.",
+            ElectionFindingText::unclean),
+        new Entry<>(
+            ElectionCheck.COMMITTED_RECORDS_DROPPED,
+            "leader",
+            "without committed records",
+            "A disk or a broker's log shows [committed records that the leader lacks](foreign-elections.md), and no election is known.",
+            ElectionFindingText::dropped),
+        new Entry<>(
+            ElectionCheck.COMMITS_DESTROYED,
+            "offsets partition",
+            "restarted empty",
+            "A partition of `__consumer_offsets` got a leader without any record, so its groups lost all commits.",
+            ElectionFindingText::destroyed));
+  }
+
+  @Override
+  public Class<ElectionCheck.Step> steps() {
+    return ElectionCheck.Step.class;
+  }
+
+  @Override
+  public StepWords words(ElectionCheck.Step action, NextStep step, Findings all) {
+    return switch (action) {
+      case READ_DISKS ->
+          new StepWords(
+              "keep down, read the disk",
+              "Next, before %s may start: add --log-dirs or --broker-shell, so that the disk is read"
+                  .formatted(
+                      Words.brokers(
+                          all.evidence(ElectionCheck.OLD_LEADERS_UNREAD).stream()
+                              .map(OldLeader::broker)
+                              .toList())));
+      case REPORT ->
+          new StepWords(
+              "tell the owners",
+              "For the topics' owners",
+              Optional.of(Program.REPAIR.command("report")));
+      case SET_OFFSETS -> new StepWords("tell the owners", "", Optional.empty());
+    };
+  }
+
+  @Override
+  public List<Review<?>> reviews() {
+    return List.of();
+  }
+
+  private static Description oldLeaders(Finding<OldLeader> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (OldLeader one : finding.evidence()) {
+      lines.add(
+          "broker %d: %s".formatted(one.broker(), Words.few(Words.byTopic(one.partitions()))));
+    }
+    return new Description(
+        "truncated at startup",
+        "Another replica was elected while these were down, so their disks may have the only copy of acknowledged records. Keep them down until their disks are read and collected: with --log-dirs or --broker-shell, or after r in the console. If a disk is gone, declare its broker lost.",
+        lines);
+  }
+
+  private static Description unclean(Finding<ForeignElection> finding, Findings all) {
+    return describe(
+        finding,
+        all,
+        "Kafka's tool, unclean.leader.election.enable or another user elected a replica that was not in sync."
+            + TIMES);
+  }
+
+  private static Description dropped(Finding<ForeignElection> finding, Findings all) {
+    return describe(
+        finding,
+        all,
+        "Somebody made an unclean election, or a broker came back to lead without its last records. A node's --metadata-log tells which, and when.");
+  }
+
+  private static Description describe(
+      Finding<ForeignElection> finding, Findings all, String explanation) {
+    List<ForeignElection> elections = new ArrayList<>(finding.evidence());
+    elections.sort(Comparator.comparingLong(ForeignElection::lostAtLeast).reversed());
+    List<String> lines = new ArrayList<>();
+    long lost = 0;
+    boolean exact = true;
+    for (ForeignElection one : elections) {
+      lines.add(one.id() + ": " + ForeignText.election(one, all.health().cluster().takenAt()));
+      lost += one.lostAtLeast();
+      exact &= one.unread().isEmpty() && one.leaderEnd().isPresent();
+    }
+    String effect = (exact ? "" : "at least ") + Words.count(lost, "offset") + " dropped";
+    if (lost == 0) {
+      effect = exact ? "no loss" : "loss unknown";
+    }
+    return new Description(effect, explanation, lines);
+  }
+
+  private static Description destroyed(Finding<TopicPartition> finding, Findings all) {
+    return new Description(
+        "groups lost all commits",
+        ForeignText.COMMITS_DESTROYED,
+        Words.byTopic(finding.evidence()));
+  }
+}

@@ -1,0 +1,148 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.ElectionTraces.Elected;
+import dev.kafkarecovery.cluster.ElectionTraces.Searched;
+import dev.kafkarecovery.cluster.ElectionTraces.Source;
+import dev.kafkarecovery.cluster.ElectionTraces.Time;
+import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.plan.ForeignElection.Tail;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Elections that others made, and where they were looked for. */
+final class ForeignText {
+
+  static final String COMMITS_DESTROYED =
+      "All commits of the groups that were stored there are lost, and Kafka no longer lists those groups. A consumer that starts goes where auto.offset.reset says: by default to the end, which skips every record that it has not read. Before it starts, set its offsets with kafka-consumer-groups.sh --reset-offsets.";
+
+  private ForeignText() {}
+
+  /** Who was elected and when, what that dropped, and what shows it. */
+  static String election(ForeignElection one, Instant day) {
+    String elected = "";
+    if (one.elected().isPresent()) {
+      Elected record = one.elected().get();
+      elected =
+          "broker %d was elected%s%s"
+              .formatted(
+                  record.leader(),
+                  record.at().map(at -> " at " + time(at, day)).orElse(""),
+                  record.lastInSync().isEmpty()
+                      ? ""
+                      : " while %s %s last in sync"
+                          .formatted(
+                              Words.brokers(record.lastInSync()),
+                              record.lastInSync().size() == 1 ? "was" : "were"));
+    }
+    String source =
+        one.elected()
+            .map(
+                record ->
+                    " (by the %s)"
+                        .formatted(
+                            record.source() == Source.LOG
+                                ? "controller's log"
+                                : name(record.source())))
+            .orElse("");
+    return (elected.isEmpty() ? "" : elected + source + "; ") + loss(one);
+  }
+
+  private static String loss(ForeignElection one) {
+    if (one.from().isEmpty()) {
+      return "the loss is unknown until it has a leader";
+    }
+    long from = one.from().getAsLong();
+    long lost = one.lostAtLeast();
+    if (lost == 0) {
+      return one.unread().isEmpty()
+          ? "nothing was dropped"
+          : "whatever %s had from offset %d on was dropped"
+              .formatted(Words.brokers(one.unread()), from);
+    }
+    String amount =
+        "%s%s (%d-%d) %s dropped"
+            .formatted(
+                one.unread().isEmpty() ? "" : "at least ",
+                Words.count(lost, "offset"),
+                from,
+                from + lost - 1,
+                lost == 1 ? "was" : "were");
+    Optional<Tail> tail = one.newest();
+    if (tail.isEmpty()) {
+      return amount + ", as a group's commit shows";
+    }
+    return amount
+        + (tail.get().truncated()
+                ? ", as the log of broker %d shows, which has truncated them"
+                : ", as the disk of broker %d shows")
+            .formatted(tail.get().broker());
+  }
+
+  private static String name(Source source) {
+    return switch (source) {
+      case METADATA_LOG -> "metadata log";
+      case LOG -> "log";
+      case DISK -> "disk";
+    };
+  }
+
+  private static String time(Time time, Instant day) {
+    return Words.time(time.instant(), day) + (time.zoned() ? "Z" : " local time");
+  }
+
+  /** Records that a leader lacks, without a sign that they were committed. */
+  static Optional<String> unproven(List<ForeignElection> changes) {
+    List<String> tails = new ArrayList<>();
+    for (ForeignElection one : changes) {
+      one.newest()
+          .ifPresent(
+              tail ->
+                  tails.add(
+                      "%s %d-%d of broker %d"
+                          .formatted(one.id(), tail.from(), tail.to() - 1, tail.broker())));
+    }
+    if (tails.isEmpty()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "Dropped by a change of leader: %s. Nothing shows that these were committed, so it may have been clean; a running node's --metadata-log tells."
+            .formatted(Words.few(tails, 3)));
+  }
+
+  /** Which sources were read and how far they reach; empty if none was given. */
+  static Optional<String> searched(List<Searched> sources, Instant day) {
+    List<String> read = new ArrayList<>();
+    List<String> failed = new ArrayList<>();
+    for (Searched one : sources) {
+      String name =
+          "the "
+              + name(one.source())
+              + (one.node() == ElectionTraces.NO_NODE ? "" : " of node " + one.node());
+      if (!one.problem().isEmpty()) {
+        failed.add("%s (%s)".formatted(name, one.problem()));
+      }
+      if (one.problem().isEmpty() || one.since().isPresent()) {
+        read.add(name + reach(one, day));
+      }
+    }
+    List<String> sentences = new ArrayList<>();
+    if (!read.isEmpty()) {
+      sentences.add("Searched for unclean elections: %s.".formatted(Words.few(read)));
+    }
+    if (!failed.isEmpty()) {
+      sentences.add("Not searched, or not in full: %s.".formatted(Words.few(failed, 3)));
+    }
+    return sentences.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", sentences));
+  }
+
+  private static String reach(Searched one, Instant day) {
+    if (one.source() == Source.DISK) {
+      return "";
+    }
+    return one.since().map(since -> " from " + time(since, day)).orElse(" (no times in it)")
+        + one.until().map(until -> " until " + time(until, day)).orElse("");
+  }
+}

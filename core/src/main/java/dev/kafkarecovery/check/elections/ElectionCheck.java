@@ -1,0 +1,136 @@
+package dev.kafkarecovery.check.elections;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ElectionTraces.Source;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Check;
+import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.finding.FindingList;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Kind;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.finding.NextStep.Mode;
+import dev.kafkarecovery.finding.Severity;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.repair.RepairHistory;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Stream;
+
+/** Reports the elections that others made, and the partitions that were led again from nothing. */
+public final class ElectionCheck implements Check {
+
+  public static final Kind<OldLeader> OLD_LEADERS_UNREAD =
+      new Kind<>("OLD_LEADERS_UNREAD", Severity.PENDING, Stage.UNSAVED_RECORDS, OldLeader::broker);
+  public static final Kind<ForeignElection> UNCLEAN_ELECTIONS =
+      new Kind<>("UNCLEAN_ELECTIONS", Severity.NOTICE, Stage.NOTICES, ForeignElection::id);
+  public static final Kind<ForeignElection> COMMITTED_RECORDS_DROPPED =
+      new Kind<>("COMMITTED_RECORDS_DROPPED", Severity.NOTICE, Stage.NOTICES, ForeignElection::id);
+  public static final Kind<TopicPartition> COMMITS_DESTROYED =
+      new Kind<>("COMMITS_DESTROYED", Severity.NOTICE, Stage.NOTICES, id -> id);
+
+  /** The next steps of this family. */
+  public enum Step implements NextStep.Action {
+    READ_DISKS(Mode.IF_POSSIBLE),
+    REPORT(Mode.IN_ORDER),
+    SET_OFFSETS(Mode.IN_ORDER);
+
+    private final Mode mode;
+
+    Step(Mode mode) {
+      this.mode = mode;
+    }
+
+    @Override
+    public Mode mode() {
+      return mode;
+    }
+  }
+
+  /** A stopped broker that was in sync before somebody's election, and whose disk was not read. */
+  public record OldLeader(int broker, List<TopicPartition> partitions) {}
+
+  @Override
+  public void run(Evidence evidence, FindingList found) {
+    ClusterHealth health = evidence.health();
+    Instant since = health.cluster().takenAt().minus(RepairHistory.EVIDENCE);
+    List<ForeignElection> recorded = new ArrayList<>();
+    List<ForeignElection> dropped = new ArrayList<>();
+    for (ForeignElection one : evidence.incident().foreignElections()) {
+      if (one.foundAt().isAfter(since)
+          && health
+              .partition(one.id())
+              .filter(now -> now.topicId().equals(one.topicId()))
+              .isPresent()) {
+        (one.elected().isPresent() ? recorded : dropped).add(one);
+      }
+    }
+    found.add(
+        OLD_LEADERS_UNREAD,
+        oldLeaders(Stream.concat(recorded.stream(), dropped.stream()).toList(), evidence),
+        Step.READ_DISKS);
+    found.add(UNCLEAN_ELECTIONS, recorded, Step.REPORT);
+    found.add(COMMITTED_RECORDS_DROPPED, dropped, Step.REPORT);
+    found.add(COMMITS_DESTROYED, destroyed(evidence, since), Step.SET_OFFSETS);
+  }
+
+  /** The tails that a clean election may have left too, so that they are no finding. */
+  public static List<ForeignElection> unproven(Findings findings) {
+    Instant since = findings.health().cluster().takenAt().minus(Duration.ofDays(1));
+    return findings.history().foreign().all().stream()
+        .filter(one -> !one.proven() && one.foundAt().isAfter(since))
+        .toList();
+  }
+
+  private static List<OldLeader> oldLeaders(List<ForeignElection> elections, Evidence evidence) {
+    Set<Integer> settled = new HashSet<>(evidence.health().liveBrokers());
+    settled.addAll(evidence.offline().lost());
+    evidence.searched().stream()
+        .filter(one -> one.source() == Source.DISK)
+        .forEach(disk -> settled.add(disk.node()));
+    Map<Integer, List<TopicPartition>> brokers = new TreeMap<>();
+    for (ForeignElection election : elections) {
+      List<Integer> unread = election.unread();
+      election.elected().ifPresent(one -> unread.removeAll(one.rejoined()));
+      election.tails().forEach(tail -> unread.remove(Integer.valueOf(tail.broker())));
+      unread.removeIf(
+          broker ->
+              settled.contains(broker)
+                  || evidence.incident().salvage().collected(election.id(), broker));
+      if (!evidence.health().partition(election.id()).orElseThrow().offline()) {
+        unread.forEach(
+            broker -> brokers.computeIfAbsent(broker, any -> new ArrayList<>()).add(election.id()));
+      }
+    }
+    List<OldLeader> leaders = new ArrayList<>();
+    brokers.forEach(
+        (broker, ids) -> leaders.add(new OldLeader(broker, ids.stream().distinct().toList())));
+    return leaders;
+  }
+
+  /** The partitions of {@code __consumer_offsets} that an election left without any record. */
+  private static List<TopicPartition> destroyed(Evidence evidence, Instant since) {
+    List<TopicPartition> ids = new ArrayList<>();
+    for (PartitionHealth one : evidence.health().topic(ClusterHealth.OFFSETS)) {
+      boolean emptied =
+          evidence.history().elections(one).stream()
+              .anyMatch(
+                  election ->
+                      election.at().isAfter(since)
+                          && election.divergence().leaderEnd() == 0
+                          && !election.divergence().branches().isEmpty());
+      if (emptied && !one.offline()) {
+        ids.add(one.id());
+      }
+    }
+    return ids;
+  }
+}
