@@ -29,7 +29,8 @@ final class SoundDisksIT {
         "production",
         "lost-quorum",
         "will-not-start",
-        "power-cut"
+        "power-cut",
+        "already-elected"
       })
   void only_a_damaged_disk_is_flagged(String name) throws IOException {
     Scenario scenario = Scenario.named(name);

@@ -260,6 +260,11 @@ public final class Lab implements AutoCloseable {
     return AcknowledgedRecord.load(dir);
   }
 
+  /** A node's copy of the KRaft metadata log. With ZooKeeper the folder does not exist. */
+  public Path metadataLog(int id) {
+    return NodeFolder.of(dir, id).metadataLog();
+  }
+
   /** The log directories of a broker. */
   public List<Path> logDirs(int brokerId) {
     return laidOut.node(brokerId).logDirs();

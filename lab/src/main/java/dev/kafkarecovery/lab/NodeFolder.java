@@ -115,6 +115,10 @@ record NodeFolder(Path path) {
     return Files.exists(serverLog()) ? serverLog() : output();
   }
 
+  Path metadataLog() {
+    return path.resolve(METADATA).resolve("__cluster_metadata-0");
+  }
+
   /** This many log directories, as Kafka's settings name them. */
   String logDirs(int count) {
     return IntStream.rangeClosed(1, count)

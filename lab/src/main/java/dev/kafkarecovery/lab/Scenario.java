@@ -15,7 +15,8 @@ public enum Scenario {
   PRODUCTION,
   LOST_QUORUM,
   WILL_NOT_START,
-  POWER_CUT;
+  POWER_CUT,
+  ALREADY_ELECTED;
 
   /** The name on the command line, such as {@code lost-isr}. */
   public String label() {

@@ -16,7 +16,7 @@ final class LabOptions {
       paramLabel = "NAME",
       description =
           "The incident: none, lost-isr, wide, slow-recovery, diverged, production, lost-quorum,"
-              + " will-not-start or power-cut. Default: ${DEFAULT-VALUE}.",
+              + " will-not-start, power-cut or already-elected. Default: ${DEFAULT-VALUE}.",
       defaultValue = "lost-isr")
   private String scenario = "lost-isr";
 
@@ -42,7 +42,8 @@ final class LabOptions {
       paramLabel = "N",
       description =
           "How many partitions go offline. Default: 48, for wide 3000, for slow-recovery 100, for"
-              + " diverged 42, for production 34, for will-not-start 8, for power-cut 84.")
+              + " diverged 42, for production 34, for will-not-start 8, for power-cut 84,"
+              + " for already-elected 6.")
   private @Nullable Integer partitions;
 
   @Option(

@@ -36,7 +36,10 @@ public final class RecoveryLab implements Callable<Integer> {
   static final int USAGE = 2;
 
   private static final List<String> ABOUT_STARTS =
-      List.of(Scenario.WILL_NOT_START.name(), Scenario.POWER_CUT.name());
+      List.of(
+          Scenario.WILL_NOT_START.name(),
+          Scenario.POWER_CUT.name(),
+          Scenario.ALREADY_ELECTED.name());
 
   @Mixin private LabOptions options = new LabOptions();
 
@@ -121,6 +124,11 @@ public final class RecoveryLab implements Callable<Integer> {
     }
     if (options.ssh() || ABOUT_STARTS.contains(scenario.name())) {
       addFiles(command, lab);
+    }
+    if (scenario.name().equals(Scenario.ALREADY_ELECTED.name())
+        && !options.ssh()
+        && Files.isDirectory(lab.metadataLog(1))) {
+      command.addAll(List.of("--metadata-log", lab.metadataLog(1).toString()));
     }
     addPorts(command, "--addon", lab, lab::addOnPort);
     return command;

@@ -48,6 +48,9 @@ public record Scenario(String name, int partitions, int fewestPartitions, Damage
   /** All brokers died at once. Broker 3 is in log recovery, and the others are down. */
   public static final Scenario POWER_CUT = new Scenario("power-cut", 84, 8);
 
+  /** Kafka's tool has elected new leaders. One old leader is down, and one has truncated. */
+  public static final Scenario ALREADY_ELECTED = new Scenario("already-elected", 6, 3);
+
   private static final List<Scenario> ALL =
       List.of(
           NONE,
@@ -58,7 +61,8 @@ public record Scenario(String name, int partitions, int fewestPartitions, Damage
           PRODUCTION,
           LOST_QUORUM,
           WILL_NOT_START,
-          POWER_CUT);
+          POWER_CUT,
+          ALREADY_ELECTED);
 
   /** With the default cause. */
   public Scenario(String name, int partitions, int fewestPartitions) {
@@ -101,6 +105,8 @@ public record Scenario(String name, int partitions, int fewestPartitions, Damage
       // A failed start ends the broker's JVM.
       case "will-not-start" -> wanted.withOneJvm(false);
       case "power-cut" -> PowerCut.fit(wanted);
+      // Each broker needs a log of its own.
+      case "already-elected" -> wanted.withOneJvm(false);
       default -> wanted;
     };
   }
@@ -132,6 +138,7 @@ public record Scenario(String name, int partitions, int fewestPartitions, Damage
           case "lost-quorum" -> LostQuorum.play(lab, progress);
           case "will-not-start" -> new WillNotStart(lab, progress, partitions).play();
           case "power-cut" -> new PowerCut(lab, progress, partitions).play();
+          case "already-elected" -> new AlreadyElected(lab, progress, partitions).play();
           default -> new Expected(List.of());
         };
     expected.store(lab.dir());
@@ -143,6 +150,8 @@ public record Scenario(String name, int partitions, int fewestPartitions, Damage
       SlowRecovery.recover(lab, progress);
     } else if (name.equals(WILL_NOT_START.name)) {
       WillNotStart.fail(lab, progress, cause);
+    } else if (name.equals(ALREADY_ELECTED.name)) {
+      AlreadyElected.bringBackOldLeader(lab, progress);
     }
   }
 }
