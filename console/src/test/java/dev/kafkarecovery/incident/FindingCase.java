@@ -59,6 +59,11 @@ public enum FindingCase {
       "INTERNAL_TOPIC_MISSING",
       "TRANSACTIONS_CANNOT_START"),
 
+  ELECTED_BY_KAFKAS_TOOL(
+      SHARED, ElectionFindings::electedByKafkasTool, "UNCLEAN_ELECTIONS", "OLD_LEADERS_UNREAD"),
+  ELECTION_SHOWN_BY_DISK(
+      SHARED, ElectionFindings::onlyTheDiskShowsTheElection, "COMMITTED_RECORDS_DROPPED"),
+  OFFSETS_DESTROYED(THREE_BROKERS, ElectionFindings::offsetsDestroyed, "COMMITS_DESTROYED"),
   DAMAGED_JOURNAL(SHARED, ClusterFindings::damagedJournal, "UNKNOWN"),
   LOST_QUORUM(SHARED, ClusterFindings::lostQuorum, "NO_CONTROLLER"),
   EXCHANGED_ADDRESSES(SHARED, ClusterFindings::exchangedAddresses, "LEADERS_NOT_SERVING"),

@@ -24,6 +24,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Random;
 import java.util.Set;
 import java.util.TreeMap;
@@ -102,6 +103,17 @@ final class RandomHistory implements AutoCloseable {
   /** The highest offset that DeleteRecords was asked to move the log start to. */
   final Map<TopicPartition, Long> deletedBefore = new HashMap<>();
 
+  /** The unclean elections that were seen to succeed, each with the leader epoch of its outage. */
+  final List<Map.Entry<TopicPartition, Integer>> uncleanElections = new ArrayList<>();
+
+  /** The same for all that may have been sent. */
+  final List<Map.Entry<TopicPartition, Integer>> attemptedElections = new ArrayList<>();
+
+  /** The leaders when the cluster last settled. */
+  final Map<TopicPartition, Integer> leaders = new HashMap<>();
+
+  boolean anyDiskEmptied;
+
   Admin admin;
 
   RandomHistory(Lab lab, KafkaCluster cluster, boolean tiered) {
@@ -168,6 +180,9 @@ final class RandomHistory implements AutoCloseable {
     bringBack(down());
     random = with;
     partitions.clear();
+    uncleanElections.clear();
+    attemptedElections.clear();
+    anyDiskEmptied = false;
     awaitSettled();
     switchElr();
     for (int kind = 1; kind <= 5; kind++) {
@@ -330,7 +345,18 @@ final class RandomHistory implements AutoCloseable {
     wanted.forEach(id -> say(id, "elected uncleanly"));
     var ids = wanted.stream().map(RandomHistory::kafka).collect(Collectors.toSet());
     done(admin.electLeaders(ElectionType.UNCLEAN, ids).all());
-    awaitSettled();
+    var after = awaitSettled();
+    wanted.forEach(id -> noteElection(now.get(id), after.get(id).leader()));
+  }
+
+  /**
+   * Notes an election that may have been sent, with the leader if it is known to have succeeded.
+   */
+  void noteElection(PartitionState offline, OptionalInt leader) {
+    attemptedElections.add(Map.entry(offline.id(), offline.leaderEpoch()));
+    if (leader.isPresent() && !offline.lastInSync().contains(leader.getAsInt())) {
+      uncleanElections.add(Map.entry(offline.id(), offline.leaderEpoch()));
+    }
   }
 
   /** Begins reassignments to a broker that is down, so that they stay in flight. */
@@ -389,6 +415,7 @@ final class RandomHistory implements AutoCloseable {
     Path disk = lab.logDirs(broker).get(random.nextInt(lab.logDirs(broker).size()));
     Path identity = disk.resolve("meta.properties");
     boolean replaced = random.nextBoolean();
+    anyDiskEmptied = true;
     say(
         "",
         "broker %d: disk %s %s"
@@ -444,6 +471,8 @@ final class RandomHistory implements AutoCloseable {
           connect();
           before.stream().filter(PartitionState::offline).forEach(one -> stuck.remove(one.id()));
           say("", "settled");
+          leaders.clear();
+          before.forEach(one -> one.leader().ifPresent(leader -> leaders.put(one.id(), leader)));
           return before.stream().collect(Collectors.toMap(PartitionState::id, one -> one));
         }
         if (live.equals(wanted) && open.isEmpty()) {

@@ -7,6 +7,7 @@ import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -39,9 +40,11 @@ import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.Random;
 import java.util.Set;
@@ -153,9 +156,34 @@ final class RandomRecovery implements AutoCloseable {
     long left = after.values().stream().filter(PartitionState::offline).count();
     long offline = before.values().stream().filter(PartitionState::offline).count();
     Path state = lab.dir().resolve("state-" + seed);
-    String repaired = new RandomRepair(lab, cluster, history, applications, state).run(ofRepair);
-    return "%d partitions, %d offline, %d elected, %s, %d warned drops, %s, %s"
-        .formatted(before.size(), offline, offline - left, shapes, warnedDrops, what, repaired);
+    RandomForeignElections foreign = new RandomForeignElections(lab, history);
+    String found = foreign.judge(wrong);
+    // Its own draw, like the repair's.
+    boolean byOthers = new SplittableRandom(seed * 31 + 7).nextBoolean();
+    BrokerDisks disks = byOthers ? foreign.disks() : new BrokerDisks(List.of());
+    String repaired;
+    try (KafkaCluster withDisks = foreign.open(disks)) {
+      Optional<ElectionSources> sources =
+          byOthers
+              ? Optional.of(
+                  foreign.sources(EnumSet.allOf(RandomForeignElections.Evidence.class), disks))
+              : Optional.empty();
+      repaired =
+          new RandomRepair(
+                  lab, byOthers ? withDisks : cluster, history, applications, state, sources)
+              .run(ofRepair);
+    }
+    return "%d partitions, %d offline, %d elected, %s, %d warned drops, %s, %s, %s%s"
+        .formatted(
+            before.size(),
+            offline,
+            offline - left,
+            shapes,
+            warnedDrops,
+            what,
+            found,
+            byOthers ? "the rest elected by Kafka's tool, " : "",
+            repaired);
   }
 
   /** Counts the candidates that lack local records, to show that the settings took effect. */
@@ -251,6 +279,15 @@ final class RandomRecovery implements AutoCloseable {
             results,
             after,
             files(after.values()));
+    for (PartitionState partition : live.partitions()) {
+      boolean elected =
+          results.get(partition.id()) == ResultCode.ELECTED && !byHand && disturbed.isEmpty();
+      history.noteElection(
+          partition,
+          elected
+              ? OptionalInt.of(run.planned().get(partition.id()).leader())
+              : OptionalInt.empty());
+    }
     deleted.forEach((id, gone) -> allowForRemoteDeletions(run, id, gone));
     return run;
   }

@@ -18,7 +18,10 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.fake.FakeRepairs;
@@ -59,6 +62,7 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.apache.kafka.clients.admin.OffsetSpec;
 import org.apache.kafka.clients.consumer.OffsetAndMetadata;
+import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 
 /** Finishes the recovery of a random incident, and holds each all-clear against stock clients. */
@@ -79,6 +83,10 @@ final class RandomRepair {
   private final RandomApplications applications;
   private final JournalStore journals;
   private final String clusterId;
+
+  /** Present if Kafka's tool elects, so that the checks have to find its elections. */
+  private final Optional<ElectionSources> foreign;
+
   private final KillPoints killPoints = new KillPoints();
   private boolean killing;
   private boolean watching;
@@ -94,8 +102,10 @@ final class RandomRepair {
       KafkaCluster cluster,
       RandomHistory history,
       RandomApplications applications,
-      Path state)
+      Path state,
+      Optional<ElectionSources> foreign)
       throws InterruptedException {
+    this.foreign = foreign;
     this.cluster = cluster;
     this.history = history;
     this.applications = applications;
@@ -112,7 +122,8 @@ final class RandomRepair {
         new IncidentLog(journals, clusterId),
         Optional.empty(),
         Optional.empty(),
-        ExecutionSettings.DEFAULT);
+        ExecutionSettings.DEFAULT,
+        foreign.orElse(ElectionSources.NONE));
   }
 
   /** Returns what the checks found. */
@@ -120,7 +131,11 @@ final class RandomRepair {
     StockAdmin admin = new StockAdmin(history.admin);
     Set<String> settings = admin.settings();
     applications.groups.readReplicas(history.up);
-    check();
+    if (foreign.isPresent()) {
+      electWithKafkasTool();
+    } else {
+      check();
+    }
     electRemaining();
     Findings found = check();
     killing = random.nextInt(3) > 0;
@@ -241,6 +256,23 @@ final class RandomRepair {
         .filter(one -> one.verdict() == BlockingTransaction.Verdict.UNLISTED)
         .forEach(one -> names.add(one.name()));
     return names;
+  }
+
+  private void electWithKafkasTool() throws InterruptedException {
+    Set<org.apache.kafka.common.TopicPartition> ids = new HashSet<>();
+    for (PartitionState one : cluster.snapshot(Targets.ALL_OFFLINE, LIMIT).partitions()) {
+      if (one.replicas().stream().anyMatch(Replica::online)) {
+        ids.add(RandomHistory.kafka(one.id()));
+        elected.add(one.id().toString());
+      }
+    }
+    history.say(
+        "",
+        "Kafka's tool elects %s: %s"
+            .formatted(
+                ids,
+                RandomHistory.done(history.admin.electLeaders(ElectionType.UNCLEAN, ids).all())));
+    history.awaitSettled();
   }
 
   /** The applications' and internal partitions, and those without a live replica. */

@@ -1,0 +1,69 @@
+package dev.kafkarecovery.incident;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.Set;
+import org.apache.kafka.common.TopicPartition;
+
+/** The scripts of the {@link FindingCase}s about elections that others made. */
+final class ElectionFindings {
+
+  private ElectionFindings() {}
+
+  static void electedByKafkasTool(FindingCluster cluster, FindingChecks checks) throws Exception {
+    TopicPartition refunds = cluster.create("refunds", 3, 2);
+    TopicPartition clean = cluster.create("coupons", 3, 1);
+    electStaleReplica(cluster, refunds);
+
+    checks
+        .await("UNCLEAN_ELECTIONS", "--metadata-log=" + cluster.lab().metadataLog(1))
+        .expect("UNCLEAN_ELECTIONS", refunds)
+        .expect("OLD_LEADERS_UNREAD", 3);
+    assertThat(cluster.describe(clean).leader().id()).isEqualTo(1);
+
+    checks.await("UNSAVED_RECORDS", "--log-dirs=3=" + cluster.lab().logDirs(3).get(0));
+    checks.expectEnded("OLD_LEADERS_UNREAD");
+  }
+
+  static void onlyTheDiskShowsTheElection(FindingCluster cluster, FindingChecks checks)
+      throws Exception {
+    TopicPartition parcels = cluster.create("parcels", 3, 2);
+    electStaleReplica(cluster, parcels);
+
+    checks
+        .await("COMMITTED_RECORDS_DROPPED", "--log-dirs=3=" + cluster.lab().logDirs(3).get(0))
+        .expect("COMMITTED_RECORDS_DROPPED", parcels);
+    assertThat(cluster.readableOffsets(parcels)).hasSize(10);
+  }
+
+  static void offsetsDestroyed(FindingCluster cluster, FindingChecks checks) throws Exception {
+    cluster.createInternal(FindingCluster.OFFSETS, 3);
+    TopicPartition clicks = cluster.create("clicks", 1);
+    cluster.write(clicks, 10);
+    cluster.commit("billing", clicks, 6);
+    cluster.stop(3);
+
+    Tool.Run run =
+        Tool.run(
+            checks.tools().folder(),
+            ClusterContract.RECOVERY,
+            "--bootstrap-server=" + cluster.lab().address(1),
+            "--all-offline-partitions",
+            "--create-empty-replicas",
+            "--lost-brokers=3",
+            "--yes");
+
+    assertThat(run.status()).as(run.err()).isZero();
+    checks.expect("COMMITS_DESTROYED", FindingCluster.OFFSETS);
+    assertThat(cluster.topics().committed("billing")).isEmpty();
+  }
+
+  private static void electStaleReplica(FindingCluster cluster, TopicPartition id) {
+    cluster.write(id, 10);
+    cluster.stop(2);
+    cluster.write(id, 5);
+    cluster.replaceBroker3WithStaleBroker2();
+    cluster.topics().electUnclean(Set.of(id));
+    cluster.awaitIsr(id, 2);
+  }
+}
