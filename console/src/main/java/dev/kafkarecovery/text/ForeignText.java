@@ -76,7 +76,7 @@ final class ForeignText {
     }
     return amount
         + (tail.get().truncated()
-                ? ", as the log of broker %d shows, which has truncated them"
+                ? ", and the server.log of broker %d shows their truncation"
                 : ", as the disk of broker %d shows")
             .formatted(tail.get().broker());
   }
@@ -84,7 +84,7 @@ final class ForeignText {
   private static String name(Source source) {
     return switch (source) {
       case METADATA_LOG -> "metadata log";
-      case LOG -> "log";
+      case LOG -> "server log";
       case DISK -> "disk";
     };
   }

@@ -66,7 +66,7 @@ public final class IncidentHistory {
   /** Elections by others that were found before this belong to an earlier incident. */
   private Instant begun = Instant.EPOCH;
 
-  private List<ElectionTraces.Searched> searched = List.of();
+  private final List<ElectionTraces.Searched> searched = new ArrayList<>();
 
   private IncidentHistory(String clusterId) {
     this.clusterId = clusterId;
@@ -105,7 +105,7 @@ public final class IncidentHistory {
       breaks.put(last, since);
     }
     begun = since;
-    searched = List.of();
+    searched.clear();
     repairs.newIncident();
     salvage.newIncident();
     declarations.forget(since);
@@ -249,7 +249,10 @@ public final class IncidentHistory {
     }
     if (event instanceof IncidentEvent.Repairs repair
         && repair.event() instanceof RepairEvent.SourcesSearched looked) {
-      searched = looked.sources();
+      for (ElectionTraces.Searched source : looked.sources()) {
+        searched.removeIf(old -> old.source() == source.source() && old.node() == source.node());
+        searched.add(source);
+      }
     } else if (event instanceof Offline seen) {
       first = seen.since().isBefore(first) ? seen.since() : first;
       if (current(seen.id()).filter(outage -> outage.continues(seen)).isEmpty()) {
@@ -486,6 +489,6 @@ public final class IncidentHistory {
             repairs.checks(),
             silence,
             repairs.affectedGroups(),
-            searched));
+            List.copyOf(searched)));
   }
 }

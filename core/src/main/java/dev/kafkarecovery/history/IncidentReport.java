@@ -35,7 +35,7 @@ import java.util.stream.Stream;
  * @param brokers when they went down or came back during the incident
  * @param checks oldest first
  * @param silence from the first to the last time that no broker answered
- * @param searched where elections by others were looked for, when the last was found
+ * @param searched where elections by others were looked for, by the runs that found any
  */
 public record IncidentReport(
     int version,

@@ -146,10 +146,11 @@ public final class ElectionSearch {
                     new ForeignElections(
                         partition, history.ownElections(partition), known(history, partition)));
     for (ForeignElection known : history.repairs().foreign().all()) {
-      health
-          .partition(known.id())
-          .filter(one -> one.topicId().equals(known.topicId()))
-          .ifPresent(open::apply);
+      var unused =
+          health
+              .partition(known.id())
+              .filter(one -> one.topicId().equals(known.topicId()))
+              .map(open);
     }
     for (Elected election : traces.elections()) {
       if (recent(election.at(), now)) {

@@ -280,8 +280,7 @@ final class RandomRecovery implements AutoCloseable {
             after,
             files(after.values()));
     for (PartitionState partition : live.partitions()) {
-      boolean elected =
-          results.get(partition.id()) == ResultCode.ELECTED && !byHand && disturbed.isEmpty();
+      boolean elected = results.get(partition.id()) == ResultCode.ELECTED && disturbed.isEmpty();
       history.noteElection(
           partition,
           elected
