@@ -73,7 +73,9 @@ final class RandomForeignElections {
   ElectionSources sources(Set<Evidence> given, BrokerDisks disks) {
     Map<Integer, String> logs = new TreeMap<>();
     if (given.contains(Evidence.CONTROLLER_LOG)) {
-      logs.put(Lab.CONTROLLER_ID, lab.serverLog(Lab.CONTROLLER_ID).toString());
+      logs.put(
+          Lab.CONTROLLER_ID,
+          lab.serverLog(Lab.CONTROLLER_ID).resolveSibling("other.log").toString());
     }
     if (given.contains(Evidence.BROKER_LOGS_AND_DISKS)) {
       RandomHistory.BROKERS.forEach(id -> logs.put(id, lab.serverLog(id).toString()));
@@ -210,7 +212,8 @@ final class RandomForeignElections {
                     >= lab.replicaLog(leader, id.topic(), id.partition())
                         .orElseThrow()
                         .logEndOffset();
-        if (batch.baseOffset() < committed && (replaced || beyondEnd)) {
+        boolean deleted = batch.baseOffset() < history.deletedBefore.getOrDefault(id, 0L);
+        if (batch.baseOffset() < committed && !deleted && (replaced || beyondEnd)) {
           return true;
         }
       }
