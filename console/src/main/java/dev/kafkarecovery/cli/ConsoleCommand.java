@@ -151,6 +151,7 @@ public final class ConsoleCommand implements Callable<Integer> {
                             directory ->
                                 new SalvageTarget(
                                     directory, /* folderPerRun= */ true, election.withoutSalvage)));
+    refusal.ifPresent(any -> connection.hosts().repeatSources());
     disks
         .knownPaths()
         .onChange(

@@ -68,6 +68,9 @@ final class HostOptions {
   /** Whether the shell was typed in the console, so that the configuration file may lack it. */
   private boolean shellReplaced;
 
+  /** Whether a next command has to search for elections again. */
+  private volatile boolean unjournalled;
+
   private final BrokerShells shells = new BrokerShells();
   private @Nullable Tunnel tunnel;
 
@@ -234,6 +237,11 @@ final class HostOptions {
         .or(this::tunnel);
   }
 
+  /** Notes that this run does not journal what it finds in the logs. */
+  void repeatSources() {
+    unjournalled = true;
+  }
+
   /** The options that a next command needs. It reads the configuration file by itself. */
   String asTyped() {
     String options = "";
@@ -243,7 +251,19 @@ final class HostOptions {
     if (shellReplaced || !fromConfigFile("--broker-shell")) {
       options += repeated("--broker-shell", "BROKER_SHELL", shellCommands);
     }
-    return options;
+    return unjournalled ? options + sources() : options;
+  }
+
+  private String sources() {
+    StringBuilder options = new StringBuilder();
+    metadataLogs.forEach(folder -> options.append(" --metadata-log ").append(Words.path(folder)));
+    if (!fromConfigFile("--broker-log")) {
+      logFiles.forEach(file -> options.append(" --broker-log ").append(Words.shell(file)));
+    }
+    if (!fromConfigFile("--broker-log-command")) {
+      options.append(repeated("--broker-log-command", "BROKER_LOG_COMMAND", logCommands));
+    }
+    return options.toString();
   }
 
   private boolean fromConfigFile(String option) {

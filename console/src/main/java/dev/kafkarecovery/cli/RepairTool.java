@@ -398,6 +398,7 @@ final class RepairTool {
                                 directory, /* folderPerRun= */ true, /* bestEffort= */ false)))
             .identify(cluster);
     clusterId = context.log().clusterId();
+    context.readOnly().ifPresent(any -> connection.hosts().repeatSources());
     var unused = connection.hosts().select(ConfigFile.of(command), clusterId);
     context
         .log()
