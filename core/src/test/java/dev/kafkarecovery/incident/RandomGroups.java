@@ -91,13 +91,16 @@ final class RandomGroups {
         unread.keySet().removeIf(offset -> droppedUnseen(id, offset));
         long next = unread.isEmpty() ? ends.get(id) : unread.firstKey();
         assertThat(commit).as("%s skips nothing in %s", name, id).isLessThanOrEqualTo(next);
+        // A transaction marker can lie between the last record that was read and the next one.
+        Long lastRead = logs.get(id).lowerKey(next);
+        long afterRead = lastRead == null ? starts.get(id) : lastRead + 1;
         for (RepairChange.Reset reset : resets) {
           if (reset.group().equals(name) && RandomHistory.kafka(reset.id()).equals(id)) {
             assertThat(commit)
                 .as(
                     "the commit after %s, of all %s",
                     reset, resets.stream().filter(one -> one.id().equals(reset.id())).toList())
-                .isGreaterThanOrEqualTo(Math.min(reset.from(), Math.min(next, firstFork(id))));
+                .isGreaterThanOrEqualTo(Math.min(reset.from(), Math.min(afterRead, firstFork(id))));
           }
         }
         if (commit < starts.get(id)) {

@@ -128,14 +128,13 @@ final class RandomRepair {
 
   /** Returns what the checks found. */
   String run(Random random) throws Exception {
-    StockAdmin admin = new StockAdmin(history.admin);
-    Set<String> settings = admin.settings();
     applications.groups.readReplicas(history.up);
     if (foreign.isPresent()) {
       electWithKafkasTool();
-    } else {
-      check();
     }
+    StockAdmin admin = new StockAdmin(history.admin);
+    Set<String> settings = admin.settings();
+    check();
     electRemaining();
     Findings found = check();
     killing = random.nextInt(3) > 0;
