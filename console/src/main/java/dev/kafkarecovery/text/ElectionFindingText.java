@@ -114,7 +114,7 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
     for (ForeignElection one : elections) {
       lines.add(one.id() + ": " + ForeignText.election(one, all.health().cluster().takenAt()));
       lost += one.lostAtLeast();
-      exact &= one.unread().isEmpty() && one.leaderEnd().isPresent();
+      exact &= one.exact();
     }
     String effect = (exact ? "" : "at least ") + Words.count(lost, "offset") + " dropped";
     if (lost == 0) {

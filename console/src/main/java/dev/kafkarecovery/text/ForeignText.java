@@ -56,8 +56,17 @@ final class ForeignText {
     }
     long from = one.from().getAsLong();
     long lost = one.lostAtLeast();
+    if (!one.located()) {
+      return "%s dropped from offset %d or earlier: the leader's log no longer tells where the histories diverge"
+          .formatted(
+              lost == 0
+                  ? "records may have been"
+                  : "at least %s %s"
+                      .formatted(Words.count(lost, "offset"), lost == 1 ? "was" : "were"),
+              from);
+    }
     if (lost == 0) {
-      return one.unread().isEmpty()
+      return one.exact()
           ? "nothing was dropped"
           : "whatever %s had from offset %d on was dropped"
               .formatted(Words.brokers(one.unread()), from);
@@ -65,12 +74,12 @@ final class ForeignText {
     String amount =
         "%s%s (%d-%d) %s dropped"
             .formatted(
-                one.unread().isEmpty() ? "" : "at least ",
+                one.exact() ? "" : "at least ",
                 Words.count(lost, "offset"),
                 from,
                 from + lost - 1,
                 lost == 1 ? "was" : "were");
-    Optional<Tail> tail = one.newest();
+    Optional<Tail> tail = one.newest().filter(newest -> newest.offsets() == lost);
     if (tail.isEmpty()) {
       return amount + ", as a group's commit shows";
     }

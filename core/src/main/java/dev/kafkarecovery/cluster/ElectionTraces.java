@@ -41,7 +41,7 @@ public record ElectionTraces(
    * @param topicId empty if the source does not name it
    * @param epoch the last leader epoch before the election
    * @param lastInSync empty if the source does not name them
-   * @param rejoined those of them that were seen in the ISR again
+   * @param rejoined the other replicas that were seen to join the ISR afterwards
    */
   public record Elected(
       TopicPartition id,

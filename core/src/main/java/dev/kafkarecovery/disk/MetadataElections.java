@@ -194,16 +194,15 @@ public final class MetadataElections {
     partition.epoch++;
   }
 
+  /** A replica that joins the ISR has truncated whatever the leader lacks. */
   private static void noteReturns(Partition partition) {
-    for (Elected earlier : partition.elections) {
-      for (Integer broker : earlier.lastInSync()) {
-        if (partition.isr.contains(broker) && !earlier.rejoined().contains(broker)) {
+    for (Elected earlier : partition.isr.size() > 1 ? partition.elections : List.<Elected>of()) {
+      for (Integer broker : partition.isr) {
+        if (broker != earlier.leader() && !earlier.rejoined().contains(broker)) {
           earlier.rejoined().add(broker);
         }
       }
     }
-    partition.elections.removeIf(
-        earlier -> earlier.rejoined().size() == earlier.lastInSync().size());
   }
 
   private static Key key(ByteBuffer value) {

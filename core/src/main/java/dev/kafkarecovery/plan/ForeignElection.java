@@ -24,6 +24,8 @@ import java.util.Set;
  * @param epoch the leader's log has no epoch between this one and the change; {@link
  *     Divergence#NO_EPOCH} if unknown
  * @param leaderEnd the new leader's log end at that time; empty until a leader was asked
+ * @param notBefore present if the histories may diverge before that end: the lowest offset at which
+ *     they may, as far as the leader still has it
  * @param holders the replicas that may have had records which the leader lacks
  * @param readUpTo the highest commit of a group that had read beyond the leader's log
  */
@@ -33,6 +35,7 @@ public record ForeignElection(
     int epoch,
     Optional<Elected> elected,
     OptionalLong leaderEnd,
+    OptionalLong notBefore,
     List<Integer> holders,
     List<Tail> tails,
     long readUpTo,
@@ -84,11 +87,24 @@ public record ForeignElection(
   public List<Integer> unread() {
     List<Integer> unread = new ArrayList<>(holders);
     for (Tail tail : tails) {
-      if (tail.whole()) {
+      // A commit beyond its end shows a disk that has lost records, or is an older copy.
+      if (tail.whole() && tail.to() >= readUpTo) {
         unread.remove(Integer.valueOf(tail.broker()));
       }
     }
     return unread;
+  }
+
+  /** Whether it is known where the histories diverge. */
+  public boolean located() {
+    return leaderEnd.isPresent()
+        && notBefore.stream()
+            .allMatch(lowest -> newest().filter(tail -> tail.from() > lowest).isPresent());
+  }
+
+  /** Whether {@link #lostAtLeast} is all that was dropped. */
+  public boolean exact() {
+    return located() && unread().isEmpty();
   }
 
   /** The history that consumers read last. */
@@ -98,16 +114,14 @@ public record ForeignElection(
         .max(Comparator.comparingInt(Tail::epoch).thenComparingLong(Tail::to));
   }
 
-  /** The first offset that differs; empty until a leader was asked. */
+  /** The first offset that is known to differ; empty until a leader was asked. */
   public OptionalLong from() {
     return newest().isPresent() ? OptionalLong.of(newest().get().from()) : leaderEnd;
   }
 
-  /**
-   * How many offsets are known to be dropped. More may be, unless none of the holders is unread.
-   */
+  /** How many offsets are known to be dropped. */
   public long lostAtLeast() {
-    long to = Math.max(newest().map(Tail::to).orElse(0L), unread().isEmpty() ? 0 : readUpTo);
+    long to = Math.max(newest().map(Tail::to).orElse(0L), readUpTo);
     return from().isPresent() ? Math.max(0, to - from().getAsLong()) : 0;
   }
 
@@ -128,14 +142,14 @@ public record ForeignElection(
       }
     }
     if (proven() && !unread().isEmpty()) {
-      branches.add(Branch.unread(from().orElseThrow()));
+      branches.add(Branch.unread(located() ? from().orElseThrow() : notBefore.orElseThrow()));
     }
     return Optional.of(
         new Divergence(id, topicId, epoch, leaderEnd.getAsLong(), List.copyOf(branches)));
   }
 
   public Impact impact() {
-    if (leaderEnd.isEmpty()) {
+    if (!located()) {
       return Impact.of(DataLoss.UNKNOWN);
     }
     long from = from().orElseThrow();

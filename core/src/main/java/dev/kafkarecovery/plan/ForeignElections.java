@@ -37,6 +37,7 @@ public final class ForeignElections {
     final Optional<Elected> elected;
     final OptionalLong leaderEnd;
     final Set<Integer> holders = new TreeSet<>();
+    OptionalLong notBefore = OptionalLong.empty();
     final Map<Integer, Tail> tails = new TreeMap<>();
 
     Draft(int epoch, Optional<Elected> elected, OptionalLong leaderEnd) {
@@ -151,18 +152,16 @@ public final class ForeignElections {
   /** The epochs whose ends {@link #result} needs. */
   public Set<Integer> epochs() {
     Set<Integer> epochs = new TreeSet<>(elections.keySet());
-    epochs.removeIf(epoch -> journalledEnd(epoch).isPresent());
+    epochs.removeIf(epoch -> answered(epoch).isPresent());
     return epochs;
   }
 
   /** Retention and later elections change the leader's answer, so the first one is kept. */
-  private OptionalLong journalledEnd(int epoch) {
-    for (ForeignElection one : known) {
-      if (one.epoch() == epoch && one.elected().isPresent()) {
-        return one.leaderEnd();
-      }
-    }
-    return OptionalLong.empty();
+  private Optional<ForeignElection> answered(int epoch) {
+    return known.stream()
+        .filter(
+            one -> one.epoch() == epoch && one.elected().isPresent() && one.leaderEnd().isPresent())
+        .findFirst();
   }
 
   /**
@@ -197,16 +196,56 @@ public final class ForeignElections {
   }
 
   private Draft recorded(Elected election, Optional<LeaderLog> leader) {
-    OptionalLong end = journalledEnd(election.epoch());
+    Optional<ForeignElection> earlier = answered(election.epoch());
     Optional<EpochEnd> answer = leader.flatMap(log -> log.endOf(election.epoch()));
-    if (end.isEmpty() && answer.isPresent()) {
-      end = OptionalLong.of(answer.get().endOffset());
+    Draft draft;
+    if (earlier.isEmpty() && answer.isPresent()) {
+      draft =
+          new Draft(
+              election.epoch(), Optional.of(election), OptionalLong.of(answer.get().endOffset()));
+      draft.notBefore = notBefore(election, answer.get(), leader.orElseThrow().startOffset());
+    } else {
+      draft =
+          new Draft(
+              election.epoch(),
+              Optional.of(election),
+              earlier.map(ForeignElection::leaderEnd).orElse(OptionalLong.empty()));
+      draft.notBefore = earlier.map(ForeignElection::notBefore).orElse(OptionalLong.empty());
     }
-    Draft draft = new Draft(election.epoch(), Optional.of(election), end);
     draft.holders.addAll(
         election.lastInSync().isEmpty() ? partition.replicas() : election.lastInSync());
     draft.holders.remove(election.leader());
     return draft;
+  }
+
+  /**
+   * The end of the elected log is the divergence, unless retention has deleted it, or the log
+   * missed an earlier election and so may hold records which that one dropped.
+   */
+  private OptionalLong notBefore(Elected election, EpochEnd end, long logStart) {
+    long lowest = end.endOffset();
+    for (Divergence earlier : own) {
+      if (earlier.epoch() < election.epoch() && end.epoch() <= earlier.epoch()) {
+        lowest = Math.min(lowest, earlier.leaderEnd());
+      }
+    }
+    for (Elected earlier : elections.values()) {
+      boolean followed =
+          earlier.leader() == election.leader() || earlier.rejoined().contains(election.leader());
+      if (earlier.epoch() < election.epoch() && end.epoch() <= earlier.epoch() && !followed) {
+        lowest =
+            Math.min(
+                lowest,
+                answered(earlier.epoch()).map(one -> one.leaderEnd().orElseThrow()).orElse(0L));
+      }
+    }
+    boolean certain = lowest == end.endOffset() && !isDeleted(lowest, logStart);
+    return certain ? OptionalLong.empty() : OptionalLong.of(Math.max(lowest, logStart));
+  }
+
+  /** A leader answers with its log start for every epoch that ended before it. */
+  private static boolean isDeleted(long offset, long logStart) {
+    return logStart > 0 && offset <= logStart;
   }
 
   private void assign(Tail tail, List<Draft> drafts, Optional<LeaderLog> leader) {
@@ -228,7 +267,9 @@ public final class ForeignElections {
       return;
     }
     Draft draft =
-        match.or(() -> explaining.stream().findFirst()).orElseGet(() -> unrecorded(tail, drafts));
+        match
+            .or(() -> explaining.stream().findFirst())
+            .orElseGet(() -> unrecorded(tail, drafts, leader));
     draft.holders.add(tail.broker());
     draft.tails.merge(tail.broker(), tail, ForeignElections::better);
   }
@@ -239,9 +280,12 @@ public final class ForeignElections {
   }
 
   /** Whoever else is down may have had more. */
-  private Draft unrecorded(Tail tail, List<Draft> drafts) {
+  private Draft unrecorded(Tail tail, List<Draft> drafts, Optional<LeaderLog> leader) {
     Draft draft = new Draft(tail.epoch(), Optional.empty(), OptionalLong.of(tail.leaderEnd()));
     draft.holders.addAll(partition.down());
+    if (leader.isPresent() && isDeleted(tail.from(), leader.get().startOffset())) {
+      draft.notBefore = OptionalLong.of(tail.from());
+    }
     drafts.add(draft);
     return draft;
   }
@@ -297,6 +341,7 @@ public final class ForeignElections {
     for (ForeignElection earlier : known) {
       if (election.sameAs(earlier)) {
         if (draft.elected.isEmpty()) {
+          draft.notBefore = earlier.notBefore();
           draft.holders.clear();
           draft.holders.addAll(earlier.holders());
           draft.holders.addAll(draft.tails.keySet());
@@ -319,6 +364,7 @@ public final class ForeignElections {
         draft.epoch,
         draft.elected,
         draft.leaderEnd,
+        draft.notBefore,
         List.copyOf(draft.holders),
         List.copyOf(draft.tails.values()),
         beyond,

@@ -1,6 +1,8 @@
 package dev.kafkarecovery.repair;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.plan.Divergence.Branch;
 import dev.kafkarecovery.plan.ForeignElection;
 import dev.kafkarecovery.repair.RepairHistory.Election;
 import dev.kafkarecovery.repair.RepairHistory.Origin;
@@ -29,16 +31,12 @@ public final class ForeignLedger {
     for (ForeignElection found : event.elections()) {
       List<RepairEvent.Examined> examined = new ArrayList<>();
       for (Entry old : before) {
-        // A newly proven election, or a lower divergence, concerns commits that had passed as
-        // valid.
-        boolean widened =
-            found.proven() != old.found().proven()
-                || found.from().orElse(0) < old.found().from().orElse(0);
-        if (found.sameAs(old.found()) && !widened) {
+        if (found.sameAs(old.found()) && !widens(found, old.found())) {
           old.election().ifPresent(election -> examined.addAll(election.examined()));
         }
       }
-      Origin origin = found.proven() ? Origin.FOREIGN : Origin.UNPROVEN;
+      Origin foreign = found.located() ? Origin.FOREIGN : Origin.NOT_LOCATED;
+      Origin origin = found.proven() ? foreign : Origin.UNPROVEN;
       entries.add(
           new Entry(
               found,
@@ -47,6 +45,18 @@ public final class ForeignLedger {
                   .map(divergence -> new Election(divergence, found.foundAt(), examined, origin))));
     }
     partitions.put(event.id(), entries);
+  }
+
+  /** Whether it now concerns commits that had passed as valid. */
+  private static boolean widens(ForeignElection now, ForeignElection before) {
+    List<Branch> compared = before.divergence().map(Divergence::branches).orElse(List.of());
+    for (Branch branch : now.divergence().map(Divergence::branches).orElse(List.of())) {
+      long last = branch.to().orElse(Long.MAX_VALUE);
+      if (compared.stream().noneMatch(old -> old.from() <= branch.from() && old.holds(last))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   void forget(Instant until) {

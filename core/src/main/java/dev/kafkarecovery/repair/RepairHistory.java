@@ -39,6 +39,8 @@ public final class RepairHistory {
   public enum Origin {
     JOURNALLED,
     FOREIGN,
+    /** Somebody else, and its divergence is the lowest that is possible. */
+    NOT_LOCATED,
     /** A replica has records that the leader lacks, as it may after a clean election too. */
     UNPROVEN
   }

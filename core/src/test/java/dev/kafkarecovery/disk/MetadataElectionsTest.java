@@ -53,6 +53,7 @@ final class MetadataElectionsTest {
       isr=3; isr=2 leader=2 recovering=1; recovering=0; isr=2,3                        | 0>2 of [3] back [3]
       isr=3; isr=2 leader=2 recovering=1; leader=-1; isr=1 leader=1                    | 0>2 of [3] back [], 2>1 of [2] back []
       isr=3 elr=1; isr= elr=1,3 leader=-1 last=3; isr=2 leader=2 recovering=1 elr= last= | 1>2 of [1, 3] back []
+      isr=3; isr=2 leader=2 recovering=1; recovering=0; isr=3 leader=3 recovering=1    | 0>2 of [3] back [], 1>3 of [2] back []
       isr=1,2 leader=2                                                                 |
       isr=3; leader=-1; leader=3                                                       |
       isr=3 elr=2; isr= elr=2,3 leader=-1; isr=2 elr=3 leader=2                        |

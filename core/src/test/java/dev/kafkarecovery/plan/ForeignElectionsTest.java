@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 
@@ -202,5 +203,64 @@ final class ForeignElectionsTest {
                       LEADER.orElseThrow());
                 }))
         .isEmpty();
+  }
+
+  @Test
+  void a_commit_beyond_a_disk_shows_that_it_is_not_whole() {
+    ForeignElection found =
+        find(
+                List.of(),
+                List.of(),
+                all -> {
+                  all.add(elected(Source.METADATA_LOG, List.of()));
+                  all.add(disk(0, 100, 100, 100));
+                },
+                new GroupCommit(150, OptionalInt.of(4), ""))
+            .get(0);
+
+    assertThat(shown(List.of(found)))
+        .containsExactly("epoch 5, proven, 50 lost from 100, unread [3]");
+    assertThat(found.divergence().orElseThrow().rewindTo(150)).hasValue(100);
+  }
+
+  @Test
+  void a_divergence_that_retention_has_deleted_leaves_the_loss_unknown() {
+    ForeignElections elections = new ForeignElections(PARTITION, List.of(), List.of());
+    elections.add(elected(Source.METADATA_LOG, List.of()));
+    elections.add(new Tail(3, Source.DISK, 0, 150, 150, 150, 150, true, false));
+
+    ForeignElection found =
+        elections
+            .result(
+                Optional.of(new LeaderLog(150, 300, Map.of(5, new EpochEnd(5, 150)))),
+                List.of(),
+                NOW)
+            .get(0);
+
+    assertThat(found.impact().loss().lost()).isEmpty();
+  }
+
+  @Test
+  void a_leader_that_missed_an_earlier_election_may_diverge_before_its_end() {
+    for (List<Integer> followers : List.of(List.<Integer>of(), List.of(2))) {
+      ForeignElections elections = new ForeignElections(PARTITION, List.of(), List.of());
+      elections.add(
+          new Elected(
+              ID,
+              "topic",
+              0,
+              3,
+              List.of(2),
+              followers,
+              Optional.empty(),
+              Optional.empty(),
+              Source.METADATA_LOG));
+      elections.add(elected(Source.METADATA_LOG, List.of()));
+
+      ForeignElection second = elections.result(LEADER, List.of(), NOW).get(1);
+
+      assertThat(second.divergence().orElseThrow().rewindTo(80))
+          .isEqualTo(followers.isEmpty() ? OptionalLong.of(0) : OptionalLong.empty());
+    }
   }
 }

@@ -275,7 +275,14 @@ final class CommitComparison {
 
   private Verdict rewind(long offset, Certainty certainty, Basis basis, boolean staleEpoch) {
     long to = Math.max(log.startOffset(), Math.min(offset, log.endOffset()));
-    boolean certain = certainty == Certainty.CERTAIN;
+    boolean lowestPossible =
+        relevant.stream()
+            .anyMatch(
+                one ->
+                    one.origin() == Origin.NOT_LOCATED
+                        && one.divergence().lowest() == offset
+                        && offset < one.divergence().leaderEnd());
+    boolean certain = certainty == Certainty.CERTAIN && !lowestPossible;
     boolean hasEffect = to < commit.offset() || (group.share() && !divergences.isEmpty());
     boolean kept = !certain && history.kept(group.name(), partition.id(), commit.offset());
     if (!hasEffect || kept) {
