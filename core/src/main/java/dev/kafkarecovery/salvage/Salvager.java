@@ -133,6 +133,15 @@ public final class Salvager implements RecordSaver, AutoCloseable {
         failed, notes.stream().filter(reported::add).toList(), bytesWritten.get() > before);
   }
 
+  /** Saves one range that no snapshot shows; gives why it is not saved. */
+  public Optional<String> save(
+      TruncatedRange range, Optional<SavedRange.Election> election, BooleanSupplier stop)
+      throws InterruptedException {
+    election.ifPresent(known -> elections.put(range, known));
+    return Optional.ofNullable(
+        save(List.of(range), stop, new ConcurrentLinkedQueue<>()).get(range));
+  }
+
   /** The partitions for which {@link #save} would fail before copying anything, and why. */
   public Map<TopicPartition, String> unsavable(List<Removal> removals) throws InterruptedException {
     Map<TopicPartition, String> failed = new TreeMap<>();
