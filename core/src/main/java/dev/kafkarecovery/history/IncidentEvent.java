@@ -20,7 +20,9 @@ import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.RecordSpan;
+import dev.kafkarecovery.salvage.RemoteSegment;
 import dev.kafkarecovery.salvage.SavedContent;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.io.UncheckedIOException;
 import java.time.Instant;
 import java.util.Collection;
@@ -49,6 +51,7 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(name = "declared", value = IncidentEvent.Declared.class),
   @JsonSubTypes.Type(name = "disk", value = IncidentEvent.DiskSupplied.class),
   @JsonSubTypes.Type(name = "remote", value = IncidentEvent.Remote.class),
+  @JsonSubTypes.Type(name = "segments", value = IncidentEvent.Segments.class),
   @JsonSubTypes.Type(name = "untracked", value = IncidentEvent.Untracked.class),
   @JsonSubTypes.Type(name = "unsaved", value = IncidentEvent.Unsaved.class),
   @JsonSubTypes.Type(name = "dismissed", value = IncidentEvent.Dismissed.class)
@@ -185,6 +188,26 @@ public sealed interface IncidentEvent {
 
   /** Offsets that an election or a disk has only in remote storage. */
   record Remote(RemoteRange range) implements IncidentEvent {}
+
+  /**
+   * A partition's remote segments were compared with its leader.
+   *
+   * @param nextLeader present if the partition was offline
+   * @param segments those that hold the lost offsets
+   * @param lost offsets that the leader lacks and no disk has
+   * @param intact offsets that the leader has only in segments which lie within its own history
+   * @param saved the lost offsets that a salvage directory holds
+   * @param dismissed offsets that the operator will not copy
+   */
+  record Segments(
+      TopicPartition id,
+      OptionalInt nextLeader,
+      List<RemoteSegment> segments,
+      List<Offsets> lost,
+      List<Offsets> intact,
+      List<Offsets> saved,
+      List<Offsets> dismissed)
+      implements IncidentEvent {}
 
   /**
    * A release before 0.3.0 elected this partition. It did not journal restores.

@@ -461,6 +461,7 @@ public final class IncidentHistory {
       if (!balance.fates().isEmpty()
           || !balance.gone().isEmpty()
           || !balance.remote().isEmpty()
+          || balance.intactRemote() > 0
           || mayHaveSavedAbandoned) {
         topic.apply(id).saved().addAll(ledger.saved());
         topic.apply(id).restored().addAll(ledger.restored());

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.history;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
@@ -15,6 +16,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -48,7 +50,9 @@ public final class SalvageLedger {
     } else if (event instanceof IncidentEvent.Accounted account) {
       account(account);
     } else if (event instanceof IncidentEvent.Remote remote) {
-      open(remote.range().id()).add(remote.range());
+      open(remote.range().id()).remote().add(remote.range());
+    } else if (event instanceof IncidentEvent.Segments segments) {
+      open(segments.id()).remote().add(segments);
     } else if (event instanceof IncidentEvent.Untracked old) {
       open(old.id()).add(old);
     } else if (event instanceof IncidentEvent.Dismissed done && done.work() == Unfinished.RECORDS) {
@@ -210,6 +214,28 @@ public final class SalvageLedger {
   /** Whether this broker's disk was compared with the partition's leader in full, and saved. */
   public boolean collected(TopicPartition id, int broker) {
     return of(id).isCollected(broker);
+  }
+
+  /** The partitions that had offsets only in remote storage. */
+  public Set<TopicPartition> tiered() {
+    return partitions.keySet().stream()
+        .filter(id -> !remote(id).isEmpty())
+        .collect(Collectors.toSet());
+  }
+
+  /** Those offsets, whether or not they were copied since. */
+  public List<RemoteRange> remote(TopicPartition id) {
+    return of(id).remote().all();
+  }
+
+  /** The last comparison of a partition's remote segments with its leader. */
+  public Optional<IncidentEvent.Segments> segments(TopicPartition id) {
+    return of(id).remote().compared();
+  }
+
+  /** Whether these remote offsets need no copy any more if this broker leads. */
+  public boolean settles(RemoteRange range, int leader) {
+    return of(range.id()).remote().unsaved(range, OptionalInt.of(leader)).isEmpty();
   }
 
   public boolean anySavedFrom(int broker) {
