@@ -35,6 +35,8 @@ import java.util.TreeSet;
  * @param unwatched whether other partitions may have been offline while no broker answered
  * @param internalLoss whether Kafka's own topics, which are not in the sums, lost records
  * @param open whether some partitions have no leader yet, so that more may be truncated
+ * @param needsRemoteCopy whether segments in remote storage are to be copied before Kafka deletes
+ *     them
  */
 public record NetResult(
     Map<Fate, Long> salvaged,
@@ -53,7 +55,8 @@ public record NetResult(
     List<String> missingFrom,
     boolean unwatched,
     boolean internalLoss,
-    boolean open) {
+    boolean open,
+    boolean needsRemoteCopy) {
   private static final Set<Fate> NOT_LOST = Set.of(Fate.NOT_TRUNCATED, Fate.DUPLICATE);
 
   public static NetResult of(Collection<IncidentReport.Topic> topics) {
@@ -81,7 +84,8 @@ public record NetResult(
         sums.missingFrom,
         unwatched,
         internalLoss,
-        sums.open);
+        sums.open,
+        sums.needsRemoteCopy);
   }
 
   public long truncated() {
@@ -124,11 +128,6 @@ public record NetResult(
     return uncounted || !unread.isEmpty();
   }
 
-  /** Whether segments in remote storage are to be copied before Kafka deletes them. */
-  public boolean needsRemoteCopy() {
-    return remote + unverified > 0;
-  }
-
   /** Whether records were truncated, or there is a reason to think so. */
   public boolean anyLoss() {
     return truncated() > 0 || unknown();
@@ -166,17 +165,19 @@ public record NetResult(
     boolean interrupted;
     boolean upperBound;
     boolean open;
+    boolean needsRemoteCopy;
 
     void add(IncidentReport.Topic topic) {
       Map<Integer, Long> counted = new HashMap<>();
       Map<Integer, Long> older = new HashMap<>();
       Set<Integer> sparse = new TreeSet<>();
+      Map<Integer, Long> atRisk = new HashMap<>();
       open |= topic.latest().stream().anyMatch(outage -> outage.state().open());
       for (Outage outage : topic.outages()) {
         if (outage.impact().isPresent()) {
           DataLoss loss = outage.impact().get().loss();
           outage.impact().get().unreadLeader().ifPresent(unreadLeaders::add);
-          unverified += outage.impact().get().atRisk().orElse(0);
+          atRisk.merge(outage.partition(), outage.impact().get().atRisk().orElse(0), Long::sum);
 
           // What an earlier election of this incident dropped was counted then.
           long uncountedSoFar = loss.abandoned() - counted.getOrDefault(outage.partition(), 0L);
@@ -191,6 +192,9 @@ public record NetResult(
       }
       long missingBefore = missing();
       for (SalvageBalance balance : topic.balances()) {
+        needsRemoteCopy |= !balance.remote().isEmpty();
+        atRisk.computeIfPresent(
+            balance.partition(), (same, offsets) -> Math.max(0, offsets - balance.intactRemote()));
         long notSavedBefore = unsalvaged + remote + untracked;
         if (balance.untracked().isPresent()) {
           untracked += older.getOrDefault(balance.partition(), 0L);
@@ -206,6 +210,7 @@ public record NetResult(
         older.computeIfPresent(
             balance.partition(), (same, offsets) -> gaps ? 0 : Math.max(0, offsets - saved));
       }
+      unverified += atRisk.values().stream().mapToLong(Long::longValue).sum();
       for (Map.Entry<Integer, Long> unsaved : older.entrySet()) {
         abandoned += unsaved.getValue();
         upperBound |= unsaved.getValue() > 0 && sparse.contains(unsaved.getKey());

@@ -6,7 +6,6 @@ import dev.kafkarecovery.history.IncidentEvent.Saved;
 import dev.kafkarecovery.history.SalvageBalance.Gone;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
-import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.RecordSpan;
@@ -20,6 +19,7 @@ import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntPredicate;
@@ -44,7 +44,7 @@ final class PartitionLedger {
   /** Brokers whose disks were compared with the leader in full. */
   private final Set<Integer> collected = new HashSet<>();
 
-  private final Set<RemoteRange> remote = new LinkedHashSet<>();
+  private final RemoteLedger remote = new RemoteLedger();
   private Optional<IncidentEvent.Untracked> untracked = Optional.empty();
   private int beforeElection;
 
@@ -64,8 +64,8 @@ final class PartitionLedger {
     directories.addAll(event.directories());
   }
 
-  void add(RemoteRange range) {
-    remote.add(range);
+  RemoteLedger remote() {
+    return remote;
   }
 
   void add(IncidentEvent.Untracked event) {
@@ -115,6 +115,7 @@ final class PartitionLedger {
   }
 
   void returnedWhole(int broker) {
+    remote.returnedWhole();
     savedInOutage.stream().filter(one -> one.span().broker() == broker).forEach(kept::add);
   }
 
@@ -286,13 +287,16 @@ final class PartitionLedger {
               : after;
     }
     Optional<IncidentEvent.Accounted> last = accounts.stream().findFirst();
+    OptionalInt leader =
+        outages.isEmpty() ? OptionalInt.empty() : outages.get(outages.size() - 1).leader();
     return new SalvageBalance(
         id.partition(),
         fates,
         gone,
         interrupted(),
         last.flatMap(IncidentEvent.Accounted::stoppedBy),
-        List.copyOf(remote),
+        remote.open(leader),
+        remote.intact(leader).stream().mapToLong(part -> part.to() - part.from()).sum(),
         untracked());
   }
 

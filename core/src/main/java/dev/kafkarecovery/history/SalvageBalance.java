@@ -15,7 +15,8 @@ import java.util.OptionalLong;
  * @param gone lost offsets that were not saved
  * @param interrupted a restore began and did not record its end, so it may have written more
  * @param stoppedBy why the last restore did not finish
- * @param remote what has to be copied in remote storage
+ * @param remote what is still to be copied from remote storage
+ * @param intactRemote offsets that the leader has only there, in segments within its own history
  * @param untracked set if a release that did not journal it may have saved and restored records
  */
 public record SalvageBalance(
@@ -25,6 +26,7 @@ public record SalvageBalance(
     boolean interrupted,
     Optional<String> stoppedBy,
     @JsonIgnore List<RemoteRange> remote,
+    @JsonIgnore long intactRemote,
     @JsonIgnore Optional<IncidentEvent.Untracked> untracked) {
   /**
    * Lost offsets that no salvage directory holds. What is unknown is empty.
@@ -51,7 +53,6 @@ public record SalvageBalance(
                 Math.min(range.to(), lost.toOffset().orElse(0))
                     - Math.max(range.from(), lost.fromOffset().orElse(0)))
         .filter(overlap -> overlap > 0)
-        .max()
-        .orElse(0);
+        .sum();
   }
 }

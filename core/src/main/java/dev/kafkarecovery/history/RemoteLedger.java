@@ -1,0 +1,82 @@
+package dev.kafkarecovery.history;
+
+import dev.kafkarecovery.plan.RemoteRange;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+
+/**
+ * The offsets that one partition has only in remote storage, and which of them are still to be
+ * copied.
+ */
+final class RemoteLedger {
+  private final Set<RemoteRange> ranges = new LinkedHashSet<>();
+  private Optional<IncidentEvent.Segments> compared = Optional.empty();
+
+  void add(RemoteRange range) {
+    ranges.add(range);
+  }
+
+  void add(IncidentEvent.Segments event) {
+    compared = Optional.of(event);
+    for (Offsets lost : event.lost()) {
+      ranges.add(new RemoteRange(event.id(), lost.from(), lost.to(), /* lost= */ true));
+    }
+  }
+
+  /** A leader that returns with its whole log keeps every segment. */
+  void returnedWhole() {
+    if (compared.filter(event -> event.nextLeader().isPresent()).isPresent()) {
+      ranges.removeIf(
+          range ->
+              range.lost()
+                  && compared.get().lost().contains(new Offsets(range.from(), range.to())));
+      compared = Optional.empty();
+    }
+  }
+
+  List<RemoteRange> all() {
+    return List.copyOf(ranges);
+  }
+
+  Optional<IncidentEvent.Segments> compared() {
+    return compared;
+  }
+
+  /** What is still to be copied under this leader, in order and without overlaps. */
+  List<RemoteRange> open(OptionalInt leader) {
+    List<RemoteRange> open = new ArrayList<>();
+    List<Offsets> listed =
+        new ArrayList<>(compared.map(IncidentEvent.Segments::dismissed).orElse(List.of()));
+    for (RemoteRange range : ranges) {
+      for (Offsets left : unsaved(range, leader)) {
+        for (Offsets part : left.without(listed)) {
+          open.add(new RemoteRange(range.id(), part.from(), part.to(), range.lost()));
+          listed.add(part);
+        }
+      }
+    }
+    open.sort(Comparator.comparingLong(RemoteRange::from));
+    return open;
+  }
+
+  /** The parts that are neither saved nor safe under this leader. */
+  List<Offsets> unsaved(RemoteRange range, OptionalInt leader) {
+    List<Offsets> done = new ArrayList<>(range.lost() ? List.of() : intact(leader));
+    compared.ifPresent(event -> done.addAll(event.saved()));
+    return new Offsets(range.from(), range.to()).without(done);
+  }
+
+  /** What was found for another candidate does not hold for this leader. */
+  List<Offsets> intact(OptionalInt leader) {
+    return compared
+        .filter(event -> event.nextLeader().isEmpty() || event.nextLeader().equals(leader))
+        .map(IncidentEvent.Segments::intact)
+        .orElse(List.of());
+  }
+}
