@@ -1,0 +1,37 @@
+package dev.kafkarecovery.workflow;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.history.SalvageLedger;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.RemoteRange;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/** Tells an election's review which partitions need no copy of their remote segments any more. */
+public final class RemoteCopies {
+  private RemoteCopies() {}
+
+  /** The partitions at risk whose segments are saved, or lie within the new leader's history. */
+  public static Set<TopicPartition> settled(
+      IncidentLog log, List<PlannedElection> elections, Collection<Decision> decisions) {
+    Map<TopicPartition, Integer> leaders = new HashMap<>();
+    elections.forEach(one -> leaders.put(one.id(), one.leader()));
+    Set<TopicPartition> settled = new HashSet<>();
+    for (Decision decision : decisions) {
+      Integer leader = leaders.get(decision.id());
+      if (leader != null && decision.risksRemote()) {
+        SalvageLedger ledger = log.history().salvage();
+        if (RemoteRange.of(decision.partition(), leader).stream()
+            .allMatch(range -> ledger.settles(range, leader))) {
+          settled.add(decision.id());
+        }
+      }
+    }
+    return settled;
+  }
+}
