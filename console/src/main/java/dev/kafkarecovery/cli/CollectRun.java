@@ -7,15 +7,20 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.text.CollectText;
 import dev.kafkarecovery.text.SalvageText;
+import dev.kafkarecovery.text.SegmentText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.salvage.CollectProposal;
 import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
 import dev.kafkarecovery.workflow.salvage.DiskComparison;
+import dev.kafkarecovery.workflow.salvage.RemoteComparison;
+import dev.kafkarecovery.workflow.salvage.RemoteSurvey;
+import dev.kafkarecovery.workflow.salvage.SegmentWorkflow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -43,6 +48,13 @@ final class CollectRun {
       description = "Record it in this journal, for the incident report.")
   private @Nullable Path journal;
 
+  @Option(
+      names = "--segments",
+      paramLabel = "<folder>",
+      description =
+          "Also save the lost records of the remote segments that were copied to this folder.")
+  private @Nullable Path segments;
+
   @Option(names = "--dry-run", description = "Show what would be saved; write nothing.")
   private boolean dryRun;
 
@@ -58,6 +70,7 @@ final class CollectRun {
     if (!mayBeSaved) {
       requireDisks(disks);
     }
+    CopiedSegments copies = segments == null ? CopiedSegments.NONE : CopiedSegments.read(segments);
     disks.trustTopicIds(partitions -> topicIds(environment, partitions));
     try (Cluster cluster = connection.open(environment, disks)) {
       if (mayBeSaved) {
@@ -71,7 +84,7 @@ final class CollectRun {
         unreached(cluster, disks).forEach(output::error);
       }
       Set<Integer> brokers = disks.brokers();
-      if (brokers.isEmpty()) {
+      if (brokers.isEmpty() && segments == null) {
         throw new UsageException("no disk of a stopped broker was found behind --broker-shell");
       }
       ClusterSnapshot snapshot =
@@ -82,27 +95,96 @@ final class CollectRun {
               .searching(connection.electionSources(environment, disks))
               .open(cluster, snapshot.clusterId());
       Journals.notices(context.log()).forEach(output::error);
-      DiskComparison comparison = new DiskComparison(context);
-      CollectProposal proposal =
-          comparison.withFollowers(
-              comparison.withDamagedLogs(comparison.compare(snapshot, brokers)));
-      if (!proposal.running().isEmpty()) {
-        throw new UsageException(CollectText.live(proposal));
+      int status = ExitStatus.FINE;
+      boolean tiered = segments != null || !context.log().history().salvage().tiered().isEmpty();
+      if (!brokers.isEmpty()) {
+        DiskComparison comparison = new DiskComparison(context);
+        CollectProposal proposal =
+            comparison.withFollowers(
+                comparison.withDamagedLogs(comparison.compare(snapshot, brokers)));
+        if (!proposal.running().isEmpty()) {
+          throw new UsageException(CollectText.live(proposal));
+        }
+        CollectText.doubts(proposal).forEach(output::error);
+        OperationRunner runner = new OperationRunner(environment, output, yes, dryRun);
+        var unused =
+            runner.run(
+                new CollectWorkflow(context, proposal, directory),
+                new Presenter(context.log(), connection, disks, proposal, directory, output));
+        status = runner.status();
+        tiered |= proposal.offloaded();
       }
-      CollectText.doubts(proposal).forEach(output::error);
+      if (!tiered || environment.stop().requested()) {
+        return status;
+      }
+      // Without copies this still joins a disk's records with segments that were saved earlier.
+      RemoteSurvey survey =
+          new RemoteComparison(context, Optional.of(directory))
+              .compare(disks.partitions(), /* all= */ segments != null, copies);
       OperationRunner runner = new OperationRunner(environment, output, yes, dryRun);
       var unused =
           runner.run(
-              new CollectWorkflow(context, proposal, directory),
-              new Presenter(context.log(), connection, disks, proposal, directory, output));
-      return runner.status();
+              new SegmentWorkflow(context, survey, directory),
+              new SegmentPresenter(context.log(), directory, output));
+      return segments == null ? status : Math.max(status, runner.status());
+    }
+  }
+
+  private final class SegmentPresenter
+      implements OperationRunner.Presenter<Long, SegmentWorkflow.Collected> {
+    private final IncidentLog log;
+    private final Path directory;
+    private final Output output;
+
+    SegmentPresenter(IncidentLog log, Path directory, Output output) {
+      this.log = log;
+      this.directory = directory;
+      this.output = output;
+    }
+
+    @Override
+    public String action() {
+      return SegmentText.TITLE;
+    }
+
+    @Override
+    public Optional<String> gauge(Long bytes) {
+      return Optional.of("Saved %s so far...".formatted(Words.size(bytes)));
+    }
+
+    @Override
+    public void predicted(SegmentWorkflow.Collected collected) {
+      SegmentText.problems(collected).forEach(output::error);
+      if (segments != null) {
+        output.line("Dry run. " + SegmentText.wouldSave(collected.offsets(), directory));
+      }
+      output.verbatim(SegmentText.listing(collected.after()));
+    }
+
+    @Override
+    public void applied(SegmentWorkflow.Collected collected) {
+      log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
+      SegmentText.problems(collected).forEach(output::error);
+      if (segments != null) {
+        output.line(SegmentText.saved(collected.offsets(), directory));
+      }
+      RemoteSurvey after = collected.after();
+      output.verbatim(SegmentText.listing(after));
+      String typed = connection.asTyped(journal);
+      if (after.missing() > 0) {
+        SegmentText.next(directory, Objects.requireNonNullElse(segments, SegmentsRun.COPIES), typed)
+            .forEach(output::error);
+      } else if (segments != null && collected.complete()) {
+        boolean offline = after.seen().stream().anyMatch(PartitionState::offline);
+        output.error(offline ? SegmentText.elect(directory, typed) : SegmentText.check(typed));
+      }
     }
   }
 
   private void requireDisks(BrokerDisks disks) {
-    if (disks.brokers().isEmpty() && !connection.hosts().any()) {
+    if (segments == null && disks.brokers().isEmpty() && !connection.hosts().any()) {
       throw new UsageException(
-          "--log-dirs is required: the log directories of a stopped broker, mounted here. Or add --broker-shell");
+          "--log-dirs is required: the log directories of a stopped broker, mounted here. Or add --broker-shell or --segments");
     }
   }
 

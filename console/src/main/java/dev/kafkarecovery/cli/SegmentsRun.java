@@ -1,0 +1,69 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.salvage.CopiedSegments;
+import dev.kafkarecovery.text.SegmentText;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.salvage.DiskComparison;
+import dev.kafkarecovery.workflow.salvage.RemoteComparison;
+import dev.kafkarecovery.workflow.salvage.RemoteSurvey;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/** Names the remote segments to copy: a picocli mixin with the options of it. */
+final class SegmentsRun {
+  static final Path COPIES = Path.of("segments");
+
+  @Mixin private final ConnectionOptions connection = new ConnectionOptions();
+
+  @Option(
+      names = "--journal",
+      paramLabel = "<file>",
+      description = "Record them in this journal, for the incident report.")
+  private @Nullable Path journal;
+
+  @Option(
+      names = "--dismiss",
+      description = "Stop asking for these segments; their records stay missing.")
+  private boolean dismiss;
+
+  /** Does it; gives the exit status. */
+  int call(Environment environment) throws InterruptedException {
+    Output output = new Output(environment, Output.Format.table);
+    connection.properties();
+    BrokerDisks disks = connection.disks(environment);
+    try (Cluster cluster = connection.open(environment, disks)) {
+      RecoveryContext context =
+          Contexts.of(environment, journal, Optional.empty()).neverReadOnly().connect(cluster);
+      if (connection
+              .hosts()
+              .select(new ConfigFile(environment.variables()), context.log().clusterId())
+          || connection.hosts().any()) {
+        // It finds the disks behind the shells.
+        var unused = cluster.snapshot(Targets.ALL_OFFLINE, DiskComparison.LOOK);
+      }
+      Journals.notices(context.log()).forEach(output::error);
+      RemoteSurvey survey =
+          new RemoteComparison(context, Optional.empty())
+              .compare(disks.partitions(), /* all= */ true, CopiedSegments.NONE);
+      output.verbatim(SegmentText.listing(survey));
+      survey.record(context.log(), dismiss);
+      if (dismiss && !survey.open().isEmpty()) {
+        output.line(SegmentText.DISMISSED);
+      } else if (survey.missing() > 0) {
+        List<Path> used = context.log().history().salvage().directories();
+        Path directory = used.isEmpty() ? Path.of("salvage") : used.get(used.size() - 1);
+        SegmentText.next(directory, COPIES, connection.asTyped(journal)).forEach(output::error);
+      }
+      return survey.unread().isEmpty() && survey.uncompared().isEmpty()
+          ? ExitStatus.FINE
+          : ExitStatus.FAILED;
+    }
+  }
+}
