@@ -14,9 +14,7 @@ import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.terminal.Role;
-import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.FindingText;
-import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.text.RunText;
@@ -176,9 +174,7 @@ public final class Checks {
     ReportText text = new ReportText(report.get(), "");
     NetResult net = report.get().net();
     List<String> remarks = new ArrayList<>();
-    if (net.needsRemoteCopy() && !findings.finished()) {
-      remarks.add(DecisionText.capital(NextText.COPY_REMOTE));
-    }
+
     remarks.addAll(text.limits(net));
     if (findings.applicationsWork()) {
       text.writable().ifPresent(remarks::add);

@@ -64,6 +64,7 @@ public final class CollectStep {
   private final Checks checks;
   private final Operations operations;
   private final BrokerDisks disks;
+  private final SegmentStep segments;
   private boolean comparing;
   private Optional<Basis> basis = Optional.empty();
   private Instant due = Instant.MIN;
@@ -79,6 +80,7 @@ public final class CollectStep {
     this.checks = checks;
     this.operations = operations;
     this.disks = disks;
+    segments = new SegmentStep(desk, checks, operations, disks);
   }
 
   /** Compares the disks again if something has changed. */
@@ -112,6 +114,7 @@ public final class CollectStep {
     if (!settled) {
       compare();
     }
+    segments.see(current().filter(one -> one.proposal().offloaded()).isPresent());
   }
 
   private Optional<Compared> current() {
@@ -187,15 +190,27 @@ public final class CollectStep {
 
   /** Whether its row stands for the finding about unsaved records, as it can save them. */
   public boolean replaces(StepRow row) {
-    return row.key().equals(UnfinishedCheck.UNSAVED_RECORDS.code()) && open();
+    return row.key().equals(UnfinishedCheck.UNSAVED_RECORDS.code())
+        && diskRows().stream().anyMatch(own -> own.role() != Role.DIM);
   }
 
-  /** Whether the disks may hold records that a restore should include. */
+  /** Whether disks or remote segments may hold records that a restore should include. */
   public boolean open() {
     return rows().stream().anyMatch(row -> row.role() != Role.DIM);
   }
 
+  /**
+   * Whether the remote segments that the elections endanger are saved, dismissed or not at risk.
+   */
+  public boolean remoteSettled() {
+    return segments.settled();
+  }
+
   public List<StepRow> rows() {
+    return Stream.concat(segments.rows().stream(), diskRows().stream()).toList();
+  }
+
+  private List<StepRow> diskRows() {
     if (running.isPresent()) {
       return List.of(running.get().get());
     }

@@ -3,7 +3,6 @@ package dev.kafkarecovery.screen;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.presenter.Checks;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Canvas;
@@ -13,15 +12,20 @@ import dev.kafkarecovery.text.NextText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * The line above the table, with the best step for the whole incident. The groups come in the order
  * of their steps, so it is that of the first group for which something can be done.
  *
  * @param onTable whether the cursor is on the partitions
+ * @param remoteSettled whether no remote segment is left to copy
  */
-record NextLine(Incident incident, PartitionTable table, boolean onTable, boolean readOnly) {
+record NextLine(
+    Incident incident,
+    PartitionTable table,
+    boolean onTable,
+    boolean readOnly,
+    boolean remoteSettled) {
   private static final String LABEL = "Next: ";
 
   /** Gives the lines that it used. */
@@ -31,15 +35,11 @@ record NextLine(Incident incident, PartitionTable table, boolean onTable, boolea
 
   /** The same once no partition is offline. */
   static int draw(Canvas canvas, RecoveryTable table, Session session) {
-    Optional<Checks.Result> result = session.checks().result();
+
     List<String> steps = new ArrayList<>();
     if (table.nextRepair().isPresent()) {
       StepRow step = table.nextRepair().get();
       steps.add(words(step, session.repairs().toBringBack(step), keys(table.atNextRepair())));
-    } else if (result.isPresent()
-        && result.get().finished()
-        && result.get().net().needsRemoteCopy()) {
-      steps.add(NextText.COPY_REMOTE);
     }
     return draw(canvas, steps);
   }
@@ -129,7 +129,9 @@ record NextLine(Incident incident, PartitionTable table, boolean onTable, boolea
         return NextText.startOrElect(guessed, electable, keys + "c");
       }
       String first =
-          group.count(PartitionIndex.Profile::risksRemote) > 0 ? NextText.COPY_FIRST : "";
+          !remoteSettled && group.count(PartitionIndex.Profile::risksRemote) > 0
+              ? NextText.COPY_FIRST
+              : "";
       return first + NextText.election(cause, electable, group.loss(), keys + "c", readOnly);
     }
     if (incident.awaitsVerdict(cause)) {

@@ -17,10 +17,10 @@ public final class NextText {
       "wait for the leaders that you chose, or choose others (o): they cannot lead now.";
 
   public static final String COPY_FIRST =
-      "copy the remote segments that the review lists, or more may be lost. Then ";
+      "copy and collect the remote segments (last row), or more may be lost. Then ";
 
   public static final String COPY_REMOTE =
-      "copy the remote segments with your object store's tools, before Kafka deletes them. The report has their offsets, under each topic.";
+      "copy the remote segments that kafka-salvage segments lists, before Kafka deletes them, and collect them.";
 
   private NextText() {}
 

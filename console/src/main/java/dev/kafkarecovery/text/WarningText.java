@@ -24,15 +24,20 @@ import java.util.stream.Collectors;
 public final class WarningText {
   private WarningText() {}
 
-  public static List<String> sentences(List<PlannedElection> elections, ClusterSnapshot snapshot) {
-    return Notice.sentences(notices(elections, snapshot));
+  /**
+   * @param copied partitions whose remote segments need no copy any more
+   */
+  public static List<String> sentences(
+      List<PlannedElection> elections, ClusterSnapshot snapshot, Set<TopicPartition> copied) {
+    return Notice.sentences(notices(elections, snapshot, copied));
   }
 
   /**
    * The most serious first. All that is about remote storage is one notice, with the ranges to
    * copy.
    */
-  static List<Notice> notices(List<PlannedElection> elections, ClusterSnapshot snapshot) {
+  static List<Notice> notices(
+      List<PlannedElection> elections, ClusterSnapshot snapshot, Set<TopicPartition> copied) {
     List<Notice> notices = new ArrayList<>();
     List<String> remote = new ArrayList<>();
     Set<TopicPartition> tiered = new TreeSet<>();
@@ -54,9 +59,11 @@ public final class WarningText {
                           .orElse("");
               if (headline.isPresent()) {
                 notices.add(new Notice(headline.get(), sentence, ids));
-              } else {
-                remote.add(sentence);
-                tiered.addAll(ids);
+              } else if (!copied.containsAll(ids)) {
+                List<TopicPartition> left =
+                    ids.stream().filter(id -> !copied.contains(id)).toList();
+                remote.add(sentence(warning, left));
+                tiered.addAll(left);
               }
             });
     if (!tiered.isEmpty()) {

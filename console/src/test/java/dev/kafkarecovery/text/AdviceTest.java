@@ -137,7 +137,7 @@ final class AdviceTest {
                 .with(one -> one.withLog(one.log().map(log -> log.offloadedBefore(832))))
                 .isr(4));
 
-    assertThat(WarningText.sentences(elections(seen), seen))
+    assertThat(WarningText.sentences(elections(seen), seen, Set.of()))
         .satisfiesExactly(
             one -> assertThat(one).contains("c-0", "cannot be salvaged"),
             one -> assertThat(one).contains("c-0 50-831"),
@@ -160,7 +160,8 @@ final class AdviceTest {
                     List.of(new Broker(1, "h", 1, "", Broker.State.LIVE, dirs)),
                     1,
                     seen.partitions(),
-                    List.of()));
+                    List.of()),
+                Set.of());
     LogDirectory full =
         new LogDirectory(
             "/data/kafka", false, false, OptionalLong.of(100L << 30), OptionalLong.of(2L << 30));
@@ -208,7 +209,7 @@ final class AdviceTest {
     ClusterSnapshot stale =
         snapshot(intact().with(one -> one.withLog(one.log().map(log -> log.offloadedBefore(100)))));
 
-    assertThat(WarningText.sentences(elections(stale), stale))
+    assertThat(WarningText.sentences(elections(stale), stale, Set.of()))
         .satisfiesExactly(
             one -> assertThat(one).contains("More may be lost than shown in intact-0"),
             one -> assertThat(one).contains("intact-0 0-99"));

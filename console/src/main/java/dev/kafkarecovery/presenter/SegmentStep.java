@@ -1,0 +1,265 @@
+package dev.kafkarecovery.presenter;
+
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.review.ConsentScreen;
+import dev.kafkarecovery.review.TablePage;
+import dev.kafkarecovery.salvage.CopiedSegments;
+import dev.kafkarecovery.terminal.Key;
+import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.SegmentText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.ui.App;
+import dev.kafkarecovery.ui.Binding;
+import dev.kafkarecovery.ui.PromptScreen;
+import dev.kafkarecovery.ui.QuestionScreen;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.election.LeaderWorkflow;
+import dev.kafkarecovery.workflow.salvage.RemoteComparison;
+import dev.kafkarecovery.workflow.salvage.RemoteSurvey;
+import dev.kafkarecovery.workflow.salvage.SegmentWorkflow;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The step that names the remote segments to copy, and saves the records of the copies. */
+final class SegmentStep {
+  private static final String KEY = "SEGMENTS";
+  private static final Duration REFRESH = Duration.ofMinutes(1);
+
+  /** What a comparison depends on. */
+  private record Basis(Set<TopicPartition> offline, Set<Integer> disks) {}
+
+  /**
+   * A comparison, worded in the background.
+   *
+   * @param open how many partitions have segments that are neither saved nor dismissed
+   */
+  private record Compared(Basis basis, RemoteSurvey survey, int open, List<String> listing) {}
+
+  private final Desk desk;
+  private final Checks checks;
+  private final Operations operations;
+  private final BrokerDisks disks;
+
+  private Optional<Basis> basis = Optional.empty();
+  private Optional<Compared> compared = Optional.empty();
+  private List<String> trouble = List.of();
+  private Instant due = Instant.MIN;
+  private boolean comparing;
+  private Optional<Run<Long>> running = Optional.empty();
+  private String lastCopies = "segments";
+
+  SegmentStep(Desk desk, Checks checks, Operations operations, BrokerDisks disks) {
+    this.desk = desk;
+    this.checks = checks;
+    this.operations = operations;
+    this.disks = disks;
+  }
+
+  /**
+   * Compares again if something has changed.
+   *
+   * @param offloaded whether a disk has lost records only in remote storage
+   */
+  void see(boolean offloaded) {
+    Set<TopicPartition> offline =
+        desk.incident().decisions().stream()
+            .filter(Decision::risksRemote)
+            .map(Decision::id)
+            .collect(Collectors.toSet());
+    boolean reminded = checks.result().filter(result -> result.net().needsRemoteCopy()).isPresent();
+    boolean needed =
+        offloaded
+            || reminded
+            || !offline.isEmpty()
+            || compared.filter(one -> one.open() > 0).isPresent();
+    basis =
+        needed ? Optional.of(new Basis(offline, Set.copyOf(disks.brokers()))) : Optional.empty();
+    boolean changed = !basis.equals(compared.map(Compared::basis)) && trouble.isEmpty();
+    if (changed || !desk.app().clock().instant().isBefore(due)) {
+      compare(/* dismiss= */ false);
+    }
+  }
+
+  private void compare(boolean dismiss) {
+    boolean busy = comparing || running.isPresent() || operations.running(LeaderWorkflow.class);
+    if (basis.isEmpty() || (busy && !dismiss)) {
+      return;
+    }
+    comparing = true;
+    due = desk.app().clock().instant().plus(REFRESH);
+    Basis wanted = basis.get();
+    RecoveryContext context = desk.context();
+    desk.jobs()
+        .start(
+            () -> compare(context, wanted, dismiss),
+            one -> {
+              comparing = false;
+              compared = Optional.of(one);
+              trouble = List.of();
+              if (one.open() == 0) {
+                operations.resolved(KEY);
+              }
+            },
+            failure -> {
+              comparing = false;
+              trouble = List.of(DecisionText.capital(RunText.cause(failure) + "."));
+            });
+  }
+
+  private Compared compare(RecoveryContext context, Basis wanted, boolean dismiss)
+      throws InterruptedException {
+    RemoteSurvey survey = survey(context, wanted, CopiedSegments.NONE);
+    if (context.readOnly().isEmpty()) {
+      survey.record(context.log(), dismiss);
+    }
+    return new Compared(
+        wanted,
+        survey,
+        survey.undismissed(context.log().history().salvage()),
+        SegmentText.listing(survey));
+  }
+
+  private RemoteSurvey survey(RecoveryContext context, Basis wanted, CopiedSegments copies)
+      throws InterruptedException {
+    Set<TopicPartition> suspects = new HashSet<>(wanted.offline());
+    suspects.addAll(disks.partitions());
+    return new RemoteComparison(context, Optional.empty())
+        .compare(suspects, /* all= */ false, copies);
+  }
+
+  /** Whether the segments that the elections endanger are known to need no copy. */
+  boolean settled() {
+    return compared
+        .filter(
+            one ->
+                basis.equals(Optional.of(one.basis()))
+                    && one.open() == 0
+                    && one.survey().uncompared().isEmpty())
+        .isPresent();
+  }
+
+  List<StepRow> rows() {
+    if (compared.isEmpty() || compared.get().open() == 0) {
+      return List.of();
+    }
+    Compared one = compared.get();
+    Runnable action = () -> running.ifPresentOrElse(operations::offerStop, () -> ask(one));
+    StepRow row =
+        new StepRow(
+            KEY,
+            StepRow.order(ReplicaCheck.INTERNAL_BELOW_MIN_ISR) - 2,
+            SegmentText.problem(one.open()),
+            one.survey().beforeElection() ? "at risk after elections" : "Kafka may delete them",
+            "copy, then collect",
+            Role.WAITING,
+            OptionalDouble.empty(),
+            /* ready= */ true,
+            Stream.concat(trouble.stream(), one.listing().stream()).toList(),
+            Optional.of(action));
+    if (running.isPresent()) {
+      return List.of(
+          row.showing(
+              Words.size(running.get().progress().orElse(0L)),
+              OptionalDouble.of(0),
+              List.of("c stops it.")));
+    }
+    return List.of(operations.withFailure(row, "incomplete: " + row.next()));
+  }
+
+  private void ask(Compared one) {
+    App app = desk.app();
+    Binding dismiss =
+        Binding.of(
+                Key.ctrl('n'),
+                "cannot copy",
+                "go on without these segments",
+                () -> {
+                  app.close(app.top());
+                  app.open(
+                      new QuestionScreen(
+                          app, SegmentText.DISMISS, () -> compare(/* dismiss= */ true)));
+                })
+            .unless(desk.context()::readOnly);
+    app.open(
+        PromptScreen.forFile(
+            app,
+            SegmentText.TITLE,
+            () -> SegmentText.FOLDER,
+            lastCopies,
+            List.of(dismiss),
+            copies -> {
+              lastCopies = copies.toString();
+              Path folder =
+                  desk.context()
+                      .collectFolder()
+                      .orElseThrow(
+                          () ->
+                              new FileException(
+                                  "--salvage-dir is none: use kafka-salvage collect."));
+              review(one.basis(), copies, folder);
+              return "";
+            }));
+  }
+
+  private void review(Basis wanted, Path copies, Path folder) {
+    App app = desk.app();
+    RecoveryContext context = desk.context();
+    operations.review(
+        "Reading the copies...",
+        stop ->
+            () -> {
+              RemoteSurvey survey = survey(context, wanted, CopiedSegments.read(copies));
+              SegmentWorkflow workflow = new SegmentWorkflow(context, survey, folder);
+              SegmentWorkflow.Collected predicted = workflow.dryRun();
+              List<String> sentences =
+                  new ArrayList<>(
+                      List.of(SegmentText.wouldSave(predicted.offsets(), folder), "Afterwards:"));
+              sentences.addAll(SegmentText.listing(predicted.after()));
+              TablePage page =
+                  new TablePage(
+                      SegmentText.TITLE, sentences, SegmentText.problems(predicted), List.of());
+              return () ->
+                  new ConsentScreen(
+                      app,
+                      page.page(app),
+                      workflow.consent(),
+                      Optional::empty,
+                      List.of(),
+                      () -> apply(workflow, folder));
+            });
+  }
+
+  private void apply(SegmentWorkflow workflow, Path folder) {
+    running =
+        Optional.of(
+            operations.startStep(
+                KEY,
+                workflow,
+                done -> List.of(SegmentText.saved(done.offsets(), folder)),
+                done ->
+                    Stream.concat(
+                            SegmentText.problems(done).stream(),
+                            SegmentText.listing(done.after()).stream().limit(1))
+                        .toList(),
+                () -> {
+                  running = Optional.empty();
+                  due = Instant.MIN;
+                  compare(/* dismiss= */ false);
+                }));
+  }
+}
