@@ -26,11 +26,13 @@ import dev.kafkarecovery.text.PartitionReport;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.RecoveryText;
 import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.SegmentText;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.WarningText;
 import dev.kafkarecovery.time.Ahead;
 import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.RemoteCopies;
 import dev.kafkarecovery.workflow.election.BrokerWait;
 import dev.kafkarecovery.workflow.election.ElectionWorkflow;
 import dev.kafkarecovery.workflow.election.EmptyReplicasWorkflow;
@@ -60,6 +62,9 @@ final class RecoveryRun {
   private final Output output;
   private final JsonReport report;
   private final ElectionOutput elections;
+
+  /** Partitions whose remote segments need no copy any more. */
+  private Set<TopicPartition> copied = Set.of();
 
   RecoveryRun(
       RecoveryRequest request,
@@ -168,6 +173,10 @@ final class RecoveryRun {
       Map<Integer, BrokerRecovery> recovery = logRecovery.estimate(snapshot, wait.isPresent());
       StartText starts = starts(snapshot, recovery, recall.unsaved(recovery, output));
       List<Decision> decisions = decide(snapshot, starts);
+      if (decisions.stream().anyMatch(Decision::risksRemote)) {
+        copied =
+            RemoteCopies.settled(context.log(), plan(snapshot, decisions).elections(), decisions);
+      }
       Runnable print =
           () -> {
             print(context, recall, snapshot, decisions, starts);
@@ -198,6 +207,9 @@ final class RecoveryRun {
       StartText starts) {
     Optional<RecoveryPlan> asked = report(snapshot, decisions, starts);
     Journals.leftUndone(context.log(), options.journal(), connection).forEach(output::error);
+    if (decisions.stream().anyMatch(one -> one.risksRemote() && !copied.contains(one.id()))) {
+      output.error(SegmentText.first(connection.asTyped(options.journal())));
+    }
     elections.warn(recall.notices());
     elections.warn(recall.declaredEarlier(request.lostBrokers()).stream().toList());
     if (asked.isEmpty()) {
@@ -299,7 +311,8 @@ final class RecoveryRun {
     elections.warn(LostBrokerText.warnings(request.lostBrokers(), snapshot));
     report.heldBack(awaited);
     if (!mode.changesLeaders()) {
-      elections.warn(WarningText.sentences(plan(snapshot, decisions).elections(), snapshot));
+      elections.warn(
+          WarningText.sentences(plan(snapshot, decisions).elections(), snapshot, copied));
     }
     request.files().saveSnapshot(snapshot, output);
     if (writesPlan) {

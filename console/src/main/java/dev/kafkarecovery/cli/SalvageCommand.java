@@ -44,7 +44,10 @@ import picocli.CommandLine.ScopeType;
       ""
     },
     versionProvider = Commands.Version.class,
-    customSynopsis = "${bin}kafka-salvage (collect | list | print | produce) <dir> [options]",
+    customSynopsis = {
+      "${bin}kafka-salvage (collect | list | print | produce) <dir> [options]",
+      "       ${bin}kafka-salvage segments [options]"
+    },
     scope = ScopeType.INHERIT,
     sortOptions = false)
 public final class SalvageCommand implements Callable<Integer> {
@@ -219,10 +222,11 @@ public final class SalvageCommand implements Callable<Integer> {
   @Command(
       description = {
         "Salvages records from stopped brokers' disks that the current leaders lack.",
-        "Run it before such a broker starts: it truncates these records on startup."
+        "Run it before such a broker starts: it truncates these records on startup.",
+        "Also reads segments that were copied from remote storage."
       },
       customSynopsis =
-          "${bin}kafka-salvage collect <dir> --log-dirs <dir,...>%n"
+          "${bin}kafka-salvage collect <dir> [--log-dirs <dir,...>] [--segments <folder>]%n"
               + "         --bootstrap-server <host:port,...> [options]")
   int collect(
       @Parameters(paramLabel = "<dir>", description = "A new or existing salvage directory.")
@@ -230,6 +234,16 @@ public final class SalvageCommand implements Callable<Integer> {
       @Mixin CollectRun run)
       throws InterruptedException {
     return run.call(environment, directory);
+  }
+
+  @Command(
+      description = {
+        "Lists the remote segments with records that the leaders, or the next leaders, lack.",
+        "Copy them before the election, and pass their folder to collect --segments."
+      },
+      customSynopsis = "${bin}kafka-salvage segments --bootstrap-server <host:port,...> [options]")
+  int segments(@Mixin SegmentsRun run) throws InterruptedException {
+    return run.call(environment);
   }
 
   @Command(

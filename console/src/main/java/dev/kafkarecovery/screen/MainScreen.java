@@ -410,7 +410,8 @@ final class MainScreen extends Screen {
     // Advice from a state that may have passed is not put first.
     if (live || session.saved()) {
       above +=
-          new NextLine(incident, table, onTable(), app.readOnly())
+          new NextLine(
+                  incident, table, onTable(), app.readOnly(), session.collect().remoteSettled())
               .draw(canvas.part(0, 1 + above, canvas.width(), canvas.height()));
     }
     above +=

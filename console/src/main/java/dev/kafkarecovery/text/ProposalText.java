@@ -7,7 +7,6 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.plan.DataLoss;
-import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.text.TextTable.Align;
@@ -94,7 +93,9 @@ public final class ProposalText {
     if (!proposal.newReplicas().isEmpty()) {
       return cost();
     }
-    boolean remote = proposal.decisions().values().stream().anyMatch(Decision::risksRemote);
+    boolean remote =
+        proposal.decisions().values().stream()
+            .anyMatch(one -> one.risksRemote() && !proposal.copied().contains(one.id()));
     return List.of(summary.decision() + (remote ? " Tiered storage may lose more." : ""));
   }
 
@@ -148,7 +149,8 @@ public final class ProposalText {
   }
 
   private List<Notice> risks() {
-    List<Notice> notices = new ArrayList<>(WarningText.notices(elections, proposal.snapshot()));
+    List<Notice> notices =
+        new ArrayList<>(WarningText.notices(elections, proposal.snapshot(), proposal.copied()));
     proposal
         .clients()
         .ifPresent(

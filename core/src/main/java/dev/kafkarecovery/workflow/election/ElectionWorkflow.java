@@ -12,6 +12,7 @@ import dev.kafkarecovery.plan.LeaderChoices;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.RemoteCopies;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -83,7 +84,8 @@ public final class ElectionWorkflow extends LeaderWorkflow {
       BrokerWait wait) {
     return new ElectionWorkflow(
         context,
-        proposal(plan, snapshot, decisions, maxLoss, wait, context.salvageDirectory()),
+        proposal(plan, snapshot, decisions, maxLoss, wait, context.salvageDirectory())
+            .withCopied(RemoteCopies.settled(context.log(), plan.elections(), decisions)),
         wait);
   }
 
@@ -130,7 +132,8 @@ public final class ElectionWorkflow extends LeaderWorkflow {
         Map.of(),
         Optional.empty(),
         salvageDirectory,
-        Map.of());
+        Map.of(),
+        Set.of());
   }
 
   /** An election with its present loss, or why it is not to be sent. */

@@ -113,7 +113,8 @@ public final class EmptyReplicasWorkflow extends LeaderWorkflow {
         replicas,
         Optional.empty(),
         salvageDirectory,
-        Map.of());
+        Map.of(),
+        Set.of());
   }
 
   @Override

@@ -43,6 +43,7 @@ import java.util.Set;
  * @param clients empty until the brokers were asked about groups and transactions
  * @param salvageDirectory where truncated records are saved first
  * @param replaced the leaders that a plan or an earlier review named, where these are others
+ * @param copied partitions whose remote segments need no copy any more
  */
 public record Proposal(
     ClusterSnapshot snapshot,
@@ -53,7 +54,8 @@ public record Proposal(
     Map<TopicPartition, List<Integer>> newReplicas,
     Optional<Dependents> clients,
     Optional<Path> salvageDirectory,
-    Map<TopicPartition, LeaderChoice.Named> replaced) {
+    Map<TopicPartition, LeaderChoice.Named> replaced,
+    Set<TopicPartition> copied) {
   /** How many elections may lose records; an unknown loss counts. */
   public int lossy() {
     return (int) plan.elections().stream().filter(one -> !one.losesNothing()).count();
@@ -95,6 +97,7 @@ public record Proposal(
   /** How many offsets that the newest logs lose are only in tiered storage. */
   public long offloaded() {
     return plan.elections().stream()
+        .filter(one -> !copied.contains(one.id()))
         .mapToLong(
             one ->
                 Truncation.offloaded(
@@ -195,7 +198,22 @@ public record Proposal(
         newReplicas,
         Optional.of(known),
         salvageDirectory,
-        replaced);
+        replaced,
+        copied);
+  }
+
+  Proposal withCopied(Set<TopicPartition> settled) {
+    return new Proposal(
+        snapshot,
+        plan,
+        unsent,
+        overLimit,
+        decisions,
+        newReplicas,
+        clients,
+        salvageDirectory,
+        replaced,
+        settled);
   }
 
   /**
@@ -219,6 +237,7 @@ public record Proposal(
         newReplicas,
         clients,
         salvageDirectory,
-        earlier);
+        earlier,
+        copied);
   }
 }
