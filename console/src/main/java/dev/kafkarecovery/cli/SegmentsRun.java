@@ -60,6 +60,8 @@ final class SegmentsRun {
         List<Path> used = context.log().history().salvage().directories();
         Path directory = used.isEmpty() ? Path.of("salvage") : used.get(used.size() - 1);
         SegmentText.next(directory, COPIES, connection.asTyped(journal)).forEach(output::error);
+      } else if (!survey.open().isEmpty()) {
+        output.error(SegmentText.dismiss(connection.asTyped(journal)));
       }
       return survey.unread().isEmpty() && survey.uncompared().isEmpty()
           ? ExitStatus.FINE

@@ -53,7 +53,7 @@ public final class CollectText {
 
   public static String complete(Set<Integer> brokers, boolean offloaded) {
     return (offloaded
-            ? "All local records that %s would truncate are saved. "
+            ? "All local records that %s would truncate are saved."
             : "All records that %s would truncate from these directories are saved.")
         .formatted(Words.brokers(brokers));
   }

@@ -177,8 +177,7 @@ public final class SegmentText {
   /** What follows the copying. */
   public static List<String> next(Path directory, Path copies, String connection) {
     return List.of(
-        "If you cannot copy them, go on without their records: "
-            + Program.SALVAGE.command("segments --dismiss " + connection),
+        dismiss(connection),
         "Next, with the copies in %s: %s"
             .formatted(
                 Words.path(copies),
@@ -197,5 +196,10 @@ public final class SegmentText {
 
   public static String check(String connection) {
     return "Next: " + Program.REPAIR.command("check " + connection);
+  }
+
+  public static String dismiss(String connection) {
+    return "To go on without collecting them: "
+        + Program.SALVAGE.command("segments --dismiss " + connection);
   }
 }

@@ -24,9 +24,7 @@ import java.util.stream.Collectors;
 public final class WarningText {
   private WarningText() {}
 
-  /**
-   * @param copied partitions whose remote segments need no copy any more
-   */
+  /** Leaves out the partitions whose remote segments need no copy any more. */
   public static List<String> sentences(
       List<PlannedElection> elections, ClusterSnapshot snapshot, Set<TopicPartition> copied) {
     return Notice.sentences(notices(elections, snapshot, copied));

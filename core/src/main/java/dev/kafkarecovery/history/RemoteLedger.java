@@ -24,24 +24,33 @@ final class RemoteLedger {
 
   void add(IncidentEvent.Segments event) {
     compared = Optional.of(event);
-    for (Offsets lost : event.lost()) {
-      ranges.add(new RemoteRange(event.id(), lost.from(), lost.to(), /* lost= */ true));
-    }
   }
 
   /** A leader that returns with its whole log keeps every segment. */
   void returnedWhole() {
-    if (compared.filter(event -> event.nextLeader().isPresent()).isPresent()) {
-      ranges.removeIf(
-          range ->
-              range.lost()
-                  && compared.get().lost().contains(new Offsets(range.from(), range.to())));
-      compared = Optional.empty();
-    }
+    compared = compared.filter(event -> event.nextLeader().isEmpty());
   }
 
-  List<RemoteRange> all() {
-    return List.copyOf(ranges);
+  boolean any() {
+    return !ranges.isEmpty() || compared.isPresent();
+  }
+
+  /**
+   * @param leader empty if none is known
+   */
+  List<RemoteRange> all(OptionalInt leader) {
+    List<RemoteRange> all = new ArrayList<>(ranges);
+    if (compared.isPresent() && (leader.isEmpty() || holdsFor(compared.get(), leader))) {
+      for (Offsets lost : compared.get().lost()) {
+        all.add(new RemoteRange(compared.get().id(), lost.from(), lost.to(), /* lost= */ true));
+      }
+    }
+    return all;
+  }
+
+  /** What was found for another candidate does not hold for this leader. */
+  private static boolean holdsFor(IncidentEvent.Segments event, OptionalInt leader) {
+    return event.nextLeader().isEmpty() || event.nextLeader().equals(leader);
   }
 
   Optional<IncidentEvent.Segments> compared() {
@@ -53,7 +62,7 @@ final class RemoteLedger {
     List<RemoteRange> open = new ArrayList<>();
     List<Offsets> listed =
         new ArrayList<>(compared.map(IncidentEvent.Segments::dismissed).orElse(List.of()));
-    for (RemoteRange range : ranges) {
+    for (RemoteRange range : all(leader)) {
       for (Offsets left : unsaved(range, leader)) {
         for (Offsets part : left.without(listed)) {
           open.add(new RemoteRange(range.id(), part.from(), part.to(), range.lost()));
@@ -72,10 +81,9 @@ final class RemoteLedger {
     return new Offsets(range.from(), range.to()).without(done);
   }
 
-  /** What was found for another candidate does not hold for this leader. */
   List<Offsets> intact(OptionalInt leader) {
     return compared
-        .filter(event -> event.nextLeader().isEmpty() || event.nextLeader().equals(leader))
+        .filter(event -> holdsFor(event, leader))
         .map(IncidentEvent.Segments::intact)
         .orElse(List.of());
   }

@@ -219,13 +219,13 @@ public final class SalvageLedger {
   /** The partitions that had offsets only in remote storage. */
   public Set<TopicPartition> tiered() {
     return partitions.keySet().stream()
-        .filter(id -> !remote(id).isEmpty())
+        .filter(id -> of(id).remote().any())
         .collect(Collectors.toSet());
   }
 
-  /** Those offsets, whether or not they were copied since. */
-  public List<RemoteRange> remote(TopicPartition id) {
-    return of(id).remote().all();
+  /** Those offsets under this leader, whether or not they were copied since. */
+  public List<RemoteRange> remote(TopicPartition id, int leader) {
+    return of(id).remote().all(OptionalInt.of(leader));
   }
 
   /** The last comparison of a partition's remote segments with its leader. */

@@ -41,7 +41,6 @@ public final class RemoteComparison {
   private final RecoveryContext context;
   private final IncidentHistory history;
   private final Map<TopicPartition, List<SavedRange>> saved = new HashMap<>();
-  private final List<String> unread = new ArrayList<>();
 
   /**
    * @param directory a salvage directory that the journal may not know
@@ -90,12 +89,13 @@ public final class RemoteComparison {
   public RemoteSurvey compare(Set<TopicPartition> suspects, boolean all, CopiedSegments copies)
       throws InterruptedException {
     Set<TopicPartition> ids = new TreeSet<>(suspects);
-    ids.addAll(history.salvage().tiered());
+    Set<TopicPartition> journalled = history.salvage().tiered();
+    ids.addAll(journalled);
     Set<Long> sizes = copies.sizes();
     try (TopicClient client = context.cluster().topicClient()) {
       RemoteMetadata metadata =
           metadata(client, one -> all || ids.contains(one.id()) || sizes.contains(one.bytes()));
-      unread.addAll(metadata.unread());
+
       Map<TopicPartition, List<RemoteSegment>> segments =
           metadata.segments().stream().collect(Collectors.groupingBy(RemoteSegment::id));
       ids.addAll(segments.keySet());
@@ -110,7 +110,7 @@ public final class RemoteComparison {
                 .toList();
         boolean tiered =
             !own.isEmpty()
-                || history.salvage().tiered().contains(partition.id())
+                || journalled.contains(partition.id())
                 || partition.replicas().stream()
                     .anyMatch(
                         one ->
@@ -144,7 +144,7 @@ public final class RemoteComparison {
       }
       losses.sort(Comparator.comparing(RemoteLoss::id));
       return new RemoteSurvey(
-          snapshot.partitions(), losses, List.copyOf(unread), uncompared, identified.refused());
+          snapshot.partitions(), losses, metadata.unread(), uncompared, identified.refused());
     }
   }
 
@@ -207,13 +207,14 @@ public final class RemoteComparison {
     LostHistory lostHistory = new LostHistory(partition, leader, epochs, segments, ranges);
     List<Offsets> remote = new ArrayList<>(lostHistory.remote());
     List<Offsets> atRisk = new ArrayList<>();
-    List<RemoteRange> known = new ArrayList<>(history.salvage().remote(id));
+    List<RemoteRange> known = new ArrayList<>(history.salvage().remote(id, leader));
     if (partition.offline()) {
       RemoteRange.of(partition, leader).stream().filter(range -> !range.lost()).forEach(known::add);
     }
     known.forEach(
         range -> (range.lost() ? remote : atRisk).add(new Offsets(range.from(), range.to())));
-    if (remote.isEmpty() && atRisk.isEmpty()) {
+    // An earlier comparison, with another candidate, has to be replaced.
+    if (remote.isEmpty() && atRisk.isEmpty() && history.salvage().segments(id).isEmpty()) {
       return Optional.empty();
     }
     List<Offsets> lost = RemoteLoss.without(remote, lostHistory.local());

@@ -39,7 +39,9 @@ public final class SegmentWorkflow implements Operation<Long, SegmentWorkflow.Co
       implements Outcome {
     @Override
     public boolean complete() {
-      return after.missing() == 0
+      boolean blind = after.losses().isEmpty() && !after.unread().isEmpty();
+      return !blind
+          && after.missing() == 0
           && after.uncompared().isEmpty()
           && failed.isEmpty()
           && journalFailure.isEmpty();
