@@ -11,6 +11,7 @@ import dev.kafkarecovery.repair.FindingSummary;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.ReportText;
+import dev.kafkarecovery.text.SegmentText;
 import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.text.TextTable;
 import dev.kafkarecovery.text.TextTable.Align;
@@ -165,10 +166,15 @@ record FindingsOutput(Findings findings, String connection) {
   }
 
   private List<String> next() {
-    return findings.next().stream()
+    List<String> lines = new ArrayList<>();
+    if (findings.report().filter(report -> report.net().needsRemoteCopy()).isPresent()) {
+      lines.add(SegmentText.first(connection));
+    }
+    findings.next().stream()
         .map(finding -> step(finding).line(connection))
         .distinct()
-        .toList();
+        .forEach(lines::add);
+    return lines;
   }
 
   private StepText step(Finding<?> finding) {
