@@ -17,7 +17,7 @@ final class LostReplyTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"ABANDON", "DISMISS", "COLLECT"})
+      names = {"ABANDON", "DISMISS", "COLLECT", "SEGMENTS"})
   void a_write_that_was_made_is_read_back_and_not_sent_again(OperationCase one) throws IOException {
     RestoreRig answered = one.prepare(folder.resolve("a"));
     RestoreRig lost = one.prepare(folder.resolve("b"));
@@ -33,7 +33,7 @@ final class LostReplyTest {
   @ParameterizedTest
   @EnumSource(
       mode = EnumSource.Mode.EXCLUDE,
-      names = {"ABANDON", "DISMISS", "COLLECT"})
+      names = {"ABANDON", "DISMISS", "COLLECT", "SEGMENTS"})
   void a_write_that_is_not_seen_is_no_success_and_no_refusal(OperationCase one) throws IOException {
     RestoreRig incident = one.prepare(folder);
     one.loseReply(incident, /* applied= */ false);

@@ -34,6 +34,7 @@ import dev.kafkarecovery.workflow.election.EmptyReplicasWorkflow;
 import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
 import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
 import dev.kafkarecovery.workflow.salvage.RestoreWorkflow;
+import dev.kafkarecovery.workflow.salvage.SegmentWorkflow;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -229,6 +230,12 @@ enum OperationCase {
       "unsaved log",
       "y",
       RestoreRig::leaveRecordsOnDisk),
+  SEGMENTS(
+      SegmentWorkflow.class,
+      "kafka-salvage collect @saved/20261129T120431Z-0 --segments @copies",
+      "remote segments",
+      "y",
+      TieredRig::leaveRecordsInCopies),
   RESTORE(
       RestoreWorkflow.class,
       "kafka-salvage produce @saved --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions",
@@ -319,7 +326,7 @@ enum OperationCase {
                     "--journal",
                     JOURNAL,
                     "--salvage-dir",
-                    this == COLLECT ? "@saved" : "none")));
+                    this == COLLECT || this == SEGMENTS ? "@saved" : "none")));
     if (this == COLLECT) {
       options.addAll(List.of("--log-dirs", "@disk"));
     }
@@ -334,6 +341,10 @@ enum OperationCase {
     }
     if (!row.isEmpty()) {
       console.select(row);
+    }
+    if (this == SEGMENTS) {
+      console.press("c", incident.rig.folder().resolve("copies").toString(), "enter", consent);
+      return console;
     }
     console.press(this == LOWER_MIN_ISR ? "m" : this == DISMISS ? "x" : "c", consent);
     if (!consent.equals("y")) {

@@ -64,6 +64,10 @@ final class WorkflowRig {
     return tools.recovery(with(more, "--all-offline-partitions", "--automated-recovery", "--yes"));
   }
 
+  Path folder() {
+    return folder;
+  }
+
   /** Runs the plan in plan.json. */
   Rig.Run elect(String... more) {
     return tools.elect(with(more, "--path-to-json-file", "@plan.json", "--yes"));
