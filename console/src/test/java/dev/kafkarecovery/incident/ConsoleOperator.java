@@ -25,10 +25,19 @@ record ConsoleOperator(Shell shell) {
 
   /** The same with another command for the console. */
   String electAll(String console, Lab lab, String options) {
+    open(console, lab, options);
+    return electAll(lab);
+  }
+
+  void open(String console, Lab lab, String options) {
     shell
         .resize(160, 80)
         .start("%s --bootstrap-server %s %s".formatted(console, lab.bootstrapServers(), options));
     shell.await("DATA LOSS").await(" records");
+  }
+
+  /** The same in a console that is open. */
+  String electAll(Lab lab) {
     shell.type("a").await(lab.expected().partitions().size() + " selected");
     String consent = reviewAndConfirm();
     shell.await("Run finished").press("Escape").await("PROBLEM");

@@ -43,9 +43,14 @@ final class ProductionIT {
       truth.assertProductionSettings();
 
       WorkedIncident manual = new WorkedIncident(folder, lab, deadDisks(lab));
-      manual.next(0, "PARTITION |clicks.history-2 ");
-      manual.next(
-          0, "PARTITIONS | +\\d+  |DATA MAY|Copy the remote|Salvaged|\\d+ elected", "--yes");
+      manual.next(0, "PARTITION |clicks.history-2 |First copy");
+      List<String> segments =
+          RemoteObjects.named(manual.next(0, "\\d+ offsets|\\S+, topic ID|  SEGMENT|Object names"));
+      assertThat(segments).hasSize(2);
+      RemoteObjects.copy(lab, segments, folder.resolve("segments"));
+      manual.next(0, "Saved|No unsaved");
+      assertThat(manual.next(0, "PARTITIONS | +\\d+  |DATA MAY|Salvaged|\\d+ elected", "--yes"))
+          .doesNotContain("remote segments", "Cannot be salvaged");
       assertReport(truth);
       truth.assertLeaders();
 
@@ -60,7 +65,9 @@ final class ProductionIT {
       repair.assertRepaired(folder);
 
       manual.next(0, "Produced", "--yes");
-      manual.next(0, "(# |## clicks.history)(.*\\n)+?(?=\\n## )");
+      assertThat(manual.next(0, "(# |## clicks.history)(.*\\n)+?(?=\\n## )"))
+          .doesNotContain("remote storage", "remote segments", "Not verified");
+      RestoredProduction.check(lab, folder);
       // The page shows the lab's default release.
       if (release.equals("4.4.0")) {
         manual.assertPage();
@@ -79,8 +86,20 @@ final class ProductionIT {
       long losing = truth.lost().values().stream().filter(lost -> lost > 0).count();
 
       ConsoleOperator operator = new ConsoleOperator(shell);
-      assertThat(operator.electAll(lab, "--lost-brokers 3,4 --log-dirs " + deadDisks(lab)))
-          .isEqualTo("elect " + losing);
+      operator.open(
+          Shell.CONSOLE,
+          lab,
+          "--lost-brokers 3,4 --salvage-dir %s --log-dirs %s"
+              .formatted(folder.resolve("salvage"), deadDisks(lab)));
+      shell
+          .await("copy and collect the remote segments")
+          .await("copy, then collect")
+          .press("End")
+          .press("Down");
+      collectSegments(shell, lab);
+      shell.await("the election as the next step", screen -> !screen.contains("copy and collect"));
+      shell.press("Home");
+      assertThat(operator.electAll(lab)).isEqualTo("elect " + losing);
       truth.assertLeaders();
       operator.repairUntil(repair::moved);
       truth.assertRecords();
@@ -89,6 +108,7 @@ final class ProductionIT {
 
       assertReport(truth);
       repair.assertRepaired(folder);
+      RestoredProduction.restoreAndCheck(lab, folder);
     }
   }
 
@@ -104,6 +124,7 @@ final class ProductionIT {
         var unused =
             new ConsoleOperator(shell)
                 .electAll(lab, "--lost-brokers 3,4 --log-dirs " + deadDisks(lab));
+        collectSegments(shell, lab);
         before = killed(shell);
       }
       for (boolean last = false; !last; ) {
@@ -128,6 +149,21 @@ final class ProductionIT {
       truth.assertRecords();
       assertReport(truth);
     }
+  }
+
+  /** Takes the step for remote segments, which is or comes under the cursor. */
+  private void collectSegments(Shell shell, Lab lab) throws IOException {
+    shell.await(
+        "the cursor on the segments", screen -> screen.matches("(?s).*▶ ▸ +remote segments.*"));
+    shell.press("Enter").await("Object names depend");
+    List<String> named = RemoteObjects.named(shell.screen());
+    assertThat(named).as(shell.screen()).hasSize(2);
+    Path copies = RemoteObjects.copy(lab, named, folder.resolve("segments"));
+    shell.press("Escape").await("KAFKA RECOVERY").type("c").await("holds the copies");
+    shell.type(copies.toString()).press("Enter").await("Saves 910 offsets").type("y");
+    shell.await(
+        "the step to end",
+        screen -> screen.contains("KAFKA RECOVERY") && !screen.contains("remote segments of"));
   }
 
   /** Gives what the console showed last. */
@@ -160,6 +196,7 @@ final class ProductionIT {
       ConsoleOperator operator = new ConsoleOperator(shell);
       assertThat(operator.electAll(far.prefix() + " " + Shell.CONSOLE, lab, options))
           .isEqualTo("elect " + losing);
+      collectSegments(shell, lab);
       truth.assertLeaders();
       operator.repairUntil(repair::moved);
       truth.assertRecords();

@@ -25,8 +25,7 @@ final class RestoreProductionIT {
 
   @ParameterizedTest
   @CsvSource({"4.4.0, false", "3.9.2, true"})
-  void every_acknowledged_record_is_back_or_reported(String release, boolean disksComeLate)
-      throws Exception {
+  void every_acknowledged_record_is_back(String release, boolean disksComeLate) throws Exception {
     try (Lab lab =
         Lab.start(
             LabSpec.defaults().withKafkaVersion(release).withOneJvm(true),
@@ -61,6 +60,13 @@ final class RestoreProductionIT {
             .contains("Broker 3: the volume can be released");
       }
 
+      // The copies come after the elections, and without the disks.
+      List<String> named =
+          RemoteObjects.named(Tool.run(folder, "kafka-salvage", "segments", cluster).out());
+      Path copies = RemoteObjects.copy(lab, named, folder.resolve("segments"));
+      Tool.Run joined =
+          Tool.run(folder, "kafka-salvage", "collect", salvage, cluster, "--segments=" + copies);
+      assertThat(joined.status()).as(joined.out() + joined.err()).isZero();
       RestoredProduction.restoreAndCheck(lab, folder);
     }
   }

@@ -7,7 +7,6 @@ import com.fasterxml.jackson.databind.node.MissingNode;
 import dev.kafkarecovery.lab.AcknowledgedRecord;
 import dev.kafkarecovery.lab.Lab;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -43,6 +42,11 @@ final class RestoredProduction {
             "--bootstrap-server=" + lab.bootstrapServers());
     assertThat(run.status()).as(run.out() + run.err()).isZero();
 
+    check(lab, folder);
+  }
+
+  /** Every acknowledged, committed record must be there once, in its order. */
+  static void check(Lab lab, Path folder) throws Exception {
     var acknowledged =
         lab.acknowledged().stream()
             .collect(Collectors.groupingBy(AcknowledgedRecord::topicPartition));
@@ -55,9 +59,6 @@ final class RestoredProduction {
                     acknowledged.get(id),
                     read,
                     balances.getOrDefault(id, MissingNode.getInstance())));
-    assertThat(balances.get(new TopicPartition("clicks.history", 2)).get("gone").toString())
-        .as("only in tiered storage")
-        .contains("\"fromOffset\":50,\"toOffset\":900");
   }
 
   private static void compare(
@@ -65,16 +66,11 @@ final class RestoredProduction {
       List<AcknowledgedRecord> acknowledged,
       List<Committed> read,
       JsonNode balance) {
-    List<AcknowledgedRecord> expected = new ArrayList<>(acknowledged);
-    for (JsonNode gone : balance.path("gone")) {
-      assertThat(id.topic()).as("%s", gone).isIn("clicks.history", "metrics.archive");
-      expected.removeIf(
-          one ->
-              one.offset() >= gone.get("fromOffset").asLong()
-                  && one.offset() < gone.get("toOffset").asLong());
-    }
+    assertThat(balance.path("gone")).as("%s", id).isEmpty();
+    // The probes that show applications to work are not part of the incident.
+    read.removeIf(one -> one.key().startsWith("new-"));
     List<Committed> wanted =
-        expected.stream()
+        acknowledged.stream()
             .filter(AcknowledgedRecord::visible)
             .map(one -> new Committed(one.key(), one.value()))
             .toList();

@@ -39,17 +39,22 @@ final class WorkedIncident {
     this.lab = lab;
     variables =
         Map.of(
-            "\"$BOOTSTRAP\"", lab.bootstrapServers(),
-            "\"$DISKS\"", disks,
-            "\"$SALVAGE\"", folder.resolve("salvage").toString());
+            "\"$BOOTSTRAP\"",
+            lab.bootstrapServers(),
+            "\"$DISKS\"",
+            disks,
+            "\"$SALVAGE\"",
+            folder.resolve("salvage").toString(),
+            "\"$SEGMENTS\"",
+            folder.resolve("segments").toString());
   }
 
   /**
-   * Runs the page's next command.
+   * Runs the page's next command, and gives what it printed.
    *
    * @param shown the page shows the lines that this expression matches from their start
    */
-  void next(int status, String shown, String... moreArguments) throws Exception {
+  String next(int status, String shown, String... moreArguments) throws Exception {
     assertThat(commands.find()).as("another command in %s", PAGE).isTrue();
     List<String> words = new ArrayList<>();
     for (String word : commands.group(1).split("[\\s\\\\]+", -1)) {
@@ -61,6 +66,7 @@ final class WorkedIncident {
     Tool.Run run = Tool.start(folder, oneStream, script, words.toArray(String[]::new)).await();
     assertThat(run.status()).as(run.out()).isEqualTo(status);
     excerpts.add(excerpt(withoutLabNames(run.out()), shown));
+    return run.out();
   }
 
   void assertPage() throws IOException {
@@ -83,6 +89,8 @@ final class WorkedIncident {
 
   private String withoutLabNames(String output) throws Exception {
     return output
+        .replaceAll("(?m)(?<=topic ID )[\\w-]{22}", "TOPIC_ID")
+        .replaceAll("(?m)^  [\\w-]{22}  ", "  SEGMENT_ID              ")
         .replace(lab.bootstrapServers(), "b1:9092")
         .replace(lab.admin().describeCluster().clusterId().get(), "CLUSTER_ID")
         .replace(lab.dir().toString(), "/mnt")
