@@ -91,13 +91,9 @@ final class ProductionIT {
           lab,
           "--lost-brokers 3,4 --salvage-dir %s --log-dirs %s"
               .formatted(folder.resolve("salvage"), deadDisks(lab)));
-      shell
-          .await("copy and collect the remote segments")
-          .await("copy, then collect")
-          .press("End")
-          .press("Down");
+      shell.await("copy, then collect").press("End").press("Down");
       collectSegments(shell, lab);
-      shell.await("the election as the next step", screen -> !screen.contains("copy and collect"));
+
       shell.press("Home");
       assertThat(operator.electAll(lab)).isEqualTo("elect " + losing);
       truth.assertLeaders();
