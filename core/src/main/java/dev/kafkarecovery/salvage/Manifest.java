@@ -147,6 +147,20 @@ final class Manifest implements AutoCloseable {
         .toList();
   }
 
+  /** The last line for this range. */
+  synchronized Optional<SavedRange> find(TruncatedRange range) {
+    SavedRange found = null;
+    for (SavedRange saved : ranges) {
+      TruncatedRange other = saved.range();
+      if (other.overlaps(range)
+          && other.topicId().equals(range.topicId())
+          && other.to() == range.to()) {
+        found = saved;
+      }
+    }
+    return Optional.ofNullable(found);
+  }
+
   synchronized void add(SavedRange saved) throws IOException {
     append(saved);
     ranges.add(saved);

@@ -311,12 +311,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
       String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
       SavedRange done =
           new SavedRange(
-              range,
-              now,
-              deleted,
-              files.of(range),
-              Optional.ofNullable(elections.get(range)),
-              Optional.empty());
+              range, now, deleted, files.of(range), truncatingElection(range), Optional.empty());
       TransactionHeads.save(directory, done, saver.reader(range));
       manifest().add(done);
       listener.accept(SavedContent.read(directory, done));
@@ -329,6 +324,23 @@ public final class Salvager implements RecordSaver, AutoCloseable {
                 .formatted(range.partition(), range.broker(), gone.from(), gone.to() - 1));
       }
     }
+  }
+
+  /**
+   * Records that are saved again in a later outage still belong to the election that dropped them.
+   */
+  private Optional<SavedRange.Election> truncatingElection(TruncatedRange range) {
+    Optional<SavedRange.Election> now = Optional.ofNullable(elections.get(range));
+    Optional<SavedRange> earlier = manifest().find(range);
+    if (earlier.isEmpty()) {
+      return now;
+    }
+    Optional<SavedRange.Election> first = earlier.get().election();
+    boolean sameOutage =
+        now.isPresent()
+            && first.isPresent()
+            && PartitionState.sameOutage(first.get().offlineEpoch(), now.get().offlineEpoch());
+    return sameOutage ? now : first;
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Replica.State;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -21,6 +22,7 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
@@ -113,6 +115,21 @@ final class SalvagerTest {
     assertThat(Salvage.read(temp.resolve("saved")).ranges())
         .extracting(saved -> saved.range().from())
         .containsExactly(50L);
+  }
+
+  @Test
+  void a_range_that_is_saved_again_in_a_later_outage_keeps_its_election() throws Exception {
+    logs.log(P, 2).fill(1, 200);
+    PartitionState offline = logs.election(P, 100, 2).partition();
+    salvager.save(List.of(FakeLogs.removal(offline.ledBy(1))), stop::get);
+    reopen();
+
+    save(100);
+
+    assertThat(Salvage.read(temp.resolve("saved")).ranges())
+        .singleElement()
+        .extracting(SavedRange::election)
+        .isEqualTo(Optional.empty());
   }
 
   @Test
