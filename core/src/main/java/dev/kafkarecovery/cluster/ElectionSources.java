@@ -1,6 +1,8 @@
 package dev.kafkarecovery.cluster;
 
+import java.time.Instant;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 
@@ -23,6 +25,11 @@ public interface ElectionSources {
         public OptionalLong checkpointedHighWatermark(int broker, TopicPartition id) {
           return OptionalLong.empty();
         }
+
+        @Override
+        public Optional<Instant> lastUsed(int broker) {
+          return Optional.empty();
+        }
       };
 
   /** Searches the metadata logs and the logs. Blocks for a limited time. */
@@ -30,6 +37,9 @@ public interface ElectionSources {
 
   /** The partitions on the supplied disks, by broker. A snapshot reads their logs. */
   Map<Integer, Set<TopicPartition>> onDisks();
+
+  /** When a stopped broker last wrote its high watermarks, as it does every few seconds. */
+  Optional<Instant> lastUsed(int broker);
 
   /** Empty if the disk has no checkpoint for it. A snapshot then shows a guess. */
   OptionalLong checkpointedHighWatermark(int broker, TopicPartition id);

@@ -22,6 +22,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
@@ -474,6 +475,14 @@ public final class BrokerDisks {
           BrokerSite.named(disk.directory().host(), List.of(disk.directory().path())));
     }
     return sites;
+  }
+
+  /** When a broker last wrote its high watermarks. */
+  public Optional<Instant> lastCheckpoint(int broker) {
+    return disks()
+        .filter(disk -> disk.broker() == broker)
+        .flatMap(disk -> disk.checkpoints().highWatermarks().written().stream())
+        .max(Instant::compareTo);
   }
 
   /** What a broker's checkpoint has for a log on its disks. */

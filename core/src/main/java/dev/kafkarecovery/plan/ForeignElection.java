@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Divergence.Branch;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -51,6 +52,7 @@ public record ForeignElection(
    * @param committed up to where its high watermark shows the records to be committed
    * @param whole whether its log is known to have ended at {@code to}
    * @param sparse whether offsets may outnumber records
+   * @param droppedBefore the last epoch of another disk that lacks these records too
    */
   public record Tail(
       int broker,
@@ -61,7 +63,32 @@ public record ForeignElection(
       long to,
       long committed,
       boolean whole,
-      boolean sparse) {
+      boolean sparse,
+      OptionalInt droppedBefore) {
+
+    /** One that no other replica is known to have dropped. */
+    public Tail(
+        int broker,
+        Source source,
+        int epoch,
+        long leaderEnd,
+        long from,
+        long to,
+        long committed,
+        boolean whole,
+        boolean sparse) {
+      this(
+          broker,
+          source,
+          epoch,
+          leaderEnd,
+          from,
+          to,
+          committed,
+          whole,
+          sparse,
+          OptionalInt.empty());
+    }
 
     public long offsets() {
       return to - from;
@@ -149,7 +176,7 @@ public record ForeignElection(
   }
 
   public Impact impact() {
-    if (!located()) {
+    if (!located() || (lostAtLeast() == 0 && anyHolderReturned())) {
       return Impact.of(DataLoss.UNKNOWN);
     }
     long from = from().orElseThrow();
@@ -158,7 +185,13 @@ public record ForeignElection(
     Optional<Boolean> sparse = newest().filter(Tail::sparse).map(any -> true);
     DataLoss loss =
         new DataLoss(
-            OptionalLong.of(lost), 0, 0, leaderEnd.getAsLong() - from, unread, List.of(), sparse);
+            OptionalLong.of(lost),
+            0,
+            0,
+            Math.max(0, leaderEnd.getAsLong() - from),
+            unread,
+            List.of(),
+            sparse);
     if (loss.none()) {
       return Impact.of(loss);
     }
@@ -174,6 +207,13 @@ public record ForeignElection(
         0,
         /* clientsKnown= */ false,
         OptionalInt.empty());
+  }
+
+  /** Whether what an unread holder had is gone from its disk too, so that no salvage can tell. */
+  private boolean anyHolderReturned() {
+    List<Integer> returned = new ArrayList<>(elected.map(Elected::rejoined).orElse(List.of()));
+    tails.forEach(tail -> returned.add(tail.broker()));
+    return !Collections.disjoint(unread(), returned);
   }
 
   /** Whether this is that election, perhaps with more evidence. */

@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.plan.ForeignElection.Tail;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -47,7 +48,10 @@ public final class ForeignElections {
     }
 
     boolean explains(Tail tail) {
+      boolean droppedEarlier =
+          tail.droppedBefore().isPresent() && tail.droppedBefore().getAsInt() <= epoch;
       return leaderEnd.isPresent()
+          && !droppedEarlier
           && ForeignElections.explains(epoch, leaderEnd.getAsLong(), leaderEnd.getAsLong(), tail);
     }
   }
@@ -58,6 +62,7 @@ public final class ForeignElections {
   private final Map<Integer, Elected> elections = new TreeMap<>();
   private final List<Tail> tails = new ArrayList<>();
   private final List<Tail> salvaged = new ArrayList<>();
+  private final Map<Integer, Instant> lastUses = new TreeMap<>();
 
   /**
    * Begins with what the journals have.
@@ -119,9 +124,14 @@ public final class ForeignElections {
     }
   }
 
-  /** Takes what the disk of a stopped broker has more than the leader. */
-  public void add(Tail tail) {
+  /**
+   * Takes what the disk of a stopped broker has more than the leader.
+   *
+   * @param lastUsed when its broker last wrote to that disk
+   */
+  public void add(Tail tail, Optional<Instant> lastUsed) {
     tails.add(tail);
+    lastUsed.ifPresent(time -> lastUses.put(tail.broker(), time));
   }
 
   /**
@@ -253,9 +263,7 @@ public final class ForeignElections {
     Optional<Draft> match =
         explaining.stream().filter(draft -> draft.holders.contains(tail.broker())).findFirst();
     if (tail.offsets() == 0) {
-      match
-          .filter(draft -> showsNoLoss(tail, draft, leader))
-          .ifPresent(draft -> draft.tails.putIfAbsent(tail.broker(), tail));
+      match.ifPresent(draft -> draft.tails.putIfAbsent(tail.broker(), withoutLoss(tail, draft)));
       return;
     }
     if (match.isEmpty()
@@ -300,26 +308,39 @@ public final class ForeignElections {
   }
 
   /** A broker that followed the new leader and stopped again has no tail either. */
-  private boolean showsNoLoss(Tail disk, Draft draft, Optional<LeaderLog> leader) {
-    if (draft.elected.isEmpty()
-        || known.stream()
-            .anyMatch(one -> one.epoch() == draft.epoch && one.tails().contains(disk))) {
-      return true;
+  private Tail withoutLoss(Tail disk, Draft draft) {
+    boolean judged =
+        known.stream().anyMatch(one -> one.epoch() == draft.epoch && one.tails().contains(disk));
+    if (draft.elected.isEmpty() || judged) {
+      return disk;
     }
     Elected election = draft.elected.get();
-    long end = draft.leaderEnd.orElseThrow();
-    boolean wouldHaveCopied = leader.isPresent() && leader.get().endOffset() > end;
-    boolean stayedAway =
-        election.source() == Source.METADATA_LOG
-            ? !election.rejoined().contains(disk.broker())
-            : wouldHaveCopied;
-    return stayedAway && disk.to() >= end;
+    Instant lastUsed = lastUses.getOrDefault(disk.broker(), Instant.MAX);
+    // No time zone is more than 14 hours ahead of UTC.
+    Instant elected =
+        election
+            .at()
+            .map(at -> at.instant().minus(Duration.ofHours(at.zoned() ? 0 : 14)))
+            .orElse(Instant.MIN);
+    boolean stayedAway = lastUsed.isBefore(elected) && !election.rejoined().contains(disk.broker());
+    boolean whole = disk.whole() && stayedAway && disk.to() >= draft.leaderEnd.orElseThrow();
+    return new Tail(
+        disk.broker(),
+        disk.source(),
+        disk.epoch(),
+        disk.leaderEnd(),
+        disk.from(),
+        disk.to(),
+        disk.committed(),
+        whole,
+        disk.sparse());
   }
 
   /** A disk that was read before the truncation tells more than the log does after it. */
   private static Tail better(Tail one, Tail other) {
     Comparator<Tail> order =
-        Comparator.comparingLong(Tail::offsets)
+        Comparator.comparing((Tail tail) -> tail.droppedBefore().isPresent())
+            .thenComparingLong(Tail::offsets)
             .thenComparing(Tail::whole)
             .thenComparingLong(Tail::committed);
     return order.compare(other, one) > 0 ? other : one;

@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -88,6 +89,11 @@ public final class NodeSources implements ElectionSources {
   @Override
   public OptionalLong checkpointedHighWatermark(int broker, TopicPartition id) {
     return disks.checkpointedHighWatermark(broker, id);
+  }
+
+  @Override
+  public Optional<Instant> lastUsed(int broker) {
+    return disks.lastCheckpoint(broker);
   }
 
   /** Searches again only when a leader, an ISR or the sources have changed. */

@@ -38,6 +38,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -193,7 +194,9 @@ public final class ElectionSearch {
           LeaderLog leader = leaders.get(id);
           if (leader != null) {
             logs.forEach(
-                disk -> open.apply(health.partition(id).orElseThrow()).add(tail(id, disk, leader)));
+                disk ->
+                    open.apply(health.partition(id).orElseThrow())
+                        .add(tail(id, disk, logs, leader), sources.lastUsed(disk.broker())));
           }
         });
     addSalvaged(history, health, recorded, partitions);
@@ -289,10 +292,22 @@ public final class ElectionSearch {
     return disks;
   }
 
-  private Tail tail(TopicPartition id, Compared disk, LeaderLog leader) {
+  private Tail tail(TopicPartition id, Compared disk, List<Compared> others, LeaderLog leader) {
     ReplicaLog log = disk.log();
     long from = Math.min(disk.from(), log.endOffset());
     long leaderEnd = leader.endOf(log.lastEpoch()).map(EpochEnd::endOffset).orElse(from);
+    OptionalInt droppedBefore = OptionalInt.empty();
+    for (Compared other : others) {
+      long shared = Truncation.divergence(other.log(), log).orElse(log.endOffset());
+      boolean bothHaveTails = from < log.endOffset() && other.from() < other.log().endOffset();
+      // What it shares with a newer disk is a part of that one's tail.
+      if (bothHaveTails && other.log().lastEpoch() > log.lastEpoch() && shared < log.endOffset()) {
+        from = Math.max(from, shared);
+        droppedBefore =
+            OptionalInt.of(
+                Math.min(other.log().lastEpoch(), droppedBefore.orElse(Integer.MAX_VALUE)));
+      }
+    }
     long committed =
         Math.min(log.endOffset(), sources.checkpointedHighWatermark(disk.broker(), id).orElse(0));
     return new Tail(
@@ -304,7 +319,8 @@ public final class ElectionSearch {
         log.endOffset(),
         Math.max(from, committed),
         disk.intact(),
-        log.sparse().isPresent());
+        log.sparse().isPresent(),
+        droppedBefore);
   }
 
   private static void addSalvaged(

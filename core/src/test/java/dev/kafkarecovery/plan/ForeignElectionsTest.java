@@ -2,6 +2,7 @@ package dev.kafkarecovery.plan;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.ElectionTraces.Elected;
 import dev.kafkarecovery.cluster.ElectionTraces.Source;
 import dev.kafkarecovery.cluster.ElectionTraces.Truncated;
@@ -43,9 +44,19 @@ final class ForeignElectionsTest {
   private static final Optional<LeaderLog> LEADER =
       Optional.of(new LeaderLog(0, 200, Map.of(0, new EpochEnd(0, 100), 5, new EpochEnd(0, 100))));
 
+  private static final Optional<Instant> STOPPED = Optional.of(NOW.minusSeconds(60));
+
   private static Elected elected(Source source, List<Integer> rejoined) {
     return new Elected(
-        ID, "topic", 5, 2, List.of(3), rejoined, Optional.empty(), Optional.empty(), source);
+        ID,
+        "topic",
+        5,
+        2,
+        List.of(3),
+        rejoined,
+        Optional.empty(),
+        Optional.of(new ElectionTraces.Time(NOW, true)),
+        source);
   }
 
   private static Tail disk(int epoch, long from, long to, long committed) {
@@ -78,16 +89,18 @@ final class ForeignElectionsTest {
 
   @Test
   void a_tail_proves_an_election_only_with_committed_records() {
-    assertThat(shown(find(List.of(), List.of(), found -> found.add(disk(4, 100, 150, 100)))))
+    assertThat(
+            shown(find(List.of(), List.of(), found -> found.add(disk(4, 100, 150, 100), STOPPED))))
         .containsExactly("epoch 4, unproven, 50 lost from 100, unread []");
-    assertThat(shown(find(List.of(), List.of(), found -> found.add(disk(4, 100, 150, 101)))))
+    assertThat(
+            shown(find(List.of(), List.of(), found -> found.add(disk(4, 100, 150, 101), STOPPED))))
         .containsExactly("epoch 4, proven, 50 lost from 100, unread []");
   }
 
   @Test
   void a_later_record_of_the_election_joins_what_the_disk_showed() {
     List<ForeignElection> first =
-        find(List.of(), List.of(), found -> found.add(disk(4, 80, 150, 100)));
+        find(List.of(), List.of(), found -> found.add(disk(4, 80, 150, 100), STOPPED));
 
     List<ForeignElection> second =
         find(List.of(), first, found -> found.add(elected(Source.METADATA_LOG, List.of())));
@@ -100,7 +113,7 @@ final class ForeignElectionsTest {
   @Test
   void what_the_disk_had_is_kept_after_its_broker_has_truncated() {
     List<ForeignElection> first =
-        find(List.of(), List.of(), found -> found.add(disk(0, 100, 150, 150)));
+        find(List.of(), List.of(), found -> found.add(disk(0, 100, 150, 150), STOPPED));
 
     assertThat(
             find(
@@ -110,7 +123,7 @@ final class ForeignElectionsTest {
                   found.add(
                       new Truncated(ID, "", 3, 0, 100, 140, 140, Optional.empty()),
                       LEADER.orElseThrow());
-                  found.add(disk(0, 100, 100, 100));
+                  found.add(disk(0, 100, 100, 100), STOPPED);
                 }))
         .isEqualTo(first);
   }
@@ -124,7 +137,7 @@ final class ForeignElectionsTest {
               List.of(),
               all -> {
                 all.add(elected(Source.METADATA_LOG, rejoined));
-                all.add(disk(0, 100, 100, 100));
+                all.add(disk(0, 100, 100, 100), STOPPED);
               });
 
       assertThat(found.get(0).impact().loss().none()).isEqualTo(rejoined.isEmpty());
@@ -157,7 +170,7 @@ final class ForeignElectionsTest {
                 List.of(),
                 found -> {
                   found.add(elected(Source.METADATA_LOG, List.of()));
-                  found.add(disk(4, 100, 150, 150));
+                  found.add(disk(4, 100, 150, 150), STOPPED);
                 }))
         .isEmpty();
     assertThat(
@@ -165,7 +178,9 @@ final class ForeignElectionsTest {
                 find(
                     own,
                     List.of(),
-                    found -> found.add(new Tail(3, Source.DISK, 0, 60, 60, 90, 90, true, false)))))
+                    found ->
+                        found.add(
+                            new Tail(3, Source.DISK, 0, 60, 60, 90, 90, true, false), STOPPED))))
         .containsExactly("epoch 0, proven, 30 lost from 60, unread []");
   }
 
@@ -213,7 +228,7 @@ final class ForeignElectionsTest {
                 List.of(),
                 all -> {
                   all.add(elected(Source.METADATA_LOG, List.of()));
-                  all.add(disk(0, 100, 100, 100));
+                  all.add(disk(0, 100, 100, 100), STOPPED);
                 },
                 new GroupCommit(150, OptionalInt.of(4), ""))
             .get(0);
@@ -227,7 +242,7 @@ final class ForeignElectionsTest {
   void a_divergence_that_retention_has_deleted_leaves_the_loss_unknown() {
     ForeignElections elections = new ForeignElections(PARTITION, List.of(), List.of());
     elections.add(elected(Source.METADATA_LOG, List.of()));
-    elections.add(new Tail(3, Source.DISK, 0, 150, 150, 150, 150, true, false));
+    elections.add(new Tail(3, Source.DISK, 0, 150, 150, 150, 150, true, false), STOPPED);
 
     ForeignElection found =
         elections
@@ -262,5 +277,37 @@ final class ForeignElectionsTest {
       assertThat(second.divergence().orElseThrow().rewindTo(80))
           .isEqualTo(followers.isEmpty() ? OptionalLong.of(0) : OptionalLong.empty());
     }
+  }
+
+  @Test
+  void a_disk_that_was_used_after_the_election_shows_nothing() {
+    ForeignElection found =
+        find(
+                List.of(),
+                List.of(),
+                all -> {
+                  all.add(elected(Source.METADATA_LOG, List.of()));
+                  all.add(disk(0, 100, 100, 100), Optional.of(NOW.plusSeconds(1)));
+                })
+            .get(0);
+
+    assertThat(found.unread()).containsExactly(3);
+    assertThat(found.impact().loss().lost()).isEmpty();
+  }
+
+  @Test
+  void two_disks_that_diverge_from_each_other_show_two_elections() {
+    List<ForeignElection> found =
+        find(
+            List.of(),
+            List.of(),
+            all -> {
+              all.add(
+                  new Tail(3, Source.DISK, 0, 50, 100, 150, 150, true, false, OptionalInt.of(2)),
+                  STOPPED);
+              all.add(new Tail(4, Source.DISK, 2, 50, 50, 120, 120, true, false), STOPPED);
+            });
+
+    assertThat(found).map(ForeignElection::lostAtLeast).containsExactly(50L, 70L);
   }
 }
