@@ -39,7 +39,7 @@ final class Manifest implements AutoCloseable {
   Manifest(Path directory, String clusterId) {
     this.directory = directory;
     try {
-      Files.createDirectories(directory);
+      PrivateFiles.createDirectories(directory);
       checkContent(directory, clusterId);
       lock = lock(directory);
     } catch (IOException e) {
@@ -47,7 +47,9 @@ final class Manifest implements AutoCloseable {
     }
     try {
       Optional<Salvage> existing = ManifestReader.read(directory);
-      file = new RandomAccessFile(directory.resolve(Salvage.MANIFEST).toFile(), "rw");
+      file =
+          new RandomAccessFile(
+              PrivateFiles.createIfMissing(directory.resolve(Salvage.MANIFEST)).toFile(), "rw");
       if (existing.isEmpty()) {
         append(new Header(Header.FORMAT, clusterId));
       } else {

@@ -55,10 +55,11 @@ final class ReplicaFiles implements AutoCloseable {
     this.directory = directory;
     this.maxFileBytes = maxFileBytes;
     this.bytesWritten = bytesWritten;
-    Files.createDirectories(directory);
+    PrivateFiles.createDirectories(directory);
     List<Path> files = segments(directory, topicId);
     if (files.isEmpty()) {
-      Files.writeString(directory.resolve(METADATA), metadata(topicId));
+      Files.writeString(
+          PrivateFiles.createIfMissing(directory.resolve(METADATA)), metadata(topicId));
       Utils.flushFileIfExists(directory.resolve(METADATA));
     }
     for (Path segment : files) {
@@ -171,7 +172,7 @@ final class ReplicaFiles implements AutoCloseable {
     }
     if (channel == null) {
       Path file = directory.resolve(current.file().name());
-      channel = FileChannel.open(file, StandardOpenOption.CREATE_NEW, StandardOpenOption.WRITE);
+      channel = PrivateFiles.create(file);
     }
     bytesWritten.addAndGet(batches.remaining());
     while (batches.hasRemaining()) {

@@ -124,7 +124,8 @@ public final class TransactionHeads {
 
   private void copyTo(Path file) throws IOException, InterruptedException {
     Path unfinished = file.resolveSibling(file.getFileName() + ".tmp");
-    try (FileOutputStream out = new FileOutputStream(unfinished.toFile())) {
+    try (FileOutputStream out =
+        new FileOutputStream(PrivateFiles.createIfMissing(unfinished).toFile())) {
       read(
           Collections.min(firstOffsets.values()),
           truncationOffset,

@@ -19,6 +19,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -305,5 +306,20 @@ final class SalvagerTest {
     assertThatThrownBy(() -> Salvager.open(directory, clusterId, logs))
         .isInstanceOf(SalvageException.class)
         .hasMessageContaining(why);
+  }
+
+  @Test
+  void only_the_owner_can_read_a_new_directory_and_its_records() throws Exception {
+    logs.log(P, 2).fill(1, 400);
+    save(105);
+    try (Stream<Path> all = Files.walk(temp.resolve("saved"))) {
+      List<Path> made = all.filter(path -> !path.endsWith("lock")).toList();
+      assertThat(made).containsAll(files()).contains(temp.resolve("saved"));
+      for (Path path : made) {
+        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(path)))
+            .as("%s", path)
+            .endsWith("------");
+      }
+    }
   }
 }
