@@ -30,6 +30,8 @@ public final class BalanceText {
       case NEWER_VALUE -> "of keys with a newer value";
       case POSSIBLY_DELETED -> "of keys that may have been deleted since";
       case INTERNAL -> "of an internal topic";
+      case APPLICATION_STATE -> "of an application's positions or derived state";
+      case OUT_OF_ORDER -> "of a log that is replayed in order and has newer records";
     };
   }
 

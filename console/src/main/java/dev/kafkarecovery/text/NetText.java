@@ -66,7 +66,9 @@ public record NetText(NetResult net) {
     for (Part part : counted()) {
       terms.add(part.amount() + " " + part.name());
     }
-    if (!net.alarming() && !net.salvaged().containsKey(Fate.INTERNAL)) {
+    if (!net.alarming()
+        && !net.salvaged().containsKey(Fate.INTERNAL)
+        && !net.salvaged().containsKey(Fate.OUT_OF_ORDER)) {
       terms.add(net.nothingMissing() ? "none missing" : "none known to be missing");
     }
     return "%s: %s.".formatted(headline(), String.join(", ", terms))

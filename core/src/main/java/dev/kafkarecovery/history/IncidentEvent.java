@@ -2,6 +2,7 @@ package dev.kafkarecovery.history;
 
 import com.fasterxml.jackson.annotation.JsonSubTypes;
 import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.kafkarecovery.applications.TopicKind;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -54,6 +55,7 @@ import java.util.TreeMap;
   @JsonSubTypes.Type(name = "segments", value = IncidentEvent.Segments.class),
   @JsonSubTypes.Type(name = "untracked", value = IncidentEvent.Untracked.class),
   @JsonSubTypes.Type(name = "unsaved", value = IncidentEvent.Unsaved.class),
+  @JsonSubTypes.Type(name = "classified", value = IncidentEvent.Classified.class),
   @JsonSubTypes.Type(name = "dismissed", value = IncidentEvent.Dismissed.class)
 })
 public sealed interface IncidentEvent {
@@ -166,6 +168,9 @@ public sealed interface IncidentEvent {
       return events.stream().map(Repairs::new).toList();
     }
   }
+
+  /** The operator said what a topic is for. */
+  record Classified(String topic, TopicKind kind) implements IncidentEvent {}
 
   /** Something else that a run reported. */
   record Noted(Note note) implements IncidentEvent {}

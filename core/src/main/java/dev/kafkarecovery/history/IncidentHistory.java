@@ -285,6 +285,7 @@ public final class IncidentHistory {
                     case UNSAVED -> "%s decided not to save the records of %s";
                     case SETTINGS -> "%s decided to keep the temporary %s";
                     case JOURNALS -> "%s decided to go on without %s";
+                    case APPLICATIONS -> "%s marked the steps for %s as done";
                   })
                   .formatted(by, dismissed.subject())));
     }

@@ -1,9 +1,11 @@
 package dev.kafkarecovery.history;
 
 import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -39,6 +41,18 @@ public record SalvageBalance(
       OptionalLong toOffset,
       OptionalLong offsets,
       List<Integer> unreadBrokers) {}
+
+  /** Released schemas know applications' own topics only as internal ones. */
+  @JsonProperty("fates")
+  List<FateRange> releasedFates() {
+    List<FateRange> released = new ArrayList<>();
+    for (FateRange range : fates) {
+      boolean ofApplication =
+          range.fate() == Fate.APPLICATION_STATE || range.fate() == Fate.OUT_OF_ORDER;
+      released.add(ofApplication ? range.withFate(Fate.INTERNAL) : range);
+    }
+    return released;
+  }
 
   public long records(Fate fate) {
     return fates.stream().filter(range -> range.fate() == fate).mapToLong(FateRange::records).sum();

@@ -9,5 +9,9 @@ public enum Unfinished {
   /** A temporary setting. */
   SETTINGS,
   /** What could not be read of a journal. */
-  JOURNALS
+  JOURNALS,
+  /**
+   * Steps in an application, which this tool cannot see; named by topic, application or connector.
+   */
+  APPLICATIONS
 }
