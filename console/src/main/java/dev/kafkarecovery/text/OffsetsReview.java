@@ -38,7 +38,12 @@ final class OffsetsReview {
         rewinds.stream()
             .collect(Collectors.groupingBy(Rewind::group, TreeMap::new, Collectors.toList()));
     List<String> remarks = new ArrayList<>();
-    groups.forEach((group, own) -> remarks.add(cost(group, own)));
+    groups.forEach(
+        (group, own) ->
+            remarks.add(
+                own.get(0).cause() == Rewind.Cause.RESTORED
+                    ? ApplicationFindingText.skip(group, own)
+                    : cost(group, own)));
     remarks.add("Their other commits stay. " + ASSIGNED);
     if (rewinds.get(0).distance() < 0) {
       if (rewinds.get(0).cause() == Rewind.Cause.CORRUPT) {

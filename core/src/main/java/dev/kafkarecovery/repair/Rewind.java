@@ -43,7 +43,9 @@ public record Rewind(
     /** Its records were deleted. */
     BEFORE_LOG_START,
     /** Its batch is corrupt. If the end of that is unknown, {@code to} is the commit itself. */
-    CORRUPT
+    CORRUPT,
+    /** It stands before restored records that the group had read before the election. */
+    RESTORED
   }
 
   /** A change that is made only on request. */

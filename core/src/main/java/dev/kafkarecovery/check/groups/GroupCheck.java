@@ -54,6 +54,10 @@ public final class GroupCheck implements Check {
   public static final Kind<Rewind> OLD_EPOCH =
       new Kind<>("GROUPS_OLD_EPOCH", Severity.NOTICE, Stage.NOTICES, Rewind::group);
 
+  /** Found by the check of applications, which knows whose state depends on it. */
+  public static final Kind<Rewind> WILL_REPEAT =
+      new Kind<>("GROUPS_WILL_REPEAT", Severity.NOTICE, Stage.NOTICES, Rewind::group);
+
   /** The next steps of this family. */
   public enum Step implements NextStep.Action {
     REWIND(Mode.IN_ORDER),
@@ -121,6 +125,7 @@ public final class GroupCheck implements Check {
     return switch (cause) {
       case DIVERGED -> rewinds(findings);
       case OLD_EPOCH -> findings.evidence(OLD_EPOCH);
+      case RESTORED -> findings.evidence(WILL_REPEAT);
       case BEFORE_LOG_START -> findings.evidence(BEFORE_LOG_START);
       case CORRUPT -> skips(findings.evidence(AT_CORRUPT_BATCH));
     };

@@ -101,6 +101,7 @@ public final class OffsetsWorkflow implements Repair {
       String option =
           switch (cause) {
             case CORRUPT -> "--skip-corrupt";
+            case RESTORED -> "--skip-restored";
             case BEFORE_LOG_START -> "--to-log-start";
             case OLD_EPOCH, DIVERGED -> "--to-epoch-end";
           };
