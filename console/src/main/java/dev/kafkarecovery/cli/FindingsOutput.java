@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Severity;
+import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.repair.FindingSummary;
@@ -143,7 +144,10 @@ record FindingsOutput(Findings findings, String connection) {
 
   private void printDetails(Output output, FindingText text) {
     List<String> lines = text.details();
-    int most = text.finding().is(BrokerCheck.NO_CONTROLLER) ? lines.size() : DETAILS;
+    boolean linesAreSteps =
+        text.finding().is(BrokerCheck.NO_CONTROLLER)
+            || text.finding().kind().stage() == Stage.APPLICATIONS;
+    int most = linesAreSteps ? lines.size() : DETAILS;
     output.line(text.problem() + ". " + lines.get(0));
     lines.stream().skip(1).limit(most).forEach(line -> output.line("  " + line));
     if (lines.size() > most + 1) {

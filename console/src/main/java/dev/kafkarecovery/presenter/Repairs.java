@@ -184,7 +184,7 @@ public final class Repairs {
     return Binding.of(
             'x',
             kind.isPresent() ? "dismiss" : "",
-            "leave unsaved or unrestored records, temporary settings or a damaged journal as they are",
+            "leave unsaved or unrestored records, temporary settings or a damaged journal as they are, or mark applications' steps as done",
             () ->
                 reviews.open(
                     kind.orElseThrow(),

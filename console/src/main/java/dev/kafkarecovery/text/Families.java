@@ -18,6 +18,7 @@ public final class Families {
           new BrokerFindingText(),
           new ReplicaFindingText(),
           new ElectionFindingText(),
+          new ApplicationFindingText(),
           new UnfinishedFindingText());
 
   private static final List<FamilyText.Entry<?>> ENTRIES = entries();

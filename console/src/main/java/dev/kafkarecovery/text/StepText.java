@@ -64,6 +64,9 @@ public final class StepText {
 
   /** The command for scripts, which may run it unread. */
   public Optional<String> unattendedCommand(String connection) {
+    if (step.action().needsOperator()) {
+      return Optional.of(Program.REPAIR.command("check " + connection));
+    }
     return command(step.unattended(), connection);
   }
 

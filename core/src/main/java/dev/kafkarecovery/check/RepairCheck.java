@@ -1,5 +1,6 @@
 package dev.kafkarecovery.check;
 
+import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
@@ -74,6 +75,7 @@ public final class RepairCheck implements RepairInput.Recheck {
             new BrokerCheck(context, search),
             replicas,
             new ElectionCheck(),
+            new ApplicationCheck(context),
             new UnfinishedCheck(context));
   }
 

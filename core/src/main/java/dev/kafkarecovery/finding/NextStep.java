@@ -15,6 +15,11 @@ public record NextStep(Action action, Optional<RepairRequest> repair, List<Stage
   /** A kind of step. Each family has an enum of them. */
   public interface Action {
     Mode mode();
+
+    /** Whether its command must not be given to scripts, although it is no repair. */
+    default boolean needsOperator() {
+      return false;
+    }
   }
 
   /** How a step is taken. */

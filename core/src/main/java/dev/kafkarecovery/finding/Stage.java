@@ -4,6 +4,8 @@ package dev.kafkarecovery.finding;
 public enum Stage {
   /** Nothing can be changed without a controller. */
   CONTROLLER,
+  /** Before they write again: an application that goes on can make a restore impossible. */
+  STOPPED_APPLICATIONS,
   /** Before a broker starts and truncates them. */
   UNSAVED_RECORDS,
   ELECTIONS,
@@ -23,6 +25,8 @@ public enum Stage {
   FOLLOWERS,
   /** It writes with {@code acks=all}, and rewound groups read the records. */
   RESTORE,
+  /** Their steps depend on what was restored. */
+  APPLICATIONS,
   SETTINGS,
   UNREAD,
   NOTICES
