@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.applications.TopicKind;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.salvage.Fate;
@@ -7,6 +8,8 @@ import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.restore.Obstacle;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
+import dev.kafkarecovery.salvage.restore.TopicChoices;
+import dev.kafkarecovery.text.ApplicationText;
 import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
@@ -23,6 +26,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
@@ -86,6 +91,13 @@ final class ProduceRun {
       description = "Include restored records that the topic has deleted since.")
   private boolean again;
 
+  @Option(
+      names = "--treat-as",
+      paramLabel = "<topic>=<kind>",
+      description =
+          "Correct the guess of what a topic is for, e.g. audit=ordinary. Can be repeated.")
+  private Map<String, String> kinds = new TreeMap<>();
+
   @Mixin private final ChangeOptions change = new ChangeOptions();
 
   @Mixin private final LegacyOptions.Produce legacy = new LegacyOptions.Produce();
@@ -97,13 +109,13 @@ final class ProduceRun {
   private @Nullable Path journal;
 
   /** Does it; gives the exit status. */
-  int call(Environment environment, Salvage salvage, OptionalInt broker)
+  int call(Environment environment, Salvage salvage, OptionalInt broker, Set<String> named)
       throws InterruptedException {
     Output output = new Output(environment, Output.Format.table);
     change.checkMayChange(environment, "producing records");
     checkOptions(salvage);
     connection.properties();
-    RestoreOptions options = options(broker, legacy.resumeAfter(salvage));
+    RestoreOptions options = options(broker, legacy.resumeAfter(salvage), choices(salvage, named));
     try (Cluster cluster = connection.open(environment, new BrokerDisks(List.of()))) {
       OperationRunner runner = change.runner(environment, output);
       RecoveryContext context =
@@ -158,7 +170,29 @@ final class ProduceRun {
     }
   }
 
-  private RestoreOptions options(OptionalInt broker, Optional<Position> resumeAfter) {
+  private TopicChoices choices(Salvage salvage, Set<String> named) {
+    TopicChoices choices = TopicChoices.NONE.naming(named);
+    for (Map.Entry<String, String> given : kinds.entrySet()) {
+      String name = given.getKey();
+      Optional<TopicKind> kind = TopicKind.parse(given.getValue());
+      if (kind.isEmpty()) {
+        throw new UsageException(
+            "--treat-as: '%s' is no kind of topic; specify one of %s"
+                .formatted(given.getValue(), ApplicationText.kinds()));
+      }
+      if (salvage.ranges().stream()
+          .noneMatch(saved -> saved.range().partition().topic().equals(name))) {
+        throw new UsageException(
+            "--treat-as: none of the chosen records is of the topic '%s'; kafka-salvage list shows the topics"
+                .formatted(name));
+      }
+      choices = choices.correcting(name, kind.get());
+    }
+    return choices;
+  }
+
+  private RestoreOptions options(
+      OptionalInt broker, Optional<Position> resumeAfter, TopicChoices choices) {
     boolean anyValue = olderValues || legacy.plain;
     Map<Fate, Boolean> included = new EnumMap<>(Fate.class);
     included.put(Fate.REMOVED_SINCE, again);
@@ -177,7 +211,8 @@ final class ProduceRun {
         included.keySet(),
         newTimestamps ? RestoreOptions.Timestamps.RENEW : original,
         legacy.plain,
-        resumeAfter);
+        resumeAfter,
+        choices);
   }
 
   private RestoreProposal review(

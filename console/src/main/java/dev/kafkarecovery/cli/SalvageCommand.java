@@ -17,8 +17,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.Callable;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -73,8 +75,18 @@ public final class SalvageCommand implements Callable<Integer> {
     @Parameters(paramLabel = "<dir>", description = "The directory given as --salvage-dir.")
     private Path directory = Path.of("");
 
-    @Option(names = "--topic", paramLabel = "<topic>", description = "Only this topic.")
-    private @Nullable String topic;
+    @Option(
+        names = "--topic",
+        paramLabel = "<topic>",
+        description =
+            "Only this topic. Can be repeated. produce then restores an application's positions or state too.")
+    private Set<String> topics = new TreeSet<>();
+
+    @Option(
+        names = "--exclude-topic",
+        paramLabel = "<topic>",
+        description = "Not this topic. Can be repeated.")
+    private Set<String> excluded = new TreeSet<>();
 
     @Option(names = "--partition", paramLabel = "<n>", description = "Only this partition.")
     private @Nullable Integer partition;
@@ -102,6 +114,19 @@ public final class SalvageCommand implements Callable<Integer> {
                     Words.path(directory),
                     Program.SALVAGE.command("list " + Words.path(directory))));
       }
+      for (String topic : Stream.concat(topics.stream(), excluded.stream()).toList()) {
+        // A misspelt exclusion would restore what was meant to stay out.
+        if (!all.ranges().isEmpty()
+            && all.ranges().stream()
+                .noneMatch(saved -> saved.range().partition().topic().equals(topic))) {
+          throw new UsageException(
+              "%s has no records of the topic '%s'; to list its contents: %s"
+                  .formatted(
+                      Words.path(directory),
+                      topic,
+                      Program.SALVAGE.command("list " + Words.path(directory))));
+        }
+      }
       return all.with(chosen);
     }
 
@@ -122,7 +147,8 @@ public final class SalvageCommand implements Callable<Integer> {
     }
 
     private boolean includes(TruncatedRange range) {
-      return (topic == null || topic.equals(range.partition().topic()))
+      return (topics.isEmpty() || topics.contains(range.partition().topic()))
+          && !excluded.contains(range.partition().topic())
           && (partition == null || partition == range.partition().partition())
           && (broker == null || broker == range.broker());
     }
@@ -255,6 +281,7 @@ public final class SalvageCommand implements Callable<Integer> {
     return run.call(
         environment,
         choice.withAllBrokers(environment),
-        choice.broker == null ? OptionalInt.empty() : OptionalInt.of(choice.broker));
+        choice.broker == null ? OptionalInt.empty() : OptionalInt.of(choice.broker),
+        choice.topics);
   }
 }

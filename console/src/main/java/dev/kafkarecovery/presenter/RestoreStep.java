@@ -1,5 +1,8 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.applications.Recognition;
+import dev.kafkarecovery.applications.TopicKind;
+import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Findings;
@@ -11,6 +14,7 @@ import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
 import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.text.ApplicationText;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.RunText;
@@ -18,6 +22,7 @@ import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.ChecklistScreen;
+import dev.kafkarecovery.ui.PromptScreen;
 import dev.kafkarecovery.ui.Screen;
 import dev.kafkarecovery.ui.TextScreen;
 import dev.kafkarecovery.workflow.RecoveryContext;
@@ -31,6 +36,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
@@ -86,7 +92,7 @@ public final class RestoreStep {
     if (step.isEmpty()) {
       long leftOut = checks.findings().map(Findings::optionalRecords).orElse(0L);
       return leftOut == 0
-          ? List.of()
+          ? withheldRows(review)
           : List.of(
               row(
                   leftOut,
@@ -123,6 +129,31 @@ public final class RestoreStep {
             details,
             review);
     return List.of(operations.withFailure(row, "incomplete: " + row.next()));
+  }
+
+  /** The way back to the review, while an application may still need its records. */
+  private List<StepRow> withheldRows(Runnable review) {
+    if (checks.steps().stream()
+        .noneMatch(one -> ApplicationCheck.MARKED_AS_DONE.contains(one.kind()))) {
+      return List.of();
+    }
+    Map<Fate, Long> totals = checks.findings().orElseThrow().incident().salvage().totals();
+    long records =
+        totals.getOrDefault(Fate.APPLICATION_STATE, 0L)
+            + totals.getOrDefault(Fate.OUT_OF_ORDER, 0L);
+    if (records == 0) {
+      return List.of();
+    }
+    return List.of(
+        row(
+            records,
+            "left out for applications",
+            "restore if advised",
+            Role.DIM,
+            /* ready= */ false,
+            List.of(
+                "They belong to applications' own topics, and stay in the salvage directory. In the review, ^w restores positions and state, and ^g corrects a wrong guess."),
+            review));
   }
 
   /**
@@ -228,10 +259,7 @@ public final class RestoreStep {
       if (other.remove(fate) || (proposal.skipped().containsKey(fate) && other.add(fate))) {
         choices.add(
             choice(
-                ReviewKey.of(fate),
-                RestoreReview.label(fate),
-                RestoreOptions.intoSource(other, options.timestamps()),
-                topics));
+                ReviewKey.of(fate), RestoreReview.label(fate), options.including(other), topics));
       }
     }
     if (options.timestamps() == RestoreOptions.Timestamps.RENEW) {
@@ -252,7 +280,66 @@ public final class RestoreStep {
     if (topics.all().size() > 1) {
       choices.add(ReviewKey.TOPICS.bind("pick topics", () -> pick(options, topics)));
     }
+    List<String> withheld =
+        proposal.recognized().stream()
+            .filter(one -> one.kind().policy() == TopicKind.Policy.WITHHOLD)
+            .map(Recognition::topic)
+            .toList();
+    if (!withheld.isEmpty()) {
+      choices.add(ReviewKey.WITHHELD.bind("restore state", () -> name(options, topics, withheld)));
+    }
+    // The footer offers it only where something was guessed.
+    choices.add(
+        ReviewKey.GUESS.bind(
+            proposal.recognized().isEmpty() ? "" : "correct guess",
+            () -> correct(options, topics)));
     return choices;
+  }
+
+  private void name(RestoreOptions options, Topics topics, List<String> withheld) {
+    App app = desk.app();
+    Screen review = app.top();
+    Set<String> unnamed = new TreeSet<>(withheld);
+    unnamed.removeAll(options.choices().named());
+    app.open(
+        new ChecklistScreen(
+            app,
+            "Positions and state to restore too",
+            withheld,
+            unnamed,
+            leftOut -> {
+              Set<String> named = new TreeSet<>(withheld);
+              named.removeAll(leftOut);
+              app.close(review);
+              review(options.withChoices(options.choices().naming(named)), topics.leftOut());
+            }));
+  }
+
+  private void correct(RestoreOptions options, Topics topics) {
+    App app = desk.app();
+    Screen review = app.top();
+    app.open(
+        new PromptScreen(
+            app,
+            "What a topic is for",
+            "TOPIC=KIND, with one of: " + ApplicationText.kinds(),
+            "",
+            typed -> {
+              String[] parts = typed.split("=", 2);
+              Optional<TopicKind> kind =
+                  parts.length < 2 ? Optional.empty() : TopicKind.parse(parts[1].strip());
+              if (kind.isEmpty()) {
+                return Optional.of("Type a topic, = and one of these kinds.");
+              }
+              if (!topics.all().contains(parts[0].strip())) {
+                return Optional.of("No records of that topic are salvaged.");
+              }
+              app.close(review);
+              review(
+                  options.withChoices(options.choices().correcting(parts[0].strip(), kind.get())),
+                  topics.leftOut());
+              return Optional.empty();
+            }));
   }
 
   private void pick(RestoreOptions options, Topics topics) {

@@ -33,6 +33,9 @@ public record ReviewKey(char letter, String help) {
   static final ReviewKey TIMESTAMPS =
       new ReviewKey('t', "switch between original and new timestamps");
   static final ReviewKey TOPICS = new ReviewKey('p', "choose the topics to restore");
+  static final ReviewKey WITHHELD =
+      new ReviewKey('w', "choose the applications' positions and state to restore too");
+  static final ReviewKey GUESS = new ReviewKey('g', "correct the guess of what a topic is for");
 
   /** Restores the records of a doubtful class, or leaves them out. */
   static ReviewKey of(Fate fate) {
@@ -45,7 +48,7 @@ public record ReviewKey(char letter, String help) {
   public static Map<String, Map<Key, String>> byReview() {
     List<ReviewKey> restore = new ArrayList<>();
     RestoreReview.KEYS.keySet().forEach(fate -> restore.add(of(fate)));
-    restore.addAll(List.of(TIMESTAMPS, TOPICS));
+    restore.addAll(List.of(TIMESTAMPS, TOPICS, WITHHELD, GUESS));
     Map<String, Map<Key, String>> keys = new LinkedHashMap<>();
     keys.put("Election review", helpOf(List.of(LOSSLESS, OFFSETS_FIRST, EXPORT)));
     keys.put("Move review", helpOf(List.of(LOWER_FACTOR, THROTTLE, SAVE_MOVE)));

@@ -92,6 +92,7 @@ public record RestoreReview(RestoreProposal proposal) {
           "Leave out: %s of internal topics."
               .formatted(Words.count(proposal.internalRanges(), "range")));
     }
+    lines.addAll(ApplicationText.review(proposal, "^w then restores them", "correct it with ^g"));
     return lines;
   }
 
@@ -134,7 +135,7 @@ public record RestoreReview(RestoreProposal proposal) {
               : Words.time(Instant.ofEpochMilli(one.timestampMs()), now),
           one.sent() ? "restore" : "leave out",
           bytes(one.key(), 16),
-          bytes(one.value(), 100));
+          one.valueHidden() ? "(not shown)" : bytes(one.value(), 100));
     }
     return samples.isEmpty() ? List.of() : table.lines();
   }

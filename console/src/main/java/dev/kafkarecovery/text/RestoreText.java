@@ -60,6 +60,11 @@ public final class RestoreText {
                   lines.add(
                       "  %s %s%s".formatted(Words.number(count), sentAs(fate), exclusion(fate))));
     }
+    lines.addAll(
+        ApplicationText.review(
+            proposal,
+            "--topic then restores them",
+            "correct it with --treat-as TOPIC=ordinary, or another kind"));
     return lines;
   }
 
@@ -224,6 +229,8 @@ public final class RestoreText {
       case RUNNING_TRANSACTION -> "Try again when that transaction has ended.";
       case OVERWROTE_NEWER_VALUE ->
           "Write those newer values again, and pause the topic's producers before you continue.";
+      case BROKE_ORDER ->
+          "Stop that application, and have its owners compare those records: it replays them in the wrong order.";
       case LOG_CHANGED ->
           "Check for another restore of a copy of these records, or a new unclean election.";
       case DAMAGED_FILE -> "kafka-salvage list --verify names every damaged file.";

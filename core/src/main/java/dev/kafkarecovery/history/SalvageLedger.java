@@ -37,9 +37,16 @@ public final class SalvageLedger {
 
   private final Set<Integer> collecting = new TreeSet<>();
 
+  private final ApplicationLedger applications = new ApplicationLedger();
+
   SalvageLedger() {}
 
+  public ApplicationLedger applications() {
+    return applications;
+  }
+
   void take(IncidentEvent event) {
+    applications.take(event);
     if (event instanceof IncidentEvent.Saved saved) {
       open(saved.span().partition()).add(saved);
       if (!dismissed.isEmpty()) {
@@ -125,7 +132,9 @@ public final class SalvageLedger {
   /** The events that give the same unfinished work of earlier incidents. */
   List<IncidentEvent> earlierEvents() {
     return Stream.concat(
-            earlier.values().stream().flatMap(PartitionLedger::events),
+            Stream.concat(
+                applications.events().stream(),
+                earlier.values().stream().flatMap(PartitionLedger::events)),
             directories(earlier).stream()
                 .filter(dismissed::contains)
                 .map(one -> new IncidentEvent.Dismissed(Unfinished.RECORDS, one.toString())))
@@ -299,6 +308,20 @@ public final class SalvageLedger {
   private static Path root(Path directory) {
     Path parent = directory.getParent();
     return parent != null && Salvage.isRunFolder(directory) ? parent : directory;
+  }
+
+  /** The directory with this partition's records that are restored only if their topic is named. */
+  public Optional<Path> withheldIn(TopicPartition id) {
+    PartitionLedger ledger = of(id);
+    for (FateRange range : ledger.fates()) {
+      if (range.fate() == Fate.APPLICATION_STATE) {
+        return ledger
+            .directoryOf(range)
+            .map(Path::of)
+            .filter(directory -> !dismissed.contains(directory));
+      }
+    }
+    return Optional.empty();
   }
 
   /** How many salvaged records are restored only if the operator chooses them. */

@@ -29,7 +29,11 @@ public enum Fate {
   /** A newer tombstone of its key may have been cleaned from the compacted topic. */
   POSSIBLY_DELETED,
   /** It belongs to one of Kafka's own topics, which are never restored. */
-  INTERNAL;
+  INTERNAL,
+  /** An application's position or derived state, which is restored only if its topic is named. */
+  APPLICATION_STATE,
+  /** Its application replays the topic in order, and has written to it since. */
+  OUT_OF_ORDER;
 
   /** The doubtful classes that the console restores only if the operator chooses them. */
   public static final Set<Fate> OPTIONAL =

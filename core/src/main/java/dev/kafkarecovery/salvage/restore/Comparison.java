@@ -50,6 +50,16 @@ final class Comparison implements AutoCloseable {
     return rules.compacted() && !task.options().included().contains(Fate.NEWER_VALUE);
   }
 
+  /** Whether the target is read again before and after each batch. */
+  boolean watchesLog() {
+    return guardsKeys() || task.ordered();
+  }
+
+  /** Whether the target is replayed in order, and newer records are in it. */
+  boolean outOfOrder() {
+    return task.ordered() && log.writtenSince();
+  }
+
   /** Why a record that is to be sent stops its partition. */
   Optional<Obstacle> obstacle(SalvagedRecord record, long nowMs) {
     if (guardsKeys() && log.keys.of(record) == KeyVersions.Version.UNDECIDED) {

@@ -23,6 +23,7 @@ public record Obstacle(Cause cause, String detail) {
     HANGING_TRANSACTION,
     RUNNING_TRANSACTION,
     OVERWROTE_NEWER_VALUE,
+    BROKE_ORDER,
     /** The leader's log is not as it was scanned. */
     LOG_CHANGED,
     DAMAGED_FILE,

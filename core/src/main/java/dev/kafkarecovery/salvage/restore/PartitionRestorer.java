@@ -141,7 +141,7 @@ public final class PartitionRestorer {
 
   private void flush(RecordJudge judge) {
     client.checkStop();
-    if (comparison.guardsKeys()) {
+    if (comparison.watchesLog()) {
       awaitQuota();
       comparison.log.catchUp();
     }
@@ -180,7 +180,7 @@ public final class PartitionRestorer {
     sequence = DefaultRecordBatch.incrementSequence(sequence, records.size());
     slot.start(() -> send(batch, records, verdicts));
     // The client is needed next to read the leader's log.
-    if (comparison.guardsKeys()
+    if (comparison.watchesLog()
         || comparison
             .log
             .split
@@ -201,7 +201,7 @@ public final class PartitionRestorer {
     throttle = appended.throttle();
     settle(verdicts);
     listener.acknowledged(records.size(), records.get(records.size() - 1).position(), throttle);
-    if (comparison.guardsKeys()) {
+    if (comparison.watchesLog()) {
       checkRace(records, appended.baseOffset());
     }
   }
@@ -216,9 +216,9 @@ public final class PartitionRestorer {
   }
 
   private void requireCurrent(List<SalvagedRecord> records) {
-    if (comparison.guardsKeys()) {
+    if (comparison.watchesLog()) {
       comparison.log.catchUp();
-      if (outdated(records) > 0) {
+      if (comparison.outOfOrder() || (comparison.guardsKeys() && outdated(records) > 0)) {
         throw new Obstacle.Met(
             Cause.LOG_CHANGED, "its keys keep changing while a batch is retried");
       }
@@ -230,7 +230,13 @@ public final class PartitionRestorer {
     long scanned = comparison.log.end();
     if (baseOffset >= scanned && !comparison.log.skip(baseOffset, records.size())) {
       comparison.log.readUpTo(baseOffset);
-      long hits = outdated(records);
+      if (comparison.outOfOrder()) {
+        throw new Obstacle.Met(
+            Cause.BROKE_ORDER,
+            "its application wrote offsets %d-%d just before older records were restored at offsets %d-%d"
+                .formatted(scanned, baseOffset - 1, baseOffset, baseOffset + records.size() - 1));
+      }
+      long hits = comparison.guardsKeys() ? outdated(records) : 0;
       if (hits > 0) {
         throw new Obstacle.Met(
             Cause.OVERWROTE_NEWER_VALUE,

@@ -37,6 +37,7 @@ public record PartitionReview(
       long timestampMs,
       Optional<ByteBuffer> key,
       Optional<ByteBuffer> value,
+      boolean valueHidden,
       Fate fate,
       boolean sent) {}
 

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.applications.TopicKind;
+import dev.kafkarecovery.applications.TopicRecord;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
@@ -123,10 +125,16 @@ public final class PartitionReviewer {
               record.position(),
               record.timestampMs(),
               beginning(record.key()),
-              beginning(record.value()),
+              secret(record) ? Optional.empty() : beginning(record.value()),
+              secret(record),
               verdict.fate(),
               verdict.send()));
     }
+  }
+
+  private boolean secret(SalvagedRecord record) {
+    return task.purpose().kind() != TopicKind.ORDINARY
+        || TopicKind.mayHoldSettings(TopicRecord.of(record.key(), Optional.empty()));
   }
 
   private static Optional<ByteBuffer> beginning(Optional<ByteBuffer> bytes) {

@@ -76,6 +76,12 @@ final class RecordJudge implements AutoCloseable {
         return new Verdict(record, doubt, /* send= */ false);
       }
     }
+    if (task.withheld()) {
+      return new Verdict(record, Fate.APPLICATION_STATE, /* send= */ false);
+    }
+    if (task.ordered() && log.writtenSince()) {
+      return new Verdict(record, Fate.OUT_OF_ORDER, /* send= */ false);
+    }
     Optional<Position> resumeAfter = task.options().resumeAfter();
     if (resumeAfter.isPresent() && record.position().compareTo(resumeAfter.get()) <= 0) {
       return new Verdict(

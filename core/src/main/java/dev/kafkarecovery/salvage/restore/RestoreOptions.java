@@ -21,7 +21,8 @@ public record RestoreOptions(
     Set<Fate> included,
     Timestamps timestamps,
     boolean plain,
-    Optional<Position> resumeAfter) {
+    Optional<Position> resumeAfter,
+    TopicChoices choices) {
   /** What to do with a record whose timestamp the topic would reject, or expire at once. */
   public enum Timestamps {
     /** Stop its partition there. */
@@ -44,10 +45,19 @@ public record RestoreOptions(
         included,
         timestamps,
         /* plain= */ false,
-        Optional.empty());
+        Optional.empty(),
+        TopicChoices.NONE);
   }
 
   public RestoreOptions withTimestamps(Timestamps other) {
-    return new RestoreOptions(topic, broker, included, other, plain, resumeAfter);
+    return new RestoreOptions(topic, broker, included, other, plain, resumeAfter, choices);
+  }
+
+  public RestoreOptions including(Set<Fate> other) {
+    return new RestoreOptions(topic, broker, other, timestamps, plain, resumeAfter, choices);
+  }
+
+  public RestoreOptions withChoices(TopicChoices other) {
+    return new RestoreOptions(topic, broker, included, timestamps, plain, resumeAfter, other);
   }
 }

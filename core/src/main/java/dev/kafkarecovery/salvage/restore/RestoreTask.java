@@ -1,5 +1,7 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.applications.Recognition;
+import dev.kafkarecovery.applications.TopicKind;
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.FateRange;
@@ -20,13 +22,15 @@ import org.apache.kafka.common.record.internal.CompressionType;
  *
  * @param topic the target's; empty if it does not exist
  * @param codec the compression that the client properties ask for
+ * @param purpose what the target is for; ordinary if the records go to another topic
  */
 public record RestoreTask(
     TopicPartition target,
     Optional<TopicInfo> topic,
     List<Source> sources,
     RestoreOptions options,
-    Optional<String> codec) {
+    Optional<String> codec,
+    Recognition purpose) {
   /**
    * A source partition, with what the journal knows about it.
    *
@@ -79,6 +83,17 @@ public record RestoreTask(
     return options.topic().isEmpty() && topic.isPresent() && home().isEmpty();
   }
 
+  /** Whether its records stay out unless the operator names the topic, and that was not done. */
+  public boolean withheld() {
+    return purpose.kind().policy() == TopicKind.Policy.WITHHOLD
+        && !options.choices().named().contains(target.topic());
+  }
+
+  /** Whether its records must not follow newer ones. */
+  public boolean ordered() {
+    return purpose.kind().policy() == TopicKind.Policy.IN_ORDER;
+  }
+
   boolean selects(int broker) {
     return options.broker().orElse(broker) == broker;
   }
@@ -108,6 +123,6 @@ public record RestoreTask(
       checked.add(
           new Source(source.id(), salvage.with(ranges), source.outages(), source.restored()));
     }
-    return new RestoreTask(target, topic, checked, options, codec);
+    return new RestoreTask(target, topic, checked, options, codec, purpose);
   }
 }

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.salvage.restore;
 
+import dev.kafkarecovery.applications.TopicKind;
+import dev.kafkarecovery.applications.TopicRecord;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.BatchRecords;
 import dev.kafkarecovery.salvage.SalvagedRecord;
@@ -45,6 +47,7 @@ final class TargetLog implements AutoCloseable {
   private final RetryingClient client;
   private final TopicPartition id;
   private final TopicRules rules;
+  private final TopicKind kind;
   private final List<RangeOutline> home;
   private final OptionalLong producerId;
   private final TransactionOutcomes outcomes = new TransactionOutcomes();
@@ -58,6 +61,7 @@ final class TargetLog implements AutoCloseable {
   private long logStart;
   private long end;
   private boolean compactedSince;
+  private boolean writtenSince;
   private boolean tombstonesMayBeGone;
   private OptionalInt lastSequence = OptionalInt.empty();
 
@@ -74,6 +78,7 @@ final class TargetLog implements AutoCloseable {
     this.client = client;
     this.id = task.target();
     this.rules = rules;
+    kind = task.purpose().kind();
     this.home = home;
     this.producerId = producerId;
     markers = new LateMarkers(home);
@@ -234,6 +239,9 @@ final class TargetLog implements AutoCloseable {
     if (origin == null && at.offset() >= divergence && resends.isPresent()) {
       resends.get().add(record);
     }
+    if (origin == null && at.offset() >= elected && kind.policy() == TopicKind.Policy.IN_ORDER) {
+      writtenSince |= kind.fixesOrder(TopicRecord.of(record.key(), Optional.empty()));
+    }
     if (rules.compacted() && record.key().isPresent()) {
       ByteBuffer key = record.key().get();
       if (record.kind() == Kind.OPEN) {
@@ -263,6 +271,13 @@ final class TargetLog implements AutoCloseable {
   /** Whether retention has deleted records that were written after the election. */
   boolean deletedSince() {
     return logStart > elected;
+  }
+
+  /**
+   * Whether a log that is replayed in order has, or had, records that older ones must not follow.
+   */
+  boolean writtenSince() {
+    return writtenSince || deletedSince();
   }
 
   /** Whether restored records may have been deleted or compacted away. */

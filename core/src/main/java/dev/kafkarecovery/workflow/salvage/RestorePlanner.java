@@ -1,6 +1,11 @@
 package dev.kafkarecovery.workflow.salvage;
 
+import dev.kafkarecovery.applications.Recognition;
+import dev.kafkarecovery.applications.TopicKind;
+import dev.kafkarecovery.applications.TopicSigns;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterRepairs;
+import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -23,6 +28,7 @@ import dev.kafkarecovery.salvage.restore.RestoreWorkers;
 import dev.kafkarecovery.salvage.restore.RetryingClient;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -56,7 +62,8 @@ public record RestorePlanner(RecoveryContext context) {
                 .filter(
                     saved -> options.topic().isPresent() || !saved.range().partition().internal())
                 .toList());
-    List<RestoreTask> tasks = tasks(wanted, options, stop);
+    IncidentHistory history = context.log().history();
+    List<RestoreTask> tasks = tasks(wanted, options, history, stop);
     RestoreLock.check(directories(tasks), spareLockFolder());
     Queue<PartitionReview> reviews = new ConcurrentLinkedQueue<>();
     new RestoreWorkers(context.cluster(), THREADS, stop)
@@ -75,10 +82,13 @@ public record RestorePlanner(RecoveryContext context) {
         reviews.stream()
             .sorted(Comparator.comparing(review -> review.task().sources().get(0).id()))
             .toList(),
-        salvage.ranges().size() - wanted.ranges().size());
+        salvage.ranges().size() - wanted.ranges().size(),
+        history.repairs().affectedGroups());
   }
 
-  private List<RestoreTask> tasks(Salvage salvage, RestoreOptions options, BooleanSupplier stop) {
+  private List<RestoreTask> tasks(
+      Salvage salvage, RestoreOptions options, IncidentHistory history, BooleanSupplier stop)
+      throws InterruptedException {
     Map<TopicPartition, List<SavedRange>> ranges =
         salvage.ranges().stream()
             .collect(
@@ -105,7 +115,10 @@ public record RestorePlanner(RecoveryContext context) {
     if (options.topic().isEmpty()) {
       checkCluster(salvage, topics);
     }
-    IncidentHistory history = context.log().history();
+    Map<String, Recognition> purposes =
+        options.topic().isPresent()
+            ? Map.of()
+            : recognize(salvage, names, topics, options, history);
     boolean ownCluster = ofThisCluster(salvage);
     Map<TopicPartition, List<RestoreTask.Source>> byTarget = new TreeMap<>();
     ranges.forEach(
@@ -139,8 +152,37 @@ public record RestorePlanner(RecoveryContext context) {
                                 Optional.ofNullable(topics.get(target.topic())),
                                 some,
                                 options,
-                                codec))));
+                                codec,
+                                purposes.getOrDefault(
+                                    target.topic(), Recognition.ordinary(target.topic()))))));
     return tasks;
+  }
+
+  private Map<String, Recognition> recognize(
+      Salvage salvage,
+      Set<String> names,
+      Map<String, TopicInfo> topics,
+      RestoreOptions options,
+      IncidentHistory history)
+      throws InterruptedException {
+    Map<String, TopicKind> corrections =
+        new HashMap<>(history.salvage().applications().corrections());
+    corrections.putAll(options.choices().corrections());
+    ConsumerGroups groups = ConsumerGroups.NONE;
+    if (names.stream().anyMatch(TopicSigns::needsGroups)) {
+      ClusterRepairs cluster = context.cluster().repairs();
+      Duration limit = context.settings().checkTimeout();
+      groups = cluster.groups(cluster.health(limit), limit);
+    }
+    Map<String, Recognition> purposes = new HashMap<>();
+    try (TopicClient client = context.cluster().topicClient()) {
+      TopicRecognizer recognizer = new TopicRecognizer(client, List.of(salvage), corrections);
+      for (String name : names) {
+        purposes.put(
+            name, recognizer.recognize(name, Optional.ofNullable(topics.get(name)), groups));
+      }
+    }
+    return purposes;
   }
 
   /** The target topics that no longer have the ID that the review saw. */

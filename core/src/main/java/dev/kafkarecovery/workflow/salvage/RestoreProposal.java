@@ -1,6 +1,8 @@
 package dev.kafkarecovery.workflow.salvage;
 
+import dev.kafkarecovery.applications.Recognition;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.repair.AffectedGroups;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.restore.Obstacle;
 import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
@@ -20,7 +22,28 @@ import java.util.function.Function;
  * @param internalRanges saved ranges of Kafka's own topics, which brokers would not read again
  */
 public record RestoreProposal(
-    RestoreOptions options, List<PartitionReview> partitions, int internalRanges) {
+    RestoreOptions options,
+    List<PartitionReview> partitions,
+    int internalRanges,
+    AffectedGroups groups) {
+  /** The topics that were taken for an application's, or that the operator said are none. */
+  public List<Recognition> recognized() {
+    return partitions.stream()
+        .map(one -> one.task().purpose())
+        .filter(one -> !one.signs().isEmpty())
+        .distinct()
+        .toList();
+  }
+
+  /** The groups that had read truncated records of the topics that get records back. */
+  public SortedSet<String> repeatingGroups() {
+    SortedSet<String> names = new TreeSet<>();
+    if (options.topic().isEmpty()) {
+      topics().forEach(topic -> names.addAll(groups.pastTruncation(topic)));
+    }
+    return names;
+  }
+
   public long records() {
     return partitions.stream().mapToLong(PartitionReview::records).sum();
   }

@@ -17,6 +17,8 @@ import dev.kafkarecovery.workflow.NotStartedException;
 import dev.kafkarecovery.workflow.Operation;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -65,6 +67,7 @@ public final class RestoreWorkflow implements Operation<RestoreProgress, Restore
                         planner.spareLockFolder()))) {
       Consumer<List<IncidentEvent>> journal = events -> record(change, events);
       try {
+        journal.accept(corrections());
         journal.accept(
             proposal.partitions().stream()
                 .flatMap(
@@ -99,7 +102,7 @@ public final class RestoreWorkflow implements Operation<RestoreProgress, Restore
               plain ? 1 : RestorePlanner.THREADS,
               () -> stop.getAsBoolean() || (plain && !progress.now().obstacles().isEmpty()))
           .run(
-              proposal.partitions().stream().filter(one -> one.records() > 0).toList(),
+              toWrite(plain),
               PartitionReview::task,
               (client, review) -> {
                 if (!recreated.contains(review.task().target().topic())) {
@@ -114,6 +117,26 @@ public final class RestoreWorkflow implements Operation<RestoreProgress, Restore
               (review, obstacle) -> progress.stopped(review.task().target(), obstacle));
       return progress.now();
     }
+  }
+
+  private List<IncidentEvent> corrections() {
+    List<IncidentEvent> events = new ArrayList<>();
+    proposal
+        .options()
+        .choices()
+        .corrections()
+        .forEach((topic, kind) -> events.add(new IncidentEvent.Classified(topic, kind)));
+    return events;
+  }
+
+  /** Logs that are replayed in order come first, unless the run resumes by position. */
+  private List<PartitionReview> toWrite(boolean plain) {
+    List<PartitionReview> reviews = new ArrayList<>(proposal.partitions());
+    reviews.removeIf(one -> one.records() == 0);
+    if (!plain) {
+      reviews.sort(Comparator.comparing(one -> !one.task().ordered()));
+    }
+    return reviews;
   }
 
   private Optional<Obstacle> restore(

@@ -1,0 +1,99 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.applications.Recognition;
+import dev.kafkarecovery.applications.TopicKind;
+import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.workflow.salvage.RestoreProposal;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+
+/** What applications' topics were taken for, and what a restore does with them. */
+public final class ApplicationText {
+  private ApplicationText() {}
+
+  /** The values that correct a guess. */
+  public static String kinds() {
+    return String.join(", ", Stream.of(TopicKind.values()).map(TopicKind::code).toList());
+  }
+
+  static String kind(TopicKind kind) {
+    return switch (kind) {
+      case ORDINARY -> "an ordinary topic";
+      case CONNECT_CONFIGS -> "Kafka Connect's config topic";
+      case CONNECT_OFFSETS -> "Kafka Connect's offsets topic";
+      case CONNECT_STATUS -> "Kafka Connect's status topic";
+      case STREAMS_CHANGELOG -> "a Kafka Streams changelog";
+      case STREAMS_REPARTITION -> "a Kafka Streams repartition topic";
+      case MIRROR_OFFSET_SYNCS -> "MirrorMaker's offset syncs";
+      case MIRROR_CHECKPOINTS -> "MirrorMaker's checkpoints";
+      case MIRROR_HEARTBEATS -> "MirrorMaker's heartbeats";
+      case SCHEMA_REGISTRY -> "a schema registry's log";
+      case SCHEMA_HISTORY -> "a Debezium schema history";
+    };
+  }
+
+  /** {@code _schemas is taken for a schema registry's log (by its records, name)}. */
+  static String guess(Recognition guess) {
+    List<String> signs = new ArrayList<>();
+    for (Recognition.Sign sign : guess.signs()) {
+      signs.add(
+          switch (sign) {
+            case OPERATOR -> "an operator's choice";
+            case RECORDS -> "its records";
+            case NAME -> "its name";
+            case SETTINGS -> "its settings";
+            case GROUP -> "the group " + guess.group().orElse("");
+          });
+    }
+    return "%s is taken for %s (by %s)"
+        .formatted(guess.topic(), kind(guess.kind()), String.join(", ", signs));
+  }
+
+  /**
+   * The part of a restore's review about applications and groups.
+   *
+   * @param naming how to restore a withheld topic
+   * @param correcting how to correct a guess
+   */
+  static List<String> review(RestoreProposal proposal, String naming, String correcting) {
+    List<String> lines = new ArrayList<>();
+    for (Recognition guess : proposal.recognized()) {
+      boolean named = proposal.options().choices().named().contains(guess.topic());
+      lines.add(
+          guess(guess)
+              + switch (guess.kind().policy()) {
+                case RESTORE -> ".";
+                case IN_ORDER ->
+                    ": it is restored first, and only if nothing was written to it since the election.";
+                case WITHHOLD ->
+                    named
+                        ? ": it is restored because you named it. " + risk(guess.kind())
+                        : ": it is left out.";
+              });
+    }
+    if (proposal.skipped().containsKey(Fate.APPLICATION_STATE)) {
+      lines.add(
+          "Old positions and state can make an application skip records or count them twice. The next check says where they are safe; %s."
+              .formatted(naming));
+    }
+    if (!lines.isEmpty()) {
+      lines.add("If a guess is wrong, %s.".formatted(correcting));
+    }
+    if (!proposal.repeatingGroups().isEmpty()) {
+      lines.add(
+          "Groups that had read truncated records, and would receive them twice: %s. If they stay stopped, the next check offers to move them past those records, where that skips no others."
+              .formatted(Words.few(proposal.repeatingGroups(), 20)));
+    }
+    return lines;
+  }
+
+  private static String risk(TopicKind kind) {
+    if (kind.ofStreams()) {
+      return "Check again before the application starts, or it may count its restored input twice.";
+    }
+    return kind == TopicKind.CONNECT_OFFSETS
+        ? "Sources will not send records before these positions again, even if those are still missing."
+        : "Its application writes these records again by itself.";
+  }
+}
