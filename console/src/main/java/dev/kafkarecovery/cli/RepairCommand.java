@@ -23,13 +23,14 @@ import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.text.RateText;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -72,7 +73,8 @@ public final class RepairCommand implements Callable<Integer> {
     records,
     unsaved,
     settings,
-    journals
+    journals,
+    applications
   }
 
   private final Environment environment;
@@ -268,6 +270,10 @@ public final class RepairCommand implements Callable<Integer> {
               description = "Only move commits past the corrupt batch that they stand at.")
           boolean skipCorrupt,
       @Option(
+              names = "--skip-restored",
+              description = "Only move stopped groups past restored records that they had read.")
+          boolean skipRestored,
+      @Option(
               names = "--to-epoch-end",
               description =
                   "Only rewind commits with an old leader epoch to the end of that epoch.")
@@ -281,7 +287,12 @@ public final class RepairCommand implements Callable<Integer> {
     if (refresh) {
       alone(
           "--refresh-coordinators",
-          toStart || skipCorrupt || toEpochEnd || uncertain != null || groups != null);
+          skipRestored
+              || toStart
+              || skipCorrupt
+              || toEpochEnd
+              || uncertain != null
+              || groups != null);
       return run.repair(
           environment,
           Optional.of("refreshing coordinators"),
@@ -289,15 +300,22 @@ public final class RepairCommand implements Callable<Integer> {
           new RefreshWorkflow.Request(),
           (repair, found, output) -> {});
     }
-    if (toStart || skipCorrupt || toEpochEnd) {
-      alone(
-          toStart ? "--to-log-start" : skipCorrupt ? "--skip-corrupt" : "--to-epoch-end",
-          Stream.of(toStart, skipCorrupt, toEpochEnd, uncertain != null).filter(on -> on).count()
-              > 1);
-      Rewind.Cause cause =
-          toStart
-              ? Rewind.Cause.BEFORE_LOG_START
-              : skipCorrupt ? Rewind.Cause.CORRUPT : Rewind.Cause.OLD_EPOCH;
+    Map<Rewind.Cause, String> resets = new LinkedHashMap<>();
+    if (toStart) {
+      resets.put(Rewind.Cause.BEFORE_LOG_START, "--to-log-start");
+    }
+    if (skipCorrupt) {
+      resets.put(Rewind.Cause.CORRUPT, "--skip-corrupt");
+    }
+    if (toEpochEnd) {
+      resets.put(Rewind.Cause.OLD_EPOCH, "--to-epoch-end");
+    }
+    if (skipRestored) {
+      resets.put(Rewind.Cause.RESTORED, "--skip-restored");
+    }
+    if (!resets.isEmpty()) {
+      Rewind.Cause cause = resets.keySet().iterator().next();
+      alone(resets.values().iterator().next(), resets.size() > 1 || uncertain != null);
       return run.repair(
           environment,
           Optional.of("changing offsets"),
@@ -418,17 +436,19 @@ public final class RepairCommand implements Callable<Integer> {
       name = "dismiss",
       description = "Leaves unfinished work as it is, so that check stops listing it.",
       customSynopsis =
-          "${bin}kafka-repair dismiss (records | unsaved | settings | journals)" + OPTIONS)
+          "${bin}kafka-repair dismiss (records | unsaved | settings | journals | applications)"
+              + OPTIONS)
   int dismiss(
       @Parameters(
-              paramLabel = "records|unsaved|settings|journals",
+              paramLabel = "<work>",
               description =
-                  "Unrestored records, unsaved records on brokers, temporary settings, or damaged journals.")
+                  "Unrestored records, unsaved records on brokers, temporary settings, damaged journals, or applications whose steps are done.")
           Work work,
       @Option(
               names = "--only",
               paramLabel = "<name>",
-              description = "A salvage directory, topic, broker ID or journal. Can be repeated.")
+              description =
+                  "A salvage directory, topic, broker ID, journal, application or connector. Can be repeated.")
           @Nullable Set<String> only,
       @Mixin RepairTool run)
       throws InterruptedException {

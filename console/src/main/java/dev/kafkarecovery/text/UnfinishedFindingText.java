@@ -67,7 +67,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
           new StepWords(
               StepText.label(step, "restore", "restore"),
               StepText.next(step),
-              Optional.of(produce(all)));
+              Optional.of(produce(all.evidence(UnfinishedCheck.NOT_RESTORED).get(0).directory())));
       case RESTORE_SETTINGS -> new StepWords(settingsLabel(step), StepText.next(step));
       case KEEP_SETTINGS ->
           new StepWords(
@@ -83,8 +83,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
     return List.of(new Review<>(DismissWorkflow.class, UnfinishedFindingText::review));
   }
 
-  private static String produce(Findings all) {
-    Path directory = all.evidence(UnfinishedCheck.NOT_RESTORED).get(0).directory();
+  static String produce(Path directory) {
     return Program.SALVAGE.command(
         "produce %s --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions"
             .formatted(Words.path(directory)));
@@ -178,6 +177,8 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
                   "These settings stay in force, and this tool will no longer revert them.";
               case JOURNALS ->
                   "What these lines recorded stays unknown. It may be a lowered min.insync.replicas, a throttle, unrestored records or commits that need a rewind: check those by hand.";
+              case APPLICATIONS ->
+                  "This tool cannot see whether these applications' steps were taken. Without them, records may be skipped or counted twice.";
             }),
         List.of(
             "Nothing is sent to the cluster. The check stops listing them, and the report names them."));

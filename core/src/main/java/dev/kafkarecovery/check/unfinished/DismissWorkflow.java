@@ -1,8 +1,10 @@
 package dev.kafkarecovery.check.unfinished;
 
+import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.finding.MoveProgress;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
@@ -36,7 +38,8 @@ public final class DismissWorkflow implements Repair {
   /**
    * Records that unfinished work is to be left as it is.
    *
-   * @param only salvage directories, topics or broker IDs of settings, or journals; empty for all
+   * @param only salvage directories, topics or broker IDs of settings, journals, or applications;
+   *     empty for all
    */
   public record Request(Unfinished work, Set<String> only) implements RepairRequest {
     @Override
@@ -91,6 +94,15 @@ public final class DismissWorkflow implements Repair {
           if (chosen(only, one.key().name()::equals)) {
             add(one.key().toString(), "keep " + one.value());
             events.add(new IncidentEvent.Repairs(new RepairEvent.SettingClosed(one.key())));
+          }
+        }
+      }
+      case APPLICATIONS -> {
+        for (Kind<?> kind : ApplicationCheck.MARKED_AS_DONE) {
+          for (String subject : found.subjects(kind)) {
+            if (chosen(only, name -> (" " + subject + " ").contains(" " + name + " "))) {
+              add(subject, "mark its steps as done");
+            }
           }
         }
       }

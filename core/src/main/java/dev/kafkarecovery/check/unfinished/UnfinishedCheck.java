@@ -1,5 +1,6 @@
 package dev.kafkarecovery.check.unfinished;
 
+import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
@@ -82,6 +83,9 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
     }
     if (kind.equals(TemporarySettings.IN_FORCE)) {
       return Optional.of(Unfinished.SETTINGS);
+    }
+    if (ApplicationCheck.MARKED_AS_DONE.contains(kind)) {
+      return Optional.of(Unfinished.APPLICATIONS);
     }
     boolean damagedJournal =
         kind.equals(Unread.UNKNOWN) && !findings.unread(Unread.Source.JOURNAL).isEmpty();

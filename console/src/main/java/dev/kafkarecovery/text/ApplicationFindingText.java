@@ -1,0 +1,309 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.applications.LostChanges;
+import dev.kafkarecovery.applications.Recognition;
+import dev.kafkarecovery.applications.TopicKind;
+import dev.kafkarecovery.check.applications.ApplicationCheck;
+import dev.kafkarecovery.check.applications.StreamsState;
+import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.finding.Finding;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.repair.Unfinished;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/** The words for the steps that applications need. */
+final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> {
+  private static final int NAMES = 50;
+  private static final String CORRECTION = " A wrong guess can be corrected in the restore.";
+  private static final Optional<Dismissal> MARK =
+      Optional.of(new Dismissal("When the steps are done", Unfinished.APPLICATIONS));
+
+  @Override
+  public List<Entry<?>> findings() {
+    return List.of(
+        new Entry<>(
+            ApplicationCheck.MUST_WAIT,
+            "application topic",
+            "not ready for use",
+            "An election, a rewind or a restore is still to come for an [application](applications.md), which must not write until then.",
+            ApplicationFindingText::waiting),
+        new Entry<>(
+            ApplicationCheck.TRUNCATED,
+            "application topic",
+            "truncated",
+            "A topic of Kafka Connect, MirrorMaker, a schema registry or Debezium has lost records, and needs [steps in that application](applications.md#steps).",
+            ApplicationFindingText::truncated),
+        new Entry<>(
+            ApplicationCheck.POSITIONS,
+            "connector position",
+            "in doubt",
+            "A source connector's or a mirror's position may lie past records that a topic has lost.",
+            ApplicationFindingText::positions),
+        new Entry<>(
+            ApplicationCheck.STREAMS,
+            "Streams application",
+            "with state in doubt",
+            "A Kafka Streams application's state [may not fit its commits](applications.md#kafka-streams).",
+            ApplicationFindingText::streams),
+        new Entry<>(
+            GroupCheck.WILL_REPEAT,
+            "group",
+            "before restored records",
+            "A stopped group would read restored records a second time, and [can be moved past them](restore.md#records-that-groups-had-read).",
+            ApplicationFindingText::repeats));
+  }
+
+  @Override
+  public Class<ApplicationCheck.Step> steps() {
+    return ApplicationCheck.Step.class;
+  }
+
+  @Override
+  public StepWords words(ApplicationCheck.Step action, NextStep step, Findings all) {
+    return switch (action) {
+      case KEEP_STOPPED ->
+          new StepWords(
+              "stop them for now",
+              "First "
+                  + stops(all.evidence(ApplicationCheck.MUST_WAIT))
+                  + ", until a check no longer asks for it.",
+              Optional.empty());
+      case RESTORE_POSITIONS ->
+          new StepWords(
+              "restore the positions",
+              "Next, while the Connect workers are stopped",
+              Optional.of(restorePositions(all)));
+      case RESTORE_STATE ->
+          new StepWords(
+              "restore the state",
+              "Next, while the Streams application is stopped",
+              Optional.of(restoreState(all)));
+      case SKIP_RESTORED ->
+          new StepWords(
+              "skip what was read", "Next, if what these groups did with the records has survived");
+      case FOLLOW_AND_MARK ->
+          new StepWords(
+              "take the steps, dismiss",
+              "Once the applications' steps, which a check lists, are done",
+              Optional.of(Program.REPAIR.command("dismiss applications")));
+    };
+  }
+
+  @Override
+  public List<Review<?>> reviews() {
+    return List.of();
+  }
+
+  /** For the review of a move past restored records. */
+  static String skip(String group, List<Rewind> own) {
+    return "%s moves past %s of restored records that it had read before the election, and skips no other record. What it wrote from them is not written again."
+        .formatted(group, Words.count(-own.stream().mapToLong(Rewind::distance).sum(), "offset"));
+  }
+
+  private static String restorePositions(Findings all) {
+    ApplicationCheck.TruncatedTopic first =
+        all.evidence(ApplicationCheck.TRUNCATED).stream()
+            .filter(one -> one.restoreFrom().isPresent())
+            .findFirst()
+            .orElseThrow();
+    return produce(first.restoreFrom().orElseThrow(), List.of(first.subject()));
+  }
+
+  private static String restoreState(Findings all) {
+    StreamsState first =
+        all.evidence(ApplicationCheck.STREAMS).stream()
+            .filter(one -> one.directory().isPresent())
+            .findFirst()
+            .orElseThrow();
+    return produce(first.directory().orElseThrow(), first.withheld());
+  }
+
+  private static String produce(Path directory, List<String> topics) {
+    StringBuilder command = new StringBuilder(UnfinishedFindingText.produce(directory));
+    topics.forEach(topic -> command.append(" --topic=").append(Words.shell(topic)));
+    return command.toString();
+  }
+
+  private static String stops(List<Recognition> topics) {
+    Set<String> stops = new LinkedHashSet<>();
+    topics.forEach(topic -> stops.add(stop(topic)));
+    return String.join("; ", stops.stream().limit(6).toList())
+        + (stops.size() > 6 ? "; and so on" : "");
+  }
+
+  private static String stop(Recognition topic) {
+    return switch (topic.kind()) {
+      case CONNECT_CONFIGS, CONNECT_OFFSETS, CONNECT_STATUS -> "stop all Kafka Connect workers";
+      case STREAMS_CHANGELOG, STREAMS_REPARTITION ->
+          "stop the Streams application " + topic.group().orElse("of " + topic.topic());
+      case MIRROR_OFFSET_SYNCS, MIRROR_CHECKPOINTS, MIRROR_HEARTBEATS -> "stop MirrorMaker";
+      case SCHEMA_REGISTRY -> "stop the schema registry, so that no schema is registered";
+      case SCHEMA_HISTORY -> "stop the Debezium connector of " + topic.topic();
+      case ORDINARY -> "stop the producers of " + topic.topic();
+    };
+  }
+
+  private static Description waiting(Finding<Recognition> finding, Findings all) {
+    return new Description(
+        "writes can prevent a restore",
+        "What these applications write now rests on an incomplete log, and older records cannot be put before it."
+            + CORRECTION,
+        finding.evidence().stream()
+            .map(one -> "%s: %s.".formatted(ApplicationText.guess(one), stop(one)))
+            .toList());
+  }
+
+  private static Description truncated(
+      Finding<ApplicationCheck.TruncatedTopic> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    Set<String> said = new HashSet<>();
+    for (ApplicationCheck.TruncatedTopic one : finding.evidence()) {
+      lines.add(
+          ApplicationText.guess(one.topic())
+              + (one.missing() ? ". It lacks records, or may." : ". Its records are back."));
+      for (TopicKind.Step step : one.topic().kind().steps(one.missing())) {
+        String words = step(step, one);
+        if (said.add(words)) {
+          lines.add("- " + words);
+        }
+      }
+    }
+    return new Description(
+        "may skip or repeat records",
+        "These applications keep their topics in memory, and do not notice a truncation.",
+        lines,
+        MARK);
+  }
+
+  private static String step(TopicKind.Step step, ApplicationCheck.TruncatedTopic topic) {
+    LostChanges changes = topic.changes();
+    return switch (step) {
+      case RESTART_WORKERS ->
+          "Stop all workers of that Connect cluster, then start them. In a rolling restart, old and new workers can disagree and rebalance without end.";
+      case REPEAT_CONNECTOR_CHANGES ->
+          changes.connectors().isEmpty()
+              ? "Then compare GET /connectors?expand=info with what should run, and repeat the lost changes."
+              : "Then repeat these lost changes through the REST API, and compare GET /connectors with what should run: %s."
+                  .formatted(connectors(changes));
+      case EXPECT_RESENDS -> resends(topic);
+      case RESTART_MIRROR ->
+          "Restart MirrorMaker. Until it has written new checkpoints, a group that fails over may repeat more records than usual.";
+      case RESTART_REGISTRY ->
+          "Restart all instances of the registry, so that they read the log again.";
+      case REGISTER_SCHEMAS_AGAIN ->
+          (changes.schemaIds().isEmpty()
+                  ? "The IDs of the lost schemas may be given to other schemas."
+                  : "These schema IDs may be given to other schemas, or already are: %s."
+                      .formatted(
+                          Words.few(
+                              changes.schemaIds().stream().map(String::valueOf).toList(), NAMES)))
+              + " Records that carry them would be decoded wrongly. Before any new registration, import the lost schemas under their old IDs where those are free, and restart the clients, which cache IDs.";
+      case RECOVER_SCHEMA_HISTORY ->
+          "The connector may decode changes with an old table definition. Have it rebuild the history by Debezium's procedure (snapshot.mode=recovery), or take a new snapshot if a table has changed since its position.";
+    };
+  }
+
+  private static String resends(ApplicationCheck.TruncatedTopic topic) {
+    Set<String> names = topic.changes().connectors().keySet();
+    String sources =
+        names.isEmpty() ? "Source connectors" : "The sources " + Words.few(names, NAMES);
+    return sources
+        + " resume from older positions, and send records again. "
+        + (topic.restoreFrom().isPresent()
+            ? "All records before the lost positions are in their topics, so restore this topic by name (in the console: ^w in the restore review) before the workers start, and nothing is sent twice."
+            : "That can repeat records. Do not restore the positions while records are missing: the sources would skip those.");
+  }
+
+  private static String connectors(LostChanges changes) {
+    List<String> parts = new ArrayList<>();
+    changes
+        .connectors()
+        .forEach(
+            (name, change) ->
+                parts.add(
+                    name
+                        + switch (change) {
+                          case CREATED -> " was created";
+                          case CHANGED -> " was changed";
+                          case CREATED_OR_CHANGED -> " was created or changed";
+                          case DELETED -> " was deleted";
+                          case STATE -> " was paused, stopped or resumed";
+                          case POSITION -> " moved on";
+                        }));
+    return Words.few(parts, NAMES);
+  }
+
+  private static Description positions(Finding<ApplicationCheck.Position> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (ApplicationCheck.Position one : finding.evidence()) {
+      List<String> places = new ArrayList<>();
+      one.divergences().forEach((id, offset) -> places.add(id + " from offset " + offset));
+      String from = Words.few(places, NAMES);
+      if (one.user().mirror()) {
+        lines.add(
+            "The mirror between this cluster and %s copies %s. If this cluster is its source, its position may lie in the lost part of %s. After a restart it then skips new records below that position, or copies the partition again if the log is shorter."
+                .formatted(one.user().name(), one.user().topic(), from));
+        lines.add(
+            "- Stop its MirrorSourceConnector, set each such position to the offset before the one above, and resume it. The target keeps the lost records, so it gets restored ones twice.");
+      } else {
+        lines.add(
+            "The source connector %s writes to a topic that lacks records, or may: %s."
+                .formatted(one.user().name(), from));
+        lines.add(
+            "- Read its position with GET /connectors/NAME/offsets. If that is past the first missing record, move it back: PUT /connectors/NAME/stop, PATCH /connectors/NAME/offsets, PUT /connectors/NAME/resume. It then sends all later records again.");
+      }
+    }
+    return new Description(
+        "may skip records",
+        "A connector does not notice that records which it has copied were truncated.",
+        lines,
+        MARK);
+  }
+
+  private static Description streams(Finding<StreamsState> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (StreamsState one : finding.evidence()) {
+      one.topics().forEach(topic -> lines.add(ApplicationText.guess(topic) + "."));
+      String local =
+          "delete its local state (the folder %s in state.dir) on every instance"
+              .formatted(one.name());
+      lines.add(
+          "- "
+              + one.name()
+              + ": "
+              + switch (one.advice()) {
+                case RESTORE_STATE ->
+                    "keep it stopped, restore %s by name (in the console: ^w in the restore review), and check again. Without these records its state may lack results."
+                        .formatted(Words.few(one.withheld(), NAMES));
+                case SKIP_INPUT ->
+                    "keep it stopped, and move its group past the restored records. Its state has their results, so it would count them twice.";
+                case START -> "its state fits its commits. Now %s, and start it.".formatted(local);
+                case REBUILD ->
+                    "its state may lack results or have some twice, and a restore is not known to correct that. Stop it, and %s. For exact results, also reset it with kafka-streams-application-reset.sh, if its input still reaches back far enough; it then writes all its output again."
+                        .formatted(local);
+              });
+    }
+    return new Description(
+        "results may be wrong",
+        "State must hold the results of exactly the input before the group's commits. Local state does not notice a truncated changelog.",
+        lines,
+        MARK);
+  }
+
+  private static Description repeats(Finding<Rewind> finding, Findings all) {
+    return new Description(
+        "read records twice",
+        "These stopped groups had read the restored records before the election. Moving them skips no other record. Leave a group where it is if what it wrote from them was lost too.",
+        finding.evidence().stream()
+            .map(one -> one.planned().subject() + ": " + one.planned().change())
+            .toList());
+  }
+}

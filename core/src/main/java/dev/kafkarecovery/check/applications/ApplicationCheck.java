@@ -1,0 +1,334 @@
+package dev.kafkarecovery.check.applications;
+
+import dev.kafkarecovery.applications.LostChanges;
+import dev.kafkarecovery.applications.Recognition;
+import dev.kafkarecovery.applications.TopicKind;
+import dev.kafkarecovery.applications.TopicSigns;
+import dev.kafkarecovery.applications.TopicUser;
+import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicClient;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Check;
+import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.finding.FindingList;
+import dev.kafkarecovery.finding.Kind;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.finding.NextStep.Mode;
+import dev.kafkarecovery.finding.Severity;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.history.ApplicationLedger;
+import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
+
+/**
+ * Finds the applications that need steps of their own after their topics have lost records. This
+ * tool cannot see those steps, so each stays until the operator marks it as done.
+ */
+public final class ApplicationCheck implements Check {
+  public static final Kind<Recognition> MUST_WAIT =
+      new Kind<>(
+          "APPLICATIONS_MUST_WAIT",
+          Severity.UNKNOWN,
+          Stage.STOPPED_APPLICATIONS,
+          Recognition::topic);
+  public static final Kind<TruncatedTopic> TRUNCATED =
+      new Kind<>(
+          "APPLICATION_TOPICS_TRUNCATED",
+          Severity.UNKNOWN,
+          Stage.APPLICATIONS,
+          TruncatedTopic::subject);
+  public static final Kind<Position> POSITIONS =
+      new Kind<>("CONNECTOR_POSITIONS", Severity.UNKNOWN, Stage.APPLICATIONS, Position::subject);
+  public static final Kind<StreamsState> STREAMS =
+      new Kind<>("STREAMS_STATE", Severity.UNKNOWN, Stage.APPLICATIONS, StreamsState::subject);
+
+  /** The findings that the operator marks as done. */
+  public static final List<Kind<?>> MARKED_AS_DONE = List.of(TRUNCATED, POSITIONS, STREAMS);
+
+  /** The next steps of this family. */
+  public enum Step implements NextStep.Action {
+    KEEP_STOPPED,
+    RESTORE_POSITIONS,
+    RESTORE_STATE,
+    SKIP_RESTORED,
+    FOLLOW_AND_MARK;
+
+    /** One application's steps hide neither another's nor the repairs of the cluster. */
+    @Override
+    public Mode mode() {
+      return Mode.IF_POSSIBLE;
+    }
+
+    @Override
+    public boolean needsOperator() {
+      return true;
+    }
+  }
+
+  /**
+   * A topic of Connect, a mirror or a schema store that has lost records.
+   *
+   * @param changes none if nothing was salvaged
+   * @param missing whether any lost record is not back, or that is unknown
+   * @param restoreFrom set for positions whose records are all back in their topics
+   */
+  public record TruncatedTopic(
+      Recognition topic, LostChanges changes, boolean missing, Optional<Path> restoreFrom) {
+    public String subject() {
+      return topic.topic();
+    }
+  }
+
+  /**
+   * A source connector or a mirror whose position may lie in records that a topic has lost.
+   *
+   * @param divergences the first offset that differs, by partition
+   */
+  public record Position(TopicUser user, SortedMap<TopicPartition, Long> divergences) {
+    public String subject() {
+      return "%s %s on %s"
+          .formatted(user.mirror() ? "mirror" : "connector", user.name(), user.topic());
+    }
+  }
+
+  private final RecoveryContext context;
+  private final RepeatSearch search;
+  private ApplicationTopics topics = ApplicationTopics.empty();
+
+  /** What {@link #topics} was read for. */
+  private List<Object> state = List.of();
+
+  public ApplicationCheck(RecoveryContext context) {
+    this.context = context;
+    search = new RepeatSearch(context);
+  }
+
+  @Override
+  public void run(Evidence evidence, FindingList found) throws InterruptedException {
+    Losses losses = new Losses(evidence);
+    if (losses.topics().isEmpty()) {
+      return;
+    }
+    readTopics(evidence, losses, found);
+    ApplicationLedger ledger = evidence.incident().salvage().applications();
+    Map<String, RepeatSearch.Repeats> repeats = search.run(evidence, losses, found);
+    List<Recognition> waiting = new ArrayList<>();
+    List<TruncatedTopic> truncated = new ArrayList<>();
+    for (Recognition topic : topics.recognized().values()) {
+      if (topic.kind().steps(/* missing= */ true).isEmpty()) {
+        continue;
+      }
+      if (losses.open(topic.topic())) {
+        waiting.add(topic);
+      } else if (!ledger.done(topic.topic())) {
+        truncated(topic, losses).ifPresent(truncated::add);
+      }
+    }
+    List<StreamsState> streams = new ArrayList<>();
+    streamsApplications(evidence, losses)
+        .forEach(
+            (name, own) -> {
+              if (mustWait(name, own, evidence, losses, found)) {
+                waiting.addAll(own);
+                repeats.remove(name);
+                return;
+              }
+              List<Recognition> cut =
+                  own.stream().filter(one -> !losses.diverged(one.topic()).isEmpty()).toList();
+              StreamsState application =
+                  StreamsState.of(
+                      name, cut, evidence, losses, Optional.ofNullable(repeats.get(name)));
+              if (application.advice() != StreamsState.Advice.SKIP_INPUT) {
+                // Its state lacks the results of the restored records, so a skip would lose them.
+                repeats.remove(name);
+              }
+              boolean unaffected =
+                  cut.isEmpty() && application.advice() == StreamsState.Advice.START;
+              if (!unaffected && !ledger.done(application.subject())) {
+                streams.add(application);
+              }
+            });
+    List<Position> positions = positions(evidence, losses);
+    positions.removeIf(one -> ledger.done(one.subject()));
+    List<Rewind> skips = repeats.values().stream().flatMap(one -> one.skips().stream()).toList();
+
+    found.add(MUST_WAIT, waiting, Step.KEEP_STOPPED);
+    found.add(
+        TRUNCATED,
+        truncated,
+        all ->
+            NextStep.manual(
+                all.stream().anyMatch(one -> one.restoreFrom().isPresent())
+                    ? Step.RESTORE_POSITIONS
+                    : Step.FOLLOW_AND_MARK));
+    found.add(POSITIONS, positions, Step.FOLLOW_AND_MARK);
+    found.add(STREAMS, streams, ApplicationCheck::streamsStep);
+    found.add(GroupCheck.WILL_REPEAT, skips, all -> skip(all.stream().map(Rewind::group).toList()));
+  }
+
+  private void readTopics(Evidence evidence, Losses losses, FindingList found)
+      throws InterruptedException {
+    Set<String> names = losses.topics();
+    List<Object> now =
+        List.of(
+            names,
+            evidence.incident().saves(),
+            evidence.history().lastElection(),
+            Map.copyOf(evidence.incident().salvage().applications().corrections()),
+            evidence.groups().complete(),
+            evidence.health().where(PartitionHealth::served).size(),
+            names.stream().anyMatch(TopicSigns::needsGroups)
+                ? evidence.groups().groups().size()
+                : 0);
+    if (!now.equals(state)) {
+      try (TopicClient client = context.cluster().topicClient()) {
+        topics = ApplicationTopics.read(client, evidence, names);
+        state = now;
+      } catch (TopicClient.Failure e) {
+        topics = ApplicationTopics.empty();
+        state = List.of();
+        found.unknown(
+            "What the affected topics are for could not be read: %s.".formatted(e.getMessage()));
+      }
+    }
+    if (!topics.unread().isEmpty()) {
+      found.limit(
+          "Without READ and DESCRIBE_CONFIGS, applications' topics may not be recognized, such as %s."
+              .formatted(topics.unread().iterator().next()));
+    }
+    if (!topics.partlyRead().isEmpty()) {
+      found.limit(
+          "Only a part of %s was read, so more connectors or schemas may be affected."
+              .formatted(String.join(", ", topics.partlyRead())));
+    }
+  }
+
+  private Optional<TruncatedTopic> truncated(Recognition topic, Losses losses) {
+    String name = topic.topic();
+    boolean missing = losses.missing(name);
+    if (topic.kind().steps(missing).isEmpty()) {
+      return Optional.empty();
+    }
+    // A position is right again only if every record before it is in its topic.
+    boolean restorable =
+        topic.kind() == TopicKind.CONNECT_OFFSETS
+            && losses.onlyWithheld(name)
+            && losses.topics().stream()
+                .allMatch(
+                    other ->
+                        topics.recognized().containsKey(other)
+                            ? isBookkeepingOrWhole(other, losses)
+                            : !losses.open(other) && !losses.missing(other));
+    LostChanges changes =
+        topics
+            .changes()
+            .getOrDefault(name, LostChanges.of(topic.kind(), List.of(), Optional.empty()));
+    return Optional.of(
+        new TruncatedTopic(
+            topic, changes, missing, restorable ? losses.directory(name) : Optional.empty()));
+  }
+
+  /** A Debezium source writes its schema history before the positions that follow it. */
+  private boolean isBookkeepingOrWhole(String topic, Losses losses) {
+    boolean history =
+        Objects.requireNonNull(topics.recognized().get(topic)).kind() == TopicKind.SCHEMA_HISTORY;
+    return !history || (!losses.open(topic) && !losses.missing(topic));
+  }
+
+  /** The own topics of each application that has lost records there or in its input. */
+  private SortedMap<String, List<Recognition>> streamsApplications(
+      Evidence evidence, Losses losses) {
+    Set<String> affected = losses.topics();
+    SortedMap<String, List<Recognition>> applications = new TreeMap<>();
+    for (Recognition topic : topics.ofStreams()) {
+      applications
+          .computeIfAbsent(topic.group().orElse(topic.topic()), any -> new ArrayList<>())
+          .add(topic);
+    }
+    applications
+        .entrySet()
+        .removeIf(
+            one -> Collections.disjoint(affected, used(one.getKey(), one.getValue(), evidence)));
+    return applications;
+  }
+
+  /** Its own topics and its input. */
+  private static Set<String> used(String application, List<Recognition> own, Evidence evidence) {
+    Set<String> used = new HashSet<>();
+    own.forEach(topic -> used.add(topic.topic()));
+    for (ConsumerGroups.Group group : evidence.groups().groups()) {
+      if (group.name().equals(application)) {
+        group.commits().keySet().forEach(id -> used.add(id.topic()));
+      }
+    }
+    return used;
+  }
+
+  private static boolean mustWait(
+      String application,
+      List<Recognition> own,
+      Evidence evidence,
+      Losses losses,
+      FindingList found) {
+    boolean needsRewind =
+        Stream.concat(
+                found.evidence(GroupCheck.WILL_SKIP).stream(),
+                found.evidence(GroupCheck.UNCERTAIN).stream())
+            .anyMatch(one -> one.group().equals(application));
+    return needsRewind || used(application, own, evidence).stream().anyMatch(losses::open);
+  }
+
+  private static NextStep streamsStep(List<StreamsState> applications) {
+    if (applications.stream().anyMatch(one -> one.advice() == StreamsState.Advice.RESTORE_STATE)) {
+      return NextStep.manual(Step.RESTORE_STATE);
+    }
+    List<String> groups =
+        applications.stream()
+            .filter(one -> one.advice() == StreamsState.Advice.SKIP_INPUT)
+            .map(StreamsState::name)
+            .toList();
+    return groups.isEmpty() ? NextStep.manual(Step.FOLLOW_AND_MARK) : skip(groups);
+  }
+
+  private static NextStep skip(List<String> groups) {
+    return NextStep.repair(
+        Step.SKIP_RESTORED,
+        new OffsetsWorkflow.ResetRequest(Rewind.Cause.RESTORED, new TreeSet<>(groups)));
+  }
+
+  private List<Position> positions(Evidence evidence, Losses losses) {
+    Set<String> groups = new HashSet<>();
+    evidence.groups().groups().forEach(group -> groups.add(group.name()));
+    List<Position> positions = new ArrayList<>();
+    for (TopicUser user : topics.users()) {
+      String topic = user.topic();
+      // A sink is a consumer group, and is rewound like any other.
+      boolean source = !user.mirror() && !groups.contains("connect-" + user.name());
+      boolean affected = user.mirror() || (source && !losses.open(topic) && losses.missing(topic));
+      if (affected && !losses.diverged(topic).isEmpty()) {
+        SortedMap<TopicPartition, Long> divergences = new TreeMap<>();
+        losses
+            .diverged(topic)
+            .forEach(partition -> divergences.put(partition.id(), losses.divergence(partition)));
+        positions.add(new Position(user, divergences));
+      }
+    }
+    return positions;
+  }
+}

@@ -1,0 +1,129 @@
+package dev.kafkarecovery.check.applications;
+
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.history.NetResult;
+import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.salvage.Fate;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+
+/** Which topics have lost records, and what has become of those. */
+final class Losses {
+  /** The topic has these records, or is right without them. */
+  private static final Set<Fate> SETTLED =
+      Set.of(
+          Fate.RESTORED,
+          Fate.REMOVED_SINCE,
+          Fate.RESENT,
+          Fate.ABORTED,
+          Fate.ABANDONED,
+          Fate.NEWER_VALUE);
+
+  private final Evidence evidence;
+  private final SortedMap<String, List<PartitionHealth>> diverged = new TreeMap<>();
+  private final Set<String> open = new TreeSet<>();
+  private @Nullable Map<String, NetResult> results;
+
+  Losses(Evidence evidence) {
+    this.evidence = evidence;
+    for (PartitionHealth partition : evidence.health().partitions().values()) {
+      if (partition.offline()) {
+        open.add(partition.id().topic());
+      } else if (evidence.history().diverged(partition)) {
+        diverged.computeIfAbsent(partition.id().topic(), any -> new ArrayList<>()).add(partition);
+      }
+    }
+    evidence.offline().unsaved().open().forEach(tail -> open.add(tail.id().topic()));
+    evidence.incident().unrestored().forEach(one -> open.addAll(one.topics()));
+  }
+
+  /** The topics that have lost records or may yet, without Kafka's own. */
+  Set<String> topics() {
+    Set<String> topics = new TreeSet<>(diverged.keySet());
+    topics.addAll(open);
+    topics.removeIf(topic -> new TopicPartition(topic, 0).internal());
+    return topics;
+  }
+
+  /** The partitions of a topic that an election has cut. */
+  List<PartitionHealth> diverged(String topic) {
+    return diverged.getOrDefault(topic, List.of());
+  }
+
+  /** Whether an election, a salvage or a restore is still to come for this topic. */
+  boolean open(String topic) {
+    return open.contains(topic);
+  }
+
+  /** Whether some of its lost records are not back, or it is unknown whether all are. */
+  boolean missing(String topic) {
+    return !accountedFor(topic, Set.of());
+  }
+
+  /** Whether naming the topic in a restore would bring all its lost records back. */
+  boolean onlyWithheld(String topic) {
+    return missing(topic)
+        && accountedFor(topic, Set.of(Fate.APPLICATION_STATE))
+        && directory(topic).isPresent();
+  }
+
+  /** Whether any lost record was left out because its key has been written since. */
+  boolean overtaken(String topic) {
+    return result(topic).filter(net -> net.salvaged().containsKey(Fate.NEWER_VALUE)).isPresent();
+  }
+
+  Optional<Path> directory(String topic) {
+    return diverged(topic).stream()
+        .flatMap(one -> evidence.incident().salvage().withheldIn(one.id()).stream())
+        .findFirst();
+  }
+
+  /** The first offset that differs from the lost history. */
+  long divergence(PartitionHealth partition) {
+    return elections(partition).stream().mapToLong(Divergence::lowest).min().orElseThrow();
+  }
+
+  /** Those that may have removed records. */
+  List<Divergence> elections(PartitionHealth partition) {
+    return evidence.history().elections(partition).stream()
+        .map(RepairHistory.Election::divergence)
+        .filter(one -> !one.branches().isEmpty())
+        .toList();
+  }
+
+  private boolean accountedFor(String topic, Set<Fate> alsoAccepted) {
+    if (diverged(topic).isEmpty()) {
+      return true;
+    }
+    Optional<NetResult> net = result(topic);
+    if (net.isEmpty() || net.get().alarming()) {
+      return false;
+    }
+    return net.get().salvaged().keySet().stream()
+        .allMatch(fate -> SETTLED.contains(fate) || alsoAccepted.contains(fate));
+  }
+
+  private Optional<NetResult> result(String topic) {
+    if (results == null) {
+      results = new HashMap<>();
+      for (IncidentReport.Topic one :
+          evidence.incident().report().map(IncidentReport::topics).orElse(List.of())) {
+        results.put(one.topic(), NetResult.of(List.of(one)));
+      }
+    }
+    return Optional.ofNullable(results.get(topic));
+  }
+}

@@ -1,0 +1,158 @@
+package dev.kafkarecovery.check.applications;
+
+import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.TopicClient;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.finding.FindingList;
+import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.repair.RepairChange;
+import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.salvage.restore.Obstacle;
+import dev.kafkarecovery.salvage.restore.RestoredRun;
+import dev.kafkarecovery.salvage.restore.RetryingClient;
+import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Finds the stopped groups that stand right before restored records which they had read. */
+final class RepeatSearch {
+  private record Run(TopicPartition id, long commit, long readUpTo, List<FateRange> restored) {}
+
+  /**
+   * What a group would receive twice.
+   *
+   * @param skips the changes that prevent it
+   * @param unavoidable whether it receives, or has received, other restored records twice
+   */
+  record Repeats(List<Rewind> skips, boolean unavoidable) {}
+
+  private final RecoveryContext context;
+
+  /** Kept because finding them reads records. */
+  private final Map<Run, OptionalLong> ends = new HashMap<>();
+
+  RepeatSearch(RecoveryContext context) {
+    this.context = context;
+  }
+
+  /** By group; only those that have read a partition with restored records. */
+  Map<String, Repeats> run(Evidence evidence, Losses losses, FindingList found) {
+    Map<List<Object>, List<RepairChange.Reset>> resets = resets(evidence.history());
+    Map<String, Repeats> repeats = new TreeMap<>();
+    for (ConsumerGroups.Group group : evidence.groups().groups()) {
+      List<Rewind> skips = new ArrayList<>();
+      boolean unavoidable = false;
+      for (TopicPartition id : new TreeSet<>(group.commits().keySet())) {
+        Optional<PartitionHealth> partition =
+            evidence.health().partition(id).filter(evidence.history()::diverged);
+        List<FateRange> restored =
+            partition.isEmpty()
+                ? List.of()
+                : evidence.incident().salvage().restored(id, id.topic());
+        if (restored.isEmpty()) {
+          continue;
+        }
+        List<RepairChange.Reset> own = resets.getOrDefault(List.of(group.name(), id), List.of());
+        long divergence = losses.divergence(partition.orElseThrow());
+        boolean movedPast =
+            own.stream()
+                .anyMatch(
+                    reset ->
+                        reset.to() > reset.from()
+                            && reset.from() == divergence
+                            && group.commit(id).offset() >= reset.to());
+        boolean neverRead =
+            own.isEmpty()
+                && (group.commit(id).offset() <= divergence
+                    || !evidence
+                        .history()
+                        .affectedGroups()
+                        .pastTruncation(id.topic())
+                        .contains(group.name()));
+        if (!movedPast && !neverRead) {
+          Optional<Rewind> skip =
+              skip(group, id, own, losses.elections(partition.get()), restored, found);
+          skip.ifPresent(skips::add);
+          unavoidable |= skip.isEmpty();
+        }
+      }
+      if (unavoidable || !skips.isEmpty()) {
+        repeats.put(group.name(), new Repeats(skips, unavoidable));
+      }
+    }
+    return repeats;
+  }
+
+  private static Map<List<Object>, List<RepairChange.Reset>> resets(RepairHistory history) {
+    Map<List<Object>, List<RepairChange.Reset>> resets = new HashMap<>();
+    for (RepairHistory.Entry entry : history.results()) {
+      if (entry.result().what() instanceof RepairChange.Reset reset) {
+        resets
+            .computeIfAbsent(List.of(reset.group(), reset.id()), any -> new ArrayList<>())
+            .add(reset);
+      }
+    }
+    return resets;
+  }
+
+  private Optional<Rewind> skip(
+      ConsumerGroups.Group group,
+      TopicPartition id,
+      List<RepairChange.Reset> resets,
+      List<Divergence> elections,
+      List<FateRange> restored,
+      FindingList found) {
+    long commit = group.commit(id).offset();
+    // Among several lost histories, an offset does not tell which records the group had read.
+    boolean oneHistory =
+        elections.size() == 1
+            && elections.get(0).branches().stream().allMatch(Divergence.Branch::current)
+            && elections.get(0).leaderEnd() == commit;
+    OptionalLong readUpTo =
+        resets.stream()
+            .filter(reset -> reset.to() == commit && reset.from() > commit)
+            .mapToLong(RepairChange.Reset::from)
+            .min();
+    if (group.active() || group.share() || !oneHistory || readUpTo.isEmpty()) {
+      return Optional.empty();
+    }
+    Run run = new Run(id, commit, readUpTo.getAsLong(), restored);
+    if (!ends.containsKey(run)) {
+      try (TopicClient client = context.cluster().topicClient()) {
+        Deadline deadline = context.ticker().after(context.settings().checkTimeout());
+        ends.put(
+            run,
+            RestoredRun.end(
+                new RetryingClient(client, context.ticker(), deadline::passed),
+                id,
+                commit,
+                run.readUpTo(),
+                restored));
+      } catch (Obstacle.Met | SalvageException e) {
+        found.limit(
+            "Not checked: whether group %s can be moved past the restored records of %s."
+                .formatted(group.name(), id));
+        return Optional.empty();
+      }
+    }
+    OptionalLong end = ends.getOrDefault(run, OptionalLong.empty());
+    if (end.isEmpty()) {
+      return Optional.empty();
+    }
+    LeaderLog passed = new LeaderLog(commit, end.getAsLong(), Map.of());
+    return Optional.of(Rewind.of(Rewind.Cause.RESTORED, group, id, end.getAsLong(), passed));
+  }
+}
