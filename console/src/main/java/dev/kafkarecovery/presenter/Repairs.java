@@ -1,5 +1,6 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
@@ -65,6 +66,7 @@ public final class Repairs {
       if (!step.kind().equals(ReplicaCheck.OFFLINE)
           && !step.kind().equals(UnfinishedCheck.NOT_RESTORED)
           && (!early
+              || step.kind().equals(ApplicationCheck.MUST_WAIT)
               || step.kind().severity() == Severity.BLOCKING
               || dismissible(step.kind()).isPresent())) {
         rows.put(step.kind(), operations.withFailure(row(step), "incomplete: see below"));
