@@ -74,7 +74,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
               "stop them for now",
               "First "
                   + stops(all.evidence(ApplicationCheck.MUST_WAIT))
-                  + ", until a check no longer asks for it.",
+                  + ". After the restore, a check says how to start them.",
               Optional.empty());
       case RESTORE_POSITIONS ->
           new StepWords(
@@ -145,7 +145,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
       case STREAMS_CHANGELOG, STREAMS_REPARTITION ->
           "stop the Streams application " + topic.group().orElse("of " + topic.topic());
       case MIRROR_OFFSET_SYNCS, MIRROR_CHECKPOINTS, MIRROR_HEARTBEATS -> "stop MirrorMaker";
-      case SCHEMA_REGISTRY -> "stop the schema registry, so that no schema is registered";
+      case SCHEMA_REGISTRY -> "stop the schema registry, and register no schema";
       case SCHEMA_HISTORY -> "stop the Debezium connector of " + topic.topic();
       case ORDINARY -> "stop the producers of " + topic.topic();
     };

@@ -65,7 +65,9 @@ public final class ApplicationText {
               + switch (guess.kind().policy()) {
                 case RESTORE -> ".";
                 case IN_ORDER ->
-                    ": it is restored first, and only if nothing was written to it since the election.";
+                    outOfOrder(proposal, guess.topic())
+                        ? ": it is left out, because it has been written to since the election."
+                        : ": it is restored first, and only if nothing was written to it since the election.";
                 case WITHHOLD ->
                     named
                         ? ": it is restored because you named it. " + risk(guess.kind())
@@ -86,6 +88,14 @@ public final class ApplicationText {
               .formatted(Words.few(proposal.repeatingGroups(), 20)));
     }
     return lines;
+  }
+
+  private static boolean outOfOrder(RestoreProposal proposal, String topic) {
+    return proposal.partitions().stream()
+        .anyMatch(
+            one ->
+                one.task().target().topic().equals(topic)
+                    && one.skipped().containsKey(Fate.OUT_OF_ORDER));
   }
 
   private static String risk(TopicKind kind) {

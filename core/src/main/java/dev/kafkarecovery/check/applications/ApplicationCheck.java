@@ -198,7 +198,9 @@ public final class ApplicationCheck implements Check {
                 : 0);
     if (!now.equals(state)) {
       try (TopicClient client = context.cluster().topicClient()) {
-        topics = ApplicationTopics.read(client, evidence, names);
+        topics =
+            ApplicationTopics.read(
+                client, evidence, names, context.ticker().after(context.settings().checkTimeout()));
         state = now;
       } catch (TopicClient.Failure e) {
         topics = ApplicationTopics.empty();
@@ -209,7 +211,7 @@ public final class ApplicationCheck implements Check {
     }
     if (!topics.unread().isEmpty()) {
       found.limit(
-          "Without READ and DESCRIBE_CONFIGS, applications' topics may not be recognized, such as %s."
+          "Applications may be missed, because topics such as %s could not be read in time, or without READ and DESCRIBE_CONFIGS."
               .formatted(topics.unread().iterator().next()));
     }
     if (!topics.partlyRead().isEmpty()) {

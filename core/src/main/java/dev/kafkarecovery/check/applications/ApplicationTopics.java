@@ -17,6 +17,7 @@ import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.TopicSamples;
+import dev.kafkarecovery.time.Deadline;
 import dev.kafkarecovery.workflow.salvage.TopicRecognizer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,7 +74,8 @@ record ApplicationTopics(
    *
    * @throws TopicClient.Failure if the topics cannot be described
    */
-  static ApplicationTopics read(TopicClient client, Evidence evidence, Set<String> topics)
+  static ApplicationTopics read(
+      TopicClient client, Evidence evidence, Set<String> topics, Deadline deadline)
       throws InterruptedException {
     ApplicationTopics found = empty();
     SalvageLedger ledger = evidence.incident().salvage();
@@ -86,6 +88,19 @@ record ApplicationTopics(
     Map<String, TopicClient.TopicInfo> infos = client.describe(names);
     for (String topic : names) {
       Optional<TopicClient.TopicInfo> info = Optional.ofNullable(infos.get(topic));
+      if (deadline.passed()) {
+        found.unread.add(topic);
+        // Without partitions, no leader is asked.
+        info =
+            info.map(
+                known ->
+                    new TopicClient.TopicInfo(
+                        known.topicId(),
+                        List.of(),
+                        known.config(),
+                        known.denied(),
+                        known.capsMinIsr()));
+      }
       Recognition guess = recognizer.recognize(topic, info, evidence.groups());
       if (info.isPresent()
           && !Collections.disjoint(info.get().denied(), Set.of("READ", "DESCRIBE_CONFIGS"))) {
