@@ -18,6 +18,7 @@ import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
 import java.nio.file.Files;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.HashMap;
@@ -29,6 +30,9 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.apache.kafka.common.compress.Compression;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.SimpleRecord;
 
 /** Sets up a fake cluster from the state lines of a scenario. */
 final class ScenarioState {
@@ -59,6 +63,9 @@ final class ScenarioState {
       case "commit" -> commit(name, id(words.get(2)), Long.parseLong(words.get(3)), options);
       case "transaction" -> transaction(name, id(words.get(2)), words.get(3), options);
       case "producer" -> producer(name, words.get(2), options);
+      case "compacted" -> cluster.topicClient().config.put("cleanup.policy", "compact");
+      case "key" -> key(id(name), words.get(2));
+      case "kept-forever" -> cluster.topicClient().config.put("retention.ms", "-1");
       case "grow" -> kafka.grow(id(name), Long.parseLong(words.get(2)));
       case "lead" -> cluster.lead(id(name), OptionalInt.of(Integer.parseInt(words.get(2))));
       case "wait" -> rig.now = rig.now.plusSeconds(Long.parseLong(name));
@@ -166,6 +173,17 @@ final class ScenarioState {
             name, state, number(options, "epoch", 3), 1, 1, Set.of(), options.containsKey("stuck"));
     kafka.epochs.add(
         new ProducerEpochs(name.hashCode(), coordinated, number(options, "partition-epoch", 3)));
+  }
+
+  private void key(TopicPartition id, String key) {
+    byte[] value = "{\"discoverTimestamp\":1}".getBytes(StandardCharsets.UTF_8);
+    SimpleRecord record = new SimpleRecord(key.getBytes(StandardCharsets.UTF_8), value);
+    cluster
+        .topicClient()
+        .put(
+            id,
+            MemoryRecords.withRecords(
+                cluster.topicClient().logEnd(id), Compression.NONE, 0, record));
   }
 
   private void corrupt(TopicPartition id, Map<String, String> options) {

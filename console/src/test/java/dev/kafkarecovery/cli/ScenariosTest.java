@@ -66,6 +66,14 @@ final class ScenariosTest {
     return switch (command[0]) {
       case "elect" ->
           List.of("exit " + rig.recover(Arrays.copyOfRange(command, 1, command.length)).status());
+      case "produce" ->
+          List.of(
+              "exit "
+                  + rig.tools
+                      .run(
+                          SalvageCommand::new,
+                          WorkflowRig.with(command, "--into-source-topic", "--yes"))
+                      .status());
       case "check" -> check(rig, command);
       default -> repair(rig, command);
     };

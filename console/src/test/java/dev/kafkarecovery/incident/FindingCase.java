@@ -64,6 +64,14 @@ public enum FindingCase {
   ELECTION_SHOWN_BY_DISK(
       SHARED, ElectionFindings::onlyTheDiskShowsTheElection, "COMMITTED_RECORDS_DROPPED"),
   OFFSETS_DESTROYED(THREE_BROKERS, ElectionFindings::offsetsDestroyed, "COMMITS_DESTROYED"),
+  APPLICATIONS_LOSE_RECORDS(
+      SHARED,
+      ApplicationFindings::applicationsLoseRecords,
+      "APPLICATIONS_MUST_WAIT",
+      "APPLICATION_TOPICS_TRUNCATED",
+      "CONNECTOR_POSITIONS",
+      "STREAMS_STATE",
+      "GROUPS_WILL_REPEAT"),
   DAMAGED_JOURNAL(SHARED, ClusterFindings::damagedJournal, "UNKNOWN"),
   LOST_QUORUM(SHARED, ClusterFindings::lostQuorum, "NO_CONTROLLER"),
   EXCHANGED_ADDRESSES(SHARED, ClusterFindings::exchangedAddresses, "LEADERS_NOT_SERVING"),

@@ -1,0 +1,183 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.cli.RestoreRig.PAY;
+import static dev.kafkarecovery.cli.RestoreRig.plain;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.screen.HeadlessConsole;
+import dev.kafkarecovery.text.BalanceText;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The restore of a topic whose records show that an application interprets it. */
+final class RestoreApplicationsTest {
+  private static final String POSITION = "[\"pg\",{\"db\":1}]={\"lsn\":7}";
+  private static final String SCHEMA = "{\"keytype\":\"SCHEMA\",\"magic\":1}={\"id\":4711}";
+  private static final String CONFIG =
+      "connector-pg={\"properties\":{\"password\":\"hunter2\",\"connector.class\":\"X\"}}";
+
+  @TempDir private Path folder;
+  private RestoreRig incident;
+
+  @BeforeEach
+  void start() throws IOException {
+    incident = new RestoreRig(folder);
+    incident.leader.config.put("cleanup.policy", "compact");
+  }
+
+  private Rig.Run repair(String... arguments) {
+    return incident.rig.tools.run(RepairCommand::new, arguments);
+  }
+
+  private List<String> findings() {
+    return repair("check", "--output=json").tree().get("findings").findValuesAsText("kind");
+  }
+
+  @Test
+  void positions_are_left_out_until_their_topic_is_named() throws IOException {
+    incident.lose(plain(0, 10, POSITION));
+    assertThat(findings()).contains("APPLICATIONS_MUST_WAIT", "NOT_RESTORED");
+    assertThat(incident.produce().status()).isZero();
+    assertThat(incident.restored()).isEmpty();
+    assertThat(findings())
+        .contains("APPLICATION_TOPICS_TRUNCATED")
+        .doesNotContain("APPLICATIONS_MUST_WAIT", "NOT_RESTORED");
+    assertThat(incident.report()).contains("1 left out", BalanceText.fate(Fate.APPLICATION_STATE));
+    assertThat(incident.rig.report().findValuesAsText("fate")).containsExactly("INTERNAL");
+
+    incident.produce("--topic=pay");
+    assertThat(incident.restored()).isEqualTo("{\"lsn\":7}");
+  }
+
+  @Test
+  void there_is_no_all_clear_until_the_steps_are_marked_as_done() {
+    incident.lose(plain(0, 10, POSITION));
+    incident.produce();
+    Rig.Run check = repair("check", "--output=json");
+    assertThat(check.status()).isEqualTo(1);
+    assertThat(check.tree().findValuesAsText("command"))
+        .as("for scripts")
+        .noneMatch(command -> command.contains("produce") || command.contains("dismiss"));
+    repair("dismiss", "applications", "--only=other", "--yes");
+    assertThat(repair("check").status()).isEqualTo(1);
+    repair("dismiss", "applications", "--only=pay", "--yes");
+    assertThat(repair("check").status()).isZero();
+  }
+
+  @Test
+  void a_correction_holds_for_later_checks() {
+    incident.lose(plain(0, 10, POSITION));
+    assertThat(incident.produce("--treat-as=pay=odd").status()).isEqualTo(2);
+    assertThat(incident.produce("--treat-as=py=ordinary").status()).isEqualTo(2);
+    assertThat(incident.produce("--treat-as=pay=ordinary", "--exclude-topic=py").status())
+        .isEqualTo(2);
+    assertThat(incident.produce("--exclude-topic=pay").status()).isEqualTo(2);
+    assertThat(incident.restored()).isEmpty();
+    incident.produce("--treat-as=pay=ordinary");
+    assertThat(incident.restored()).isEqualTo("{\"lsn\":7}");
+    assertThat(repair("check").status()).isZero();
+  }
+
+  @Test
+  void a_replayed_log_is_restored_after_a_restart_of_its_application() {
+    incident.lose(plain(0, 10, SCHEMA));
+    incident.leaderGets(plain(9, 10, "{\"keytype\":\"NOOP\",\"magic\":0}="));
+    incident.produce();
+    assertThat(incident.restored()).isEqualTo("{\"id\":4711}");
+    assertThat(repair("check").out()).doesNotContain("4711");
+  }
+
+  @Test
+  void a_replayed_log_with_a_newer_record_stays_as_it_is_even_if_named() {
+    incident.lose(plain(0, 10, SCHEMA));
+    incident.leaderGets(plain(9, 10, "{\"keytype\":\"SCHEMA\",\"magic\":1,\"subject\":\"b\"}={}"));
+    incident.produce("--topic=pay");
+    assertThat(incident.restored()).isEmpty();
+    assertThat(repair("check").out()).contains("4711");
+  }
+
+  @Test
+  void a_write_during_the_review_is_noticed() {
+    incident.lose(plain(0, 10, SCHEMA));
+    HeadlessConsole console = incident.rig.console();
+    console.select("1 salvaged record");
+    console.press("c");
+    incident.leaderGets(plain(9, 10, "other=schema"));
+    console.press("restore 1", "enter");
+    assertThat(incident.restored()).isEmpty();
+    assertThat(findings()).doesNotContain("NOT_RESTORED");
+  }
+
+  @Test
+  void a_write_just_before_the_batch_fails_the_restore() {
+    incident.lose(plain(0, 10, SCHEMA));
+    incident.leader.script.add(
+        (id, batch) -> {
+          incident.leaderGets(plain(9, 10, "other=schema"));
+          return incident.leader.write(id, batch);
+        });
+    assertThat(incident.produce().status()).isEqualTo(1);
+  }
+
+  @Test
+  void the_console_restores_positions_once_they_are_chosen() {
+    incident.lose(plain(0, 10, POSITION));
+    incident.produce();
+    HeadlessConsole console = incident.rig.console();
+    console.select("1 salvaged record");
+    console.press("c", "^w", " ", "enter");
+    console.press("restore 1", "enter");
+    assertThat(incident.restored()).isEqualTo("{\"lsn\":7}");
+    console.select("1 application topic");
+    console.press("x", "dismiss 1", "enter");
+    assertThat(repair("check").status()).isZero();
+  }
+
+  @Test
+  void settings_are_not_shown_even_after_a_correction() throws IOException {
+    incident.lose(plain(0, 10, CONFIG));
+    HeadlessConsole console = incident.rig.console();
+    console.select("1 salvaged record");
+    assertThat(console.press("c", "enter")).contains("connector-pg").doesNotContain("hunter2");
+    console.press("^g", "pay=ordinary", "enter");
+    assertThat(console.press("enter"))
+        .contains("connector-pg", "an ordinary topic")
+        .doesNotContain("hunter2");
+
+    incident.leaderGets(plain(9, 10, "connector-other={}"));
+    Rig.Run restore = incident.produce();
+    String check = repair("check").out();
+    assertThat(check).contains("pg was created");
+    assertThat(restore.out() + restore.err() + check + incident.report()).doesNotContain("hunter2");
+  }
+
+  /** The group had read up to this offset, and {@code between} was written before the restore. */
+  @ParameterizedTest
+  @CsvSource({"13, '', 13", "12, '', 12", "13, newer, 10"})
+  void a_group_moves_only_past_restored_records_that_it_had_read(
+      long read, String between, long expected) {
+    incident.leader.config.remove("cleanup.policy");
+    incident.rig.cluster.repairs().committed("billing", PAY, read);
+    incident.lose(plain(0, 10, "a b c"));
+    repair("offsets", "--yes");
+    if (!between.isEmpty()) {
+      incident.leaderGets(plain(9, 10, between));
+    }
+    assertThat(incident.produce().out()).contains("billing");
+    incident.rig.cluster.repairs().grow(PAY, incident.leader.logEnd(PAY));
+    List<String> changes =
+        repair("offsets", "--skip-restored", "--yes", "--output=json")
+            .tree()
+            .get("changes")
+            .findValuesAsText("change");
+    assertThat(changes).isEqualTo(expected == 10 ? List.of() : List.of("10 -> " + expected));
+    assertThat(findings()).noneMatch(kind -> kind.startsWith("GROUPS_"));
+  }
+}
