@@ -274,7 +274,11 @@ public final class Checks {
     }
     // Abandoned records are left out by default, although they may have been acknowledged.
     boolean whole =
-        net.map(sums -> sums.nothingMissing() && !sums.reasonsLeftOut().containsKey(Fate.ABANDONED))
+        net.map(
+                sums ->
+                    sums.nothingMissing()
+                        && !sums.reasonsLeftOut().containsKey(Fate.ABANDONED)
+                        && !sums.reasonsLeftOut().containsKey(Fate.OUT_OF_ORDER))
             .orElse(true);
     return new TextScreen.Line(String.join(" ", sentences), whole ? Role.DONE : Role.TEXT);
   }
