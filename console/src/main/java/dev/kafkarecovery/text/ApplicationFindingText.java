@@ -86,6 +86,8 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
               "restore the state",
               "Next, while the Streams application is stopped",
               Optional.of(restoreState(all)));
+      case SKIP_INPUT ->
+          new StepWords("skip what was read", "Next, before the Streams application starts");
       case SKIP_RESTORED ->
           new StepWords(
               "skip what was read", "Next, if what these groups did with the records has survived");

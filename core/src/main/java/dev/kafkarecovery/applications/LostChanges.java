@@ -5,7 +5,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedMap;
-import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Matcher;
@@ -17,7 +16,7 @@ import java.util.regex.Pattern;
  * @param connectors by name
  * @param schemaIds those that were registered
  */
-public record LostChanges(SortedMap<String, Change> connectors, SortedSet<Long> schemaIds) {
+public record LostChanges(SortedMap<String, Change> connectors, Set<Long> schemaIds) {
   private static final Pattern CONNECTOR = Pattern.compile("(?s)(connector|target-state)-(.+)");
   private static final Pattern POSITION = Pattern.compile("\\[\"((?:[^\"\\\\]|\\\\.){1,500})\",");
   private static final Pattern SCHEMA_ID = Pattern.compile("\"id\"\\s*:\\s*(\\d{1,18})");

@@ -7,6 +7,7 @@ import dev.kafkarecovery.applications.TopicSigns;
 import dev.kafkarecovery.applications.TopicUser;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicClient;
@@ -14,6 +15,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Check;
 import dev.kafkarecovery.finding.Evidence;
 import dev.kafkarecovery.finding.FindingList;
+import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.finding.NextStep;
 import dev.kafkarecovery.finding.NextStep.Mode;
@@ -66,6 +68,7 @@ public final class ApplicationCheck implements Check {
     KEEP_STOPPED,
     RESTORE_POSITIONS,
     RESTORE_STATE,
+    SKIP_INPUT,
     SKIP_RESTORED,
     FOLLOW_AND_MARK;
 
@@ -119,15 +122,31 @@ public final class ApplicationCheck implements Check {
     search = new RepeatSearch(context);
   }
 
+  /** What can be marked as done. State that still needs a command of this tool has to be named. */
+  public static List<String> subjectsToMark(Findings findings, boolean named) {
+    List<String> subjects = new ArrayList<>(findings.subjects(TRUNCATED));
+    subjects.addAll(findings.subjects(POSITIONS));
+    for (StreamsState one : findings.evidence(STREAMS)) {
+      if (named
+          || one.advice() == StreamsState.Advice.START
+          || one.advice() == StreamsState.Advice.REBUILD) {
+        subjects.add(one.subject());
+      }
+    }
+    return subjects;
+  }
+
   @Override
   public void run(Evidence evidence, FindingList found) throws InterruptedException {
     Losses losses = new Losses(evidence);
-    if (losses.topics().isEmpty()) {
+    if (losses.topics().isEmpty() && losses.diverged(ClusterHealth.OFFSETS).isEmpty()) {
       return;
     }
     readTopics(evidence, losses, found);
     ApplicationLedger ledger = evidence.incident().salvage().applications();
-    Map<String, RepeatSearch.Repeats> repeats = search.run(evidence, losses, found);
+    // Without the topics, it is unknown whose state a skip would make wrong.
+    Map<String, RepeatSearch.Repeats> repeats =
+        state.isEmpty() ? new TreeMap<>() : search.run(evidence, losses, found);
     List<Recognition> waiting = new ArrayList<>();
     List<TruncatedTopic> truncated = new ArrayList<>();
     for (Recognition topic : topics.recognized().values()) {
@@ -179,7 +198,10 @@ public final class ApplicationCheck implements Check {
                     : Step.FOLLOW_AND_MARK));
     found.add(POSITIONS, positions, Step.FOLLOW_AND_MARK);
     found.add(STREAMS, streams, ApplicationCheck::streamsStep);
-    found.add(GroupCheck.WILL_REPEAT, skips, all -> skip(all.stream().map(Rewind::group).toList()));
+    found.add(
+        GroupCheck.WILL_REPEAT,
+        skips,
+        all -> skip(Step.SKIP_RESTORED, all.stream().map(Rewind::group).toList()));
   }
 
   private void readTopics(Evidence evidence, Losses losses, FindingList found)
@@ -253,7 +275,7 @@ public final class ApplicationCheck implements Check {
     return !history || (!losses.open(topic) && !losses.missing(topic));
   }
 
-  /** The own topics of each application that has lost records there or in its input. */
+  /** The own topics of each application that has lost records, input or commits. */
   private SortedMap<String, List<Recognition>> streamsApplications(
       Evidence evidence, Losses losses) {
     Set<String> affected = losses.topics();
@@ -266,7 +288,10 @@ public final class ApplicationCheck implements Check {
     applications
         .entrySet()
         .removeIf(
-            one -> Collections.disjoint(affected, used(one.getKey(), one.getValue(), evidence)));
+            one ->
+                !StreamsState.commitsLost(one.getKey(), evidence)
+                    && Collections.disjoint(
+                        affected, used(one.getKey(), one.getValue(), evidence)));
     return applications;
   }
 
@@ -305,13 +330,12 @@ public final class ApplicationCheck implements Check {
             .filter(one -> one.advice() == StreamsState.Advice.SKIP_INPUT)
             .map(StreamsState::name)
             .toList();
-    return groups.isEmpty() ? NextStep.manual(Step.FOLLOW_AND_MARK) : skip(groups);
+    return groups.isEmpty() ? NextStep.manual(Step.FOLLOW_AND_MARK) : skip(Step.SKIP_INPUT, groups);
   }
 
-  private static NextStep skip(List<String> groups) {
+  private static NextStep skip(Step step, List<String> groups) {
     return NextStep.repair(
-        Step.SKIP_RESTORED,
-        new OffsetsWorkflow.ResetRequest(Rewind.Cause.RESTORED, new TreeSet<>(groups)));
+        step, new OffsetsWorkflow.ResetRequest(Rewind.Cause.RESTORED, new TreeSet<>(groups)));
   }
 
   private List<Position> positions(Evidence evidence, Losses losses) {

@@ -85,7 +85,7 @@ record ApplicationTopics(
     Set<String> names = new TreeSet<>(topics);
     names.addAll(lists);
     names.addAll(namedAfterReaders(evidence, topics));
-    Map<String, TopicClient.TopicInfo> infos = client.describe(names);
+    Map<String, TopicClient.TopicInfo> infos = names.isEmpty() ? Map.of() : client.describe(names);
     for (String topic : names) {
       Optional<TopicClient.TopicInfo> info = Optional.ofNullable(infos.get(topic));
       if (deadline.passed()) {
@@ -123,7 +123,7 @@ record ApplicationTopics(
     return found;
   }
 
-  /** The topics that may hold the state of a group which reads an affected topic. */
+  /** The topics that may hold the state of a group whose input or commits are affected. */
   private static Set<String> namedAfterReaders(Evidence evidence, Set<String> affected) {
     List<String> candidates =
         evidence.health().partitions().keySet().stream()
@@ -133,11 +133,12 @@ record ApplicationTopics(
             .toList();
     Set<String> names = new HashSet<>();
     for (ConsumerGroups.Group group : evidence.groups().groups()) {
-      if (!candidates.isEmpty()
-          && group.commits().keySet().stream().anyMatch(id -> affected.contains(id.topic()))) {
-        candidates.stream()
-            .filter(topic -> topic.startsWith(group.name() + "-"))
-            .forEach(names::add);
+      List<String> own =
+          candidates.stream().filter(topic -> topic.startsWith(group.name() + "-")).toList();
+      if (!own.isEmpty()
+          && (StreamsState.commitsLost(group.name(), evidence)
+              || group.commits().keySet().stream().anyMatch(id -> affected.contains(id.topic())))) {
+        names.addAll(own);
       }
     }
     return names;

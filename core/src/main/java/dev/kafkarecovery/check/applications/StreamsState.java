@@ -48,15 +48,10 @@ public record StreamsState(
       Optional<RepeatSearch.Repeats> repeats) {
     Optional<ConsumerGroups.Group> group =
         evidence.groups().groups().stream().filter(one -> one.name().equals(name)).findFirst();
-    boolean commitsLost =
-        evidence
-            .health()
-            .coordinator(ClusterHealth.OFFSETS, name)
-            .filter(evidence.history()::diverged)
-            .isPresent();
+
     boolean hopeless =
         group.isEmpty()
-            || commitsLost
+            || commitsLost(name, evidence)
             || repeats.filter(RepeatSearch.Repeats::unavoidable).isPresent();
     List<String> withheld = new ArrayList<>();
     for (Recognition one : topics) {
@@ -82,6 +77,15 @@ public record StreamsState(
         repeats.isPresent() ? Advice.SKIP_INPUT : Advice.START,
         List.of(),
         Optional.empty());
+  }
+
+  /** Whether an election may have rolled back this group's commits. */
+  static boolean commitsLost(String group, Evidence evidence) {
+    return evidence
+        .health()
+        .coordinator(ClusterHealth.OFFSETS, group)
+        .filter(evidence.history()::diverged)
+        .isPresent();
   }
 
   private static boolean hasRunSince(ConsumerGroups.Group group, String topic, Losses losses) {

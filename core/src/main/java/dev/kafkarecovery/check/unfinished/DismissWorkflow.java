@@ -62,6 +62,13 @@ public final class DismissWorkflow implements Repair {
     public boolean mayMissWork(Findings findings) {
       return false;
     }
+
+    @Override
+    public Findings narrowed(Findings findings, Kind<?> kind, String subject) {
+      return work == Unfinished.APPLICATIONS
+          ? findings.only(kind, subject, ApplicationCheck.MARKED_AS_DONE)
+          : findings;
+    }
   }
 
   private final RecoveryContext context;
@@ -98,11 +105,10 @@ public final class DismissWorkflow implements Repair {
         }
       }
       case APPLICATIONS -> {
-        for (Kind<?> kind : ApplicationCheck.MARKED_AS_DONE) {
-          for (String subject : found.subjects(kind)) {
-            if (chosen(only, name -> (" " + subject + " ").contains(" " + name + " "))) {
-              add(subject, "mark its steps as done");
-            }
+        for (String subject :
+            ApplicationCheck.subjectsToMark(found, /* named= */ !only.isEmpty())) {
+          if (chosen(only, name -> (" " + subject + " ").contains(" " + name + " "))) {
+            add(subject, "mark its steps as done");
           }
         }
       }
