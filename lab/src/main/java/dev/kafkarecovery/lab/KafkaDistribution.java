@@ -56,6 +56,13 @@ public final class KafkaDistribution {
     return jars.resolve("logging");
   }
 
+  /** The folder with the file connectors of a release, which Maven fetches the first time. */
+  public static Path connectors(String version) {
+    Path jars = home().resolve("lab/target/connectors").resolve(version);
+    MadeOnce.ensure(jars, false, beside -> fetch("connectors.xml", version, List.of(), beside));
+    return jars;
+  }
+
   static boolean usesLog4j2(Path jars) {
     String version = String.valueOf(jars.getFileName());
     return !version.startsWith("2.") && !version.startsWith("3.");
