@@ -189,7 +189,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
     LostChanges changes = topic.changes();
     return switch (step) {
       case RESTART_WORKERS ->
-          "Stop all workers of that Connect cluster, then start them. In a rolling restart, old and new workers can disagree and rebalance without end.";
+          "Stop all workers of that Connect cluster, and start them after the last restore. In a rolling restart, old and new workers can disagree and rebalance without end.";
       case REPEAT_CONNECTOR_CHANGES ->
           changes.connectors().isEmpty()
               ? "Then compare GET /connectors?expand=info with what should run, and repeat the lost changes."
