@@ -215,10 +215,9 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
 
   private static String resends(ApplicationCheck.TruncatedTopic topic) {
     Set<String> names = topic.changes().connectors().keySet();
-    String sources =
-        names.isEmpty() ? "Source connectors" : "The sources " + Words.few(names, NAMES);
-    return sources
-        + " resume from older positions, and send records again. "
+    String sources = names.isEmpty() ? "" : ": " + Words.few(names, NAMES);
+    return "Source connectors resume from older positions, and send records again%s. "
+            .formatted(sources)
         + (topic.restoreFrom().isPresent()
             ? "All records before the lost positions are in their topics, so restore this topic by name (in the console: ^w in the restore review) before the workers start, and nothing is sent twice."
             : "That can repeat records. Do not restore the positions while records are missing: the sources would skip those.");
