@@ -165,6 +165,16 @@ public final class ProposalText {
 
   /** What the check will find once there are leaders. */
   private void afterwards(Dependents clients, List<Notice> notices) {
+    List<TopicPartition> interpreted = proposal.ofApplications();
+    if (!interpreted.isEmpty()) {
+      List<String> topics = interpreted.stream().map(TopicPartition::topic).distinct().toList();
+      notices.add(
+          new Notice(
+              "Stop applications first",
+              "By their names, these are topics of Kafka Connect, Streams, a mirror or a schema store: %s. Stop their applications first: they write as soon as there is a leader, and older records cannot be put before their new ones."
+                  .formatted(Words.few(topics)),
+              interpreted));
+    }
     List<TopicPartition> emptied = proposal.withoutCommits();
     if (!emptied.isEmpty()) {
       notices.add(

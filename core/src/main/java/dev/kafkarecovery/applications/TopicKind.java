@@ -167,6 +167,12 @@ public enum TopicKind {
     return usualName.matcher(topic).matches();
   }
 
+  /** Whether the name alone is a reason to stop an application before its topic loses records. */
+  public static boolean suggestsApplication(String topic) {
+    return Stream.of(values())
+        .anyMatch(kind -> kind.isUsualName(topic) && (kind.ofStreams() || !kind.steps.isEmpty()));
+  }
+
   public boolean ofStreams() {
     return proof == Proof.GROUP;
   }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.workflow.election;
 
+import dev.kafkarecovery.applications.TopicKind;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Dependents;
@@ -23,6 +24,7 @@ import dev.kafkarecovery.plan.Truncation;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.workflow.Consent;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -150,6 +152,19 @@ public record Proposal(
                     < Math.min(state.replicas().size(), minIsr.getOrDefault(state.id().topic(), 0)))
         .map(PartitionState::id)
         .toList();
+  }
+
+  /** The partitions that may lose records, and whose topics are named like an application's own. */
+  public List<TopicPartition> ofApplications() {
+    Map<String, Boolean> topics = new HashMap<>();
+    List<TopicPartition> ids = new ArrayList<>();
+    for (PlannedElection one : plan.elections()) {
+      if (!one.losesNothing()
+          && topics.computeIfAbsent(one.id().topic(), TopicKind::suggestsApplication)) {
+        ids.add(one.id());
+      }
+    }
+    return ids;
   }
 
   /** The partitions of __consumer_offsets that lose everything to a leader without any record. */
