@@ -36,10 +36,14 @@ public final class ApplicationLedger {
       Integer known = epochs.get(divergence.id());
       if (!divergence.branches().isEmpty() && (known == null || known < divergence.epoch())) {
         epochs.put(divergence.id(), divergence.epoch());
-        // Which applications a topic matters to is not journalled, so each is looked at again.
-        done.clear();
+        lostRecords();
       }
     }
+  }
+
+  /** Which applications a topic matters to is not journalled, so each is looked at again. */
+  void lostRecords() {
+    done.clear();
   }
 
   /** The events that give the same corrections. */

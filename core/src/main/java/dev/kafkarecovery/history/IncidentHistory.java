@@ -243,6 +243,9 @@ public final class IncidentHistory {
     unsaved.take(event);
     declarations.take(event, at, by);
     for (ForeignElection found : foreign(event)) {
+      if (isNewLoss(found)) {
+        salvage.electedByOthers(found.id(), isAfterAnother(found));
+      }
       if (found.foundAt().isAfter(begun) && ForeignOutages.since(found).isBefore(first)) {
         first = ForeignOutages.since(found);
       }
@@ -289,6 +292,19 @@ public final class IncidentHistory {
                   })
                   .formatted(by, dismissed.subject())));
     }
+  }
+
+  private boolean isNewLoss(ForeignElection found) {
+    boolean known =
+        repairs.foreign().of(found.id()).stream()
+            .anyMatch(one -> one.proven() && one.sameAs(found));
+    return !known && !found.impact().loss().none();
+  }
+
+  /** Whether it follows all known elections of its partition, and so may follow their restore. */
+  private boolean isAfterAnother(ForeignElection found) {
+    List<RepairHistory.Election> known = repairs.elections(found.id());
+    return !known.isEmpty() && known.get(known.size() - 1).divergence().epoch() < found.epoch();
   }
 
   private Optional<OutageTracker> current(TopicPartition id) {

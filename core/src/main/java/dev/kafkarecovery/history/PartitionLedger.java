@@ -124,6 +124,20 @@ final class PartitionLedger {
     beforeElection = accounts.size();
   }
 
+  /**
+   * No salvage preceded that election, so what was restored is pending until a restore finds it.
+   */
+  void mayHaveLostRestored() {
+    List<FateRange> pending =
+        restoredTo(id.topic()).stream().map(range -> range.withFate(Fate.PENDING)).toList();
+    if (!pending.isEmpty()) {
+      add(
+          new IncidentEvent.Accounted(
+              id, id.topic(), List.of(), pending, /* running= */ false, Optional.empty()));
+    }
+    elected();
+  }
+
   /** What was restored to a topic since the partition's last lossy election. */
   List<FateRange> restoredSinceElection(String topic) {
     FateLayers layers = new FateLayers();

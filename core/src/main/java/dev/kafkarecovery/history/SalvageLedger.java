@@ -83,6 +83,17 @@ public final class SalvageLedger {
     }
   }
 
+  /**
+   * @param later whether it came after the election whose records may have been restored
+   */
+  void electedByOthers(TopicPartition id, boolean later) {
+    applications.lostRecords();
+    if (later) {
+      Optional.ofNullable(partitions.get(id)).ifPresent(PartitionLedger::mayHaveLostRestored);
+      Optional.ofNullable(earlier.get(id)).ifPresent(PartitionLedger::mayHaveLostRestored);
+    }
+  }
+
   void wentOffline(TopicPartition id) {
     Optional.ofNullable(partitions.get(id)).ifPresent(PartitionLedger::wentOffline);
   }
