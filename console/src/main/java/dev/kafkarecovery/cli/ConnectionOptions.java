@@ -259,8 +259,10 @@ final class ConnectionOptions {
   }
 
   /** Where elections by others are looked for. */
-  ElectionSources electionSources(Environment environment, BrokerDisks disks) {
-    return new NodeSources(hosts::logs, disks, hosts.metadataLogs(), environment.clock());
+  ElectionSources electionSources(
+      Environment environment, BrokerDisks disks, boolean throughShells) {
+    return new NodeSources(
+        hosts::logs, disks, hosts.metadataLogs(), throughShells, environment.clock());
   }
 
   HostOptions hosts() {

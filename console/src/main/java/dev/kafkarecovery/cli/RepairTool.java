@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.finding.Findings;
@@ -108,7 +109,13 @@ final class RepairTool {
       RecoveryContext context;
       Map<Integer, BrokerRecovery> recovery;
       try {
-        context = context(environment, cluster, disks, Optional.empty(), output);
+        context =
+            context(
+                environment,
+                cluster,
+                connection.electionSources(environment, disks, /* throughShells= */ true),
+                Optional.empty(),
+                output);
         recovery = down.read(cluster);
       } catch (ClusterException e) {
         warnings.addAll(down.alone().sentences());
@@ -154,7 +161,13 @@ final class RepairTool {
     Output output = new Output(environment, format);
     BrokerDisks disks = connection.disks(environment);
     try (Cluster cluster = connection.open(environment, disks)) {
-      RecoveryContext context = context(environment, cluster, disks, Optional.empty(), output);
+      RecoveryContext context =
+          context(
+              environment,
+              cluster,
+              connection.electionSources(environment, disks, /* throughShells= */ true),
+              Optional.empty(),
+              output);
       Findings found = new RepairCheck(context).confirmed();
       recall(context, found, found.health().downBrokers(), output);
       Optional<IncidentReport> report = context.report().map(one -> one.checked(found.asCheck()));
@@ -266,7 +279,11 @@ final class RepairTool {
         new OperationRunner(environment, output, change.yes(), dryRun() || what.isEmpty());
     BrokerDisks disks = connection.disks(environment);
     try (Cluster cluster = connection.open(environment, disks)) {
-      RecoveryContext context = runner.admit(context(environment, cluster, disks, salvage, output));
+      // A repair must not wait for files that the check before it has searched.
+      ElectionSources sources =
+          connection.electionSources(environment, disks, /* throughShells= */ false);
+      RecoveryContext context =
+          runner.admit(context(environment, cluster, sources, salvage, output));
       if (what.isPresent()) {
         context.log().journals().check();
       }
@@ -382,14 +399,14 @@ final class RepairTool {
   private RecoveryContext context(
       Environment environment,
       Cluster cluster,
-      BrokerDisks disks,
+      ElectionSources sources,
       Optional<Path> salvage,
       Output output)
       throws InterruptedException {
     RecoveryContext context =
         change
             .contexts(environment, journal)
-            .searching(connection.electionSources(environment, disks))
+            .searching(sources)
             .savingTo(
                 id ->
                     salvage.map(

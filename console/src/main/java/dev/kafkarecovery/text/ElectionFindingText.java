@@ -101,7 +101,10 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
     return describe(
         finding,
         all,
-        "Somebody made an unclean election, or a broker came back to lead without its last records. A node's --metadata-log tells which, and when.");
+        "Somebody made an unclean election, or a broker came back to lead without its last records."
+            + (ForeignText.readMetadataLog(all.searched())
+                ? ""
+                : " A running node's --metadata-log tells which, and when."));
   }
 
   private static Description describe(

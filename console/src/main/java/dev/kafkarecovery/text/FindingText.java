@@ -75,7 +75,7 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
     Optional<String> searched =
         ForeignText.searched(all.searched(), all.health().cluster().takenAt());
     searched.ifPresent(limits::add);
-    ForeignText.unproven(ElectionCheck.unproven(all)).ifPresent(limits::add);
+    ForeignText.unproven(ElectionCheck.unproven(all), all.searched()).ifPresent(limits::add);
     if (searched.isEmpty() && !all.history().anyElection()) {
       limits.add(
           "To find elections by others, add --metadata-log, --broker-log or --broker-shell.");

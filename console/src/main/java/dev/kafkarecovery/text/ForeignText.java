@@ -103,7 +103,7 @@ final class ForeignText {
   }
 
   /** Records that a leader lacks, without a sign that they were committed. */
-  static Optional<String> unproven(List<ForeignElection> changes) {
+  static Optional<String> unproven(List<ForeignElection> changes, List<Searched> sources) {
     List<String> tails = new ArrayList<>();
     for (ForeignElection one : changes) {
       one.newest()
@@ -117,8 +117,14 @@ final class ForeignText {
       return Optional.empty();
     }
     return Optional.of(
-        "Dropped by a change of leader: %s. Nothing shows that these were committed, so it may have been clean; a running node's --metadata-log tells."
-            .formatted(Words.few(tails, 3)));
+        "Dropped by a change of leader: %s. Nothing shows that these were committed, so it may have been clean%s."
+            .formatted(
+                Words.few(tails, 3),
+                readMetadataLog(sources) ? "" : "; a running node's --metadata-log tells"));
+  }
+
+  static boolean readMetadataLog(List<Searched> sources) {
+    return sources.stream().anyMatch(one -> one.source() == Source.METADATA_LOG && one.current());
   }
 
   /** Which sources were read and how far they reach; empty if none was given. */

@@ -2,6 +2,7 @@ package dev.kafkarecovery.cluster;
 
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -12,9 +13,18 @@ import java.util.TreeSet;
  * made them.
  *
  * @param truncations also those after clean elections, which remove only uncommitted records
+ * @param outages partitions that got a leader again after they had none, even if cleanly
  */
 public record ElectionTraces(
-    List<Elected> elections, List<Truncated> truncations, List<Searched> searched) {
+    List<Elected> elections,
+    List<Truncated> truncations,
+    List<Searched> searched,
+    Set<TopicPartition> outages) {
+
+  public ElectionTraces(
+      List<Elected> elections, List<Truncated> truncations, List<Searched> searched) {
+    this(elections, truncations, searched, Set.of());
+  }
 
   public static final ElectionTraces NONE = new ElectionTraces(List.of(), List.of(), List.of());
 
@@ -98,11 +108,13 @@ public record ElectionTraces(
 
   public static ElectionTraces join(List<ElectionTraces> parts) {
     ElectionTraces all =
-        new ElectionTraces(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        new ElectionTraces(
+            new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new HashSet<>());
     for (ElectionTraces part : parts) {
       all.elections.addAll(part.elections);
       all.truncations.addAll(part.truncations);
       all.searched.addAll(part.searched);
+      all.outages.addAll(part.outages);
     }
     return all;
   }

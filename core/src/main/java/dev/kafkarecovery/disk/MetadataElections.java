@@ -14,6 +14,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -52,6 +53,7 @@ public final class MetadataElections {
   private final Map<Uuid, String> names = new HashMap<>();
   private final Map<Key, Partition> partitions = new HashMap<>();
   private final List<Elected> elections = new ArrayList<>();
+  private final Set<TopicPartition> outages = new HashSet<>();
   private long first = RecordBatch.NO_TIMESTAMP;
   private long last = RecordBatch.NO_TIMESTAMP;
 
@@ -96,7 +98,8 @@ public final class MetadataElections {
     return new ElectionTraces(
         found.elections,
         List.of(),
-        List.of(new Searched(Source.METADATA_LOG, node, time(found.first), until, problem)));
+        List.of(new Searched(Source.METADATA_LOG, node, time(found.first), until, problem)),
+        found.outages);
   }
 
   private static Optional<Time> time(long timestamp) {
@@ -167,11 +170,14 @@ public final class MetadataElections {
     if (leader == SAME_LEADER) {
       return;
     }
+    TopicPartition id = new TopicPartition(names.getOrDefault(key.topicId(), ""), key.partition());
+    if (partition.leader == NO_LEADER && leader != NO_LEADER) {
+      outages.add(id);
+    }
     // A reassignment can complete by adding a replica to the ISR and electing it in one change, so
     // the ISR alone does not tell.
     if (leader != NO_LEADER && partition.recovering && !inSync.contains(leader)) {
-      TopicPartition id =
-          new TopicPartition(names.getOrDefault(key.topicId(), ""), key.partition());
+
       Elected elected =
           new Elected(
               id,

@@ -60,6 +60,10 @@ public final class ForeignElections {
   private final List<Divergence> own;
   private final List<ForeignElection> known;
   private final Map<Integer, Elected> elections = new TreeMap<>();
+
+  /** For each election of ours, the epoch under which a controller recorded it. */
+  private final Map<Integer, Integer> recordsOfOurs = new TreeMap<>();
+
   private final List<Tail> tails = new ArrayList<>();
   private final List<Tail> salvaged = new ArrayList<>();
   private final Map<Integer, Instant> lastUses = new TreeMap<>();
@@ -75,23 +79,21 @@ public final class ForeignElections {
     this.own = own;
     this.known = known;
     for (ForeignElection one : known) {
-      one.elected().ifPresent(this::add);
+      one.elected().ifPresent(election -> elections.put(election.epoch(), election));
       tails.addAll(one.tails());
     }
   }
 
-  /** A metadata log tells more than a log line, and a later reading more than an earlier one. */
+  /**
+   * Takes them oldest first. A metadata log tells more than a log line, and a later reading more
+   * than an earlier one.
+   */
   public void add(Elected election) {
-    boolean journalled =
-        own.stream()
-            .anyMatch(
-                one ->
-                    one.epoch() == Divergence.NO_EPOCH
-                        || PartitionState.sameOutage(one.epoch(), election.epoch()));
     // A controller's log can hold a change that was never committed.
-    if (isOfTopic(election.topicId())
-        && election.epoch() < partition.leaderEpoch()
-        && !journalled) {
+    boolean happened = isOfTopic(election.topicId()) && election.epoch() < partition.leaderEpoch();
+    if (happened
+        && (elections.containsKey(election.epoch())
+            || !(isOurs(election) || mayBeRestart(election)))) {
       elections.merge(
           election.epoch(),
           election,
@@ -101,6 +103,33 @@ public final class ForeignElections {
                   ? next
                   : old);
     }
+  }
+
+  /** An election of ours accounts for the first record of its outage, and for no other. */
+  private boolean isOurs(Elected election) {
+    for (Divergence one : own) {
+      if (one.epoch() == Divergence.NO_EPOCH) {
+        return true;
+      }
+      if (PartitionState.sameOutage(one.epoch(), election.epoch())) {
+        int first = recordsOfOurs.merge(one.epoch(), election.epoch(), Math::min);
+        if (first == election.epoch()) {
+          return true;
+        }
+      }
+    }
+    return false;
+  }
+
+  /**
+   * A line without the former ISR may only show that the leader of an earlier election restarted.
+   */
+  private boolean mayBeRestart(Elected election) {
+    boolean afterOurs = own.stream().anyMatch(one -> one.epoch() < election.epoch());
+    boolean afterSameLeader =
+        elections.values().stream()
+            .anyMatch(one -> one.epoch() < election.epoch() && one.leader() == election.leader());
+    return election.lastInSync().isEmpty() && (afterOurs || afterSameLeader);
   }
 
   /** Takes a broker's truncation, if the leader's log fits it. */

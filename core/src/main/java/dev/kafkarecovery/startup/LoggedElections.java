@@ -31,12 +31,12 @@ final class LoggedElections {
           "UNCLEAN partition change for " + PARTITION + " with topic ID ([\\w-]{22}): (.*)");
   private static final Pattern LEADER =
       Pattern.compile(
-          "\\bleader: -?\\d+ -> (\\d{1,9}), leaderRecoveryState: RECOVERED -> RECOVERING, leaderEpoch: (\\d{1,9})");
+          "\\bleader: -?\\d+ -> (\\d{1,9})(, leaderRecoveryState: RECOVERED -> RECOVERING)?, leaderEpoch: (\\d{1,9})");
   private static final Pattern ZOOKEEPER =
       Pattern.compile(
           "Changed partition "
               + PARTITION
-              + " from \\w+ to OnlinePartition with state LeaderAndIsr\\(leader=(\\d{1,9}), leaderEpoch=(\\d{1,9}),.*leaderRecoveryState=RECOVERING");
+              + " from \\w+ to OnlinePartition with state LeaderAndIsr\\(leader=(\\d{1,9}), leaderEpoch=(\\d{1,9}),.*leaderRecoveryState=(\\w+)");
   private static final Pattern LOADED =
       Pattern.compile(
           "Completed load of Log\\(dir=(.*?), (?:topicId=([\\w-]{22}), )?topic=([\\w.-]+), partition=(\\d{1,9}),.*?logEndOffset=(\\d{1,18})");
@@ -62,6 +62,9 @@ final class LoggedElections {
   /** The place of each partition's last truncation, since its log was loaded. */
   private final Map<TopicPartition, Integer> latest = new HashMap<>();
 
+  /** With ZooKeeper, the leaders that were last logged as RECOVERING. */
+  private final Map<TopicPartition, Integer> recovering = new HashMap<>();
+
   private Optional<Time> since = Optional.empty();
 
   /** Takes each line that is not a frame of a stack trace. */
@@ -74,20 +77,7 @@ final class LoggedElections {
     }
     line.find("Completed load of", LOADED).ifPresent(this::loaded);
     line.find("UNCLEAN partition change", UNCLEAN).ifPresent(found -> unclean(found, line));
-    line.find("to OnlinePartition with state", ZOOKEEPER)
-        .ifPresent(
-            found ->
-                elections.add(
-                    new Elected(
-                        partition(found),
-                        "",
-                        number(found, 4) - 1,
-                        number(found, 3),
-                        List.of(),
-                        List.of(),
-                        Optional.empty(),
-                        time(line),
-                        Source.LOG)));
+    line.find("to OnlinePartition with state", ZOOKEEPER).ifPresent(found -> online(found, line));
     line.find("Truncating partition", DIVERGED)
         .ifPresent(
             found -> truncated(partition(found), number(found, 4), offset(found, 3), 0, line));
@@ -122,14 +112,40 @@ final class LoggedElections {
     List<Integer> inSync =
         ElectionTraces.lastInSync(
             before("isr", changes), before("elr", changes), before("lastKnownElr", changes));
-    if (!inSync.contains(leader)) {
+    // The state stays RECOVERING until the ISR next changes, so a second election does not set it.
+    boolean replacesIsr = changes.contains("isr: ") && !changes.contains("eplicas: ");
+    if (!inSync.contains(leader) && (elected.group(2) != null || replacesIsr)) {
       elections.add(
           new Elected(
               partition(found),
               found.group(3),
-              number(elected, 2),
+              number(elected, 3),
               leader,
               inSync,
+              List.of(),
+              Optional.empty(),
+              time(line),
+              Source.LOG));
+    }
+  }
+
+  /** With ZooKeeper, a leader that restarts while it is alone in the ISR is still RECOVERING. */
+  private void online(MatchResult found, LogLine line) {
+    TopicPartition id = partition(found);
+    int leader = number(found, 3);
+    if (!found.group(5).equals("RECOVERING")) {
+      recovering.remove(id);
+      return;
+    }
+    Integer before = recovering.put(id, leader);
+    if (before == null || before != leader) {
+      elections.add(
+          new Elected(
+              id,
+              "",
+              number(found, 4) - 1,
+              leader,
+              before == null ? List.of() : List.of(before),
               List.of(),
               Optional.empty(),
               time(line),

@@ -43,8 +43,9 @@ import java.util.function.Supplier;
  * <ol>
  *   <li>One current metadata log has them all: a named one, or else a live broker's behind a shell.
  *       Without one, the copies on the supplied disks are read.
- *   <li>The logs of the named nodes and of those partitions' replicas tell what was truncated.
- *       Without a current metadata log, those of all brokers are read.
+ *   <li>The logs of the named nodes and of the replicas of partitions that had an outage or such an
+ *       election tell what was truncated. Without a current metadata log, those of all brokers are
+ *       read.
  * </ol>
  */
 public final class NodeSources implements ElectionSources {
@@ -67,12 +68,22 @@ public final class NodeSources implements ElectionSources {
   private final Supplier<LogSources> logs;
   private final BrokerDisks disks;
   private final List<Path> metadataLogs;
+  private final boolean throughShells;
   private final Clock clock;
   private Optional<Reading> last = Optional.empty();
 
-  /** Reads nothing yet. The console can change the logs' sources. */
+  /**
+   * Reads nothing yet. The console can change the logs' sources.
+   *
+   * @param throughShells whether to search the files that nobody named, which can take long
+   */
   public NodeSources(
-      Supplier<LogSources> logs, BrokerDisks disks, List<Path> metadataLogs, Clock clock) {
+      Supplier<LogSources> logs,
+      BrokerDisks disks,
+      List<Path> metadataLogs,
+      boolean throughShells,
+      Clock clock) {
+    this.throughShells = throughShells;
     this.logs = logs;
     this.disks = disks;
     this.metadataLogs = metadataLogs;
@@ -127,10 +138,13 @@ public final class NodeSources implements ElectionSources {
   private ElectionTraces search(ClusterHealth health) throws InterruptedException {
     ElectionTraces metadata = metadataLogs(health);
     Set<Integer> nodes = new TreeSet<>(logs.get().named());
+    Set<TopicPartition> suspects = new HashSet<>(metadata.outages());
     for (ElectionTraces.Elected election : metadata.elections()) {
       nodes.addAll(election.lastInSync());
-      health.partition(election.id()).ifPresent(partition -> nodes.addAll(partition.replicas()));
+      suspects.add(election.id());
     }
+    suspects.forEach(
+        id -> health.partition(id).ifPresent(partition -> nodes.addAll(partition.replicas())));
     if (!anyCurrent(metadata)) {
       health.cluster().brokers().forEach(broker -> nodes.add(broker.id()));
     }
@@ -141,7 +155,7 @@ public final class NodeSources implements ElectionSources {
               .cluster()
               .broker(node)
               .orElse(new Broker(node, "", 0, "", Broker.State.NOT_REGISTERED));
-      if (logs.get().covers(node) || disks.shells().of(node).isPresent()) {
+      if (logs.get().covers(node) || hasShell(node)) {
         searches.add(start(Source.LOG, node, () -> log(broker)));
       }
     }
@@ -163,11 +177,7 @@ public final class NodeSources implements ElectionSources {
     ElectionTraces found = await(named);
     List<Broker> reachable =
         health.cluster().brokers().stream()
-            .filter(
-                one ->
-                    one.live()
-                        && !health.silent().contains(one.id())
-                        && disks.shells().of(one.id()).isPresent())
+            .filter(one -> one.live() && !health.silent().contains(one.id()) && hasShell(one.id()))
             .limit(BROKERS_TRIED)
             .toList();
     for (Broker broker : reachable) {
@@ -181,16 +191,16 @@ public final class NodeSources implements ElectionSources {
       }
     }
     List<Search> stopped = new ArrayList<>();
-    if (!anyCurrent(found)) {
-      disks
-          .metadataSites()
-          .forEach(
-              (node, site) ->
-                  stopped.add(
-                      start(
-                          Source.METADATA_LOG,
-                          node,
-                          () -> ofStoppedNode(metadataLog(site, node, topicIds), health, node))));
+    for (Map.Entry<Integer, BrokerSite> disk : disks.metadataSites().entrySet()) {
+      int node = disk.getKey();
+      BrokerSite site = disk.getValue();
+      if (!anyCurrent(found) && (throughShells || !site.host().remote())) {
+        stopped.add(
+            start(
+                Source.METADATA_LOG,
+                node,
+                () -> ofStoppedNode(metadataLog(site, node, topicIds), health, node)));
+      }
     }
     return ElectionTraces.join(List.of(found, await(stopped)));
   }
@@ -205,7 +215,11 @@ public final class NodeSources implements ElectionSources {
       Time until = one.until().orElse(new Time(clock.instant(), /* zoned= */ true));
       ended.add(new Searched(one.source(), node, one.since(), Optional.of(until), one.problem()));
     }
-    return new ElectionTraces(found.elections(), found.truncations(), ended);
+    return new ElectionTraces(found.elections(), found.truncations(), ended, found.outages());
+  }
+
+  private boolean hasShell(int node) {
+    return throughShells && disks.shells().of(node).isPresent();
   }
 
   private static boolean anyCurrent(ElectionTraces found) {

@@ -32,6 +32,7 @@ import dev.kafkarecovery.salvage.SavedRange;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -153,7 +154,8 @@ public final class ElectionSearch {
               .filter(one -> one.topicId().equals(known.topicId()))
               .map(open);
     }
-    for (Elected election : traces.elections()) {
+    for (Elected election :
+        traces.elections().stream().sorted(Comparator.comparingInt(Elected::epoch)).toList()) {
       if (recent(election.at(), now)) {
         health.partition(election.id()).ifPresent(one -> open.apply(one).add(election));
       }

@@ -310,4 +310,31 @@ final class ForeignElectionsTest {
 
     assertThat(found).map(ForeignElection::lostAtLeast).containsExactly(50L, 70L);
   }
+
+  @Test
+  void an_election_right_after_ours_is_another_one() {
+    List<Divergence> own = List.of(new Divergence(ID, "topic", 4, 200, List.of()));
+
+    List<ForeignElection> found =
+        find(
+            own,
+            List.of(),
+            all -> {
+              all.add(
+                  new Elected(
+                      ID,
+                      "topic",
+                      4,
+                      3,
+                      List.of(4),
+                      List.of(2),
+                      Optional.empty(),
+                      Optional.empty(),
+                      Source.METADATA_LOG));
+              all.add(elected(Source.METADATA_LOG, List.of()));
+            });
+
+    assertThat(found).map(ForeignElection::epoch).containsExactly(5);
+    assertThat(find(own, found, all -> {})).isEqualTo(found);
+  }
 }

@@ -51,6 +51,8 @@ final class LoggedElectionsTest {
       isr: [] -> [2], leader: -1 -> 2, leaderRecoveryState: RECOVERED -> RECOVERING, leaderEpoch: 4 -> 5, elr: [3, 4] -> []      | 4>2 of [3, 4]
       isr: [] -> [3], leader: -1 -> 3, leaderRecoveryState: RECOVERED -> RECOVERING, leaderEpoch: 4 -> 5, lastKnownElr: [3] -> [] |
       replicas: [4, 3] -> [4], isr: [3] -> [4], leader: 3 -> 4, leaderEpoch: 4 -> 5                                              |
+      isr: [2] -> [1], leader: 2 -> 1, leaderEpoch: 4 -> 5                                                                       | 4>1 of [2]
+      leader: -1 -> 2, leaderEpoch: 6 -> 7                                                                                       |
       leader: 2 -> -1, leaderEpoch: 5 -> 6                                                                                       |
       """)
   void a_change_that_kafka_calls_unclean_is_judged_by_its_differences(
@@ -106,5 +108,22 @@ final class LoggedElectionsTest {
 
     assertThat(found.truncations()).isEmpty();
     assertThat(found.searched().get(0).problem()).isNotEmpty();
+  }
+
+  @Test
+  void with_zookeeper_a_restart_of_the_elected_leader_is_no_second_election() {
+    String line =
+        "INFO Changed partition t-0 from OfflinePartition to OnlinePartition with state LeaderAndIsr(leader=%d, leaderEpoch=%d, isrWithBrokerEpoch=List(), leaderRecoveryState=%s, partitionEpoch=9)";
+
+    ElectionTraces found =
+        read(
+            line.formatted(3, 1, "RECOVERED"),
+            line.formatted(2, 3, "RECOVERING"),
+            line.formatted(2, 5, "RECOVERING"),
+            line.formatted(1, 7, "RECOVERING"));
+
+    assertThat(found.elections())
+        .map(one -> "%d>%d of %s".formatted(one.epoch(), one.leader(), one.lastInSync()))
+        .containsExactly("2>2 of []", "6>1 of [2]");
   }
 }
