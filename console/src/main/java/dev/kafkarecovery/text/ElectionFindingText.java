@@ -41,8 +41,8 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
         new Entry<>(
             ElectionCheck.COMMITS_DESTROYED,
             "offsets partition",
-            "restarted empty",
-            "A partition of `__consumer_offsets` got a leader without any record, so its groups lost all commits.",
+            "led from an empty log",
+            "A partition of `__consumer_offsets` got a leader without any record, so any group that was stored there has lost all its commits.",
             ElectionFindingText::destroyed));
   }
 
@@ -128,8 +128,6 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
 
   private static Description destroyed(Finding<TopicPartition> finding, Findings all) {
     return new Description(
-        "groups lost all commits",
-        ForeignText.COMMITS_DESTROYED,
-        Words.byTopic(finding.evidence()));
+        "their commits are lost", ForeignText.COMMITS_DESTROYED, Words.byTopic(finding.evidence()));
   }
 }

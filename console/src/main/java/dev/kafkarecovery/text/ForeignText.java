@@ -16,7 +16,7 @@ import java.util.Optional;
 final class ForeignText {
 
   static final String COMMITS_DESTROYED =
-      "All commits of the groups that were stored there are lost, and Kafka no longer lists those groups. A consumer that starts goes where auto.offset.reset says: by default to the end, which skips every record that it has not read. Before it starts, set its offsets with kafka-consumer-groups.sh --reset-offsets.";
+      "Any group that was stored there has lost all its commits, and kafka-consumer-groups.sh --describe shows none for it. Its consumers start where auto.offset.reset says: by default at the end, which skips every record that they have not read. Set such a group's offsets with --reset-offsets before they start.";
 
   private ForeignText() {}
 
@@ -69,7 +69,7 @@ final class ForeignText {
       return one.exact()
           ? "nothing was dropped"
           : "whatever %s had from offset %d on was dropped"
-              .formatted(Words.brokers(one.unread()), from);
+              .formatted(one.holdersKnown() ? Words.brokers(one.unread()) : "the old leader", from);
     }
     String amount =
         "%s%s (%d-%d) %s dropped"

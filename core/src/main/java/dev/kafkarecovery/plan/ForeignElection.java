@@ -131,7 +131,20 @@ public record ForeignElection(
 
   /** Whether {@link #lostAtLeast} is all that was dropped. */
   public boolean exact() {
-    return located() && unread().isEmpty();
+    return located() && allRead();
+  }
+
+  /**
+   * A ZooKeeper controller does not log who was in sync, and that broker may be no replica any
+   * more.
+   */
+  public boolean holdersKnown() {
+    return elected.stream().noneMatch(one -> one.lastInSync().isEmpty())
+        || newest().filter(Tail::whole).isPresent();
+  }
+
+  private boolean allRead() {
+    return holdersKnown() && unread().isEmpty();
   }
 
   /** The history that consumers read last. */
@@ -148,7 +161,9 @@ public record ForeignElection(
 
   /** How many offsets are known to be dropped. */
   public long lostAtLeast() {
-    long to = Math.max(newest().map(Tail::to).orElse(0L), readUpTo);
+    // Against a whole disk, a commit may just as well carry a stale epoch.
+    long read = tails.stream().anyMatch(Tail::whole) ? 0 : readUpTo;
+    long to = Math.max(newest().map(Tail::to).orElse(0L), read);
     return from().isPresent() ? Math.max(0, to - from().getAsLong()) : 0;
   }
 
@@ -168,7 +183,7 @@ public record ForeignElection(
         branches.add(new Branch(tail.from(), OptionalLong.of(tail.to()), proven()));
       }
     }
-    if (proven() && !unread().isEmpty()) {
+    if (proven() && !allRead()) {
       branches.add(Branch.unread(located() ? from().orElseThrow() : notBefore.orElseThrow()));
     }
     return Optional.of(
@@ -176,7 +191,7 @@ public record ForeignElection(
   }
 
   public Impact impact() {
-    if (!located() || (lostAtLeast() == 0 && anyHolderReturned())) {
+    if (!located() || !holdersKnown() || (lostAtLeast() == 0 && anyHolderReturned())) {
       return Impact.of(DataLoss.UNKNOWN);
     }
     long from = from().orElseThrow();

@@ -133,6 +133,10 @@ final class LoggedElections {
   private void online(MatchResult found, LogLine line) {
     TopicPartition id = partition(found);
     int leader = number(found, 3);
+    if (line.contains("from NewPartition") && !elections.isEmpty()) {
+      // The line has no topic ID, so only this shows that the topic was recreated.
+      elections.removeIf(earlier -> earlier.id().equals(id));
+    }
     if (!found.group(5).equals("RECOVERING")) {
       recovering.remove(id);
       return;

@@ -234,7 +234,7 @@ final class ForeignElectionsTest {
             .get(0);
 
     assertThat(shown(List.of(found)))
-        .containsExactly("epoch 5, proven, 50 lost from 100, unread [3]");
+        .containsExactly("epoch 5, proven, 0 lost from 100, unread [3]");
     assertThat(found.divergence().orElseThrow().rewindTo(150)).hasValue(100);
   }
 
@@ -336,5 +336,31 @@ final class ForeignElectionsTest {
 
     assertThat(found).map(ForeignElection::epoch).containsExactly(5);
     assertThat(find(own, found, all -> {})).isEqualTo(found);
+  }
+
+  @Test
+  void without_the_former_isr_the_loss_is_unknown_although_no_replica_is_left_to_read() {
+    PartitionHealth shrunk =
+        new PartitionHealth(
+            ID,
+            "topic",
+            2,
+            6,
+            List.of(2),
+            List.of(2),
+            List.of(),
+            Reassignment.NONE,
+            OptionalInt.of(1),
+            true,
+            PartitionHealth.Service.READABLE);
+    ForeignElections elections = new ForeignElections(shrunk, List.of(), List.of());
+    elections.add(
+        new Elected(
+            ID, "", 5, 2, List.of(), List.of(), Optional.empty(), Optional.empty(), Source.LOG));
+
+    ForeignElection found = elections.result(LEADER, List.of(), NOW).get(0);
+
+    assertThat(found.impact().loss().lost()).isEmpty();
+    assertThat(found.divergence().orElseThrow().rewindTo(150)).hasValue(100);
   }
 }

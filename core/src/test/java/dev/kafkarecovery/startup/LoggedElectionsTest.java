@@ -125,5 +125,11 @@ final class LoggedElectionsTest {
     assertThat(found.elections())
         .map(one -> "%d>%d of %s".formatted(one.epoch(), one.leader(), one.lastInSync()))
         .containsExactly("2>2 of []", "6>1 of [2]");
+    assertThat(
+            read(
+                    line.formatted(2, 3, "RECOVERING"),
+                    line.replace("Offline", "New").formatted(2, 0, "RECOVERED"))
+                .elections())
+        .isEmpty();
   }
 }
