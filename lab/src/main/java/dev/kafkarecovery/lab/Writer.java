@@ -28,9 +28,20 @@ import org.apache.kafka.common.serialization.ByteArraySerializer;
 public final class Writer {
 
   private final String bootstrapServers;
+  private final int first;
 
   public Writer(String bootstrapServers) {
+    this(bootstrapServers, 0);
+  }
+
+  private Writer(String bootstrapServers, int first) {
     this.bootstrapServers = bootstrapServers;
+    this.first = first;
+  }
+
+  /** The same with keys and values that count from this number, so that they differ from others. */
+  public Writer numberingFrom(int number) {
+    return new Writer(bootstrapServers, number);
   }
 
   /** Writes this many records to each partition and waits until all are acknowledged. */
@@ -122,13 +133,13 @@ public final class Writer {
     }
   }
 
-  private static void send(Producer<byte[], byte[]> producer, Map<TopicPartition, Integer> records)
+  private void send(Producer<byte[], byte[]> producer, Map<TopicPartition, Integer> records)
       throws InterruptedException, ExecutionException {
     List<Future<RecordMetadata>> sent = new ArrayList<>();
     records.forEach(
         (partition, count) -> {
           for (int n = 0; n < count; n++) {
-            sent.add(producer.send(record(partition, n)));
+            sent.add(producer.send(record(partition, first + n)));
           }
         });
     producer.flush();

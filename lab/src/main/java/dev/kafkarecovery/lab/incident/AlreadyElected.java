@@ -66,6 +66,12 @@ final class AlreadyElected extends IncidentScript {
     return new Expected(List.of());
   }
 
+  /** Equal records would look like a producer's second attempt, and would not be restored. */
+  @Override
+  void send(Phase phase, Map<TopicPartition, Integer> records) {
+    writer.numberingFrom(phase == Phase.ALL ? 0 : phase == Phase.NO12 ? 100 : 150).write(records);
+  }
+
   /** Comes after the saved disks are started, so that the broker's log shows its truncation. */
   static void bringBackOldLeader(Lab lab, Progress progress) {
     progress.say("Starting broker 4, which truncates its log...");
