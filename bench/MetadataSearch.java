@@ -4,8 +4,7 @@ import dev.kafkarecovery.disk.MetadataLogWriter;
 import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Instant;
-import java.util.Set;
+import java.util.List;
 
 /** Writes a metadata log, or times the search in it. See {@code bench/metadata-speed}. */
 final class MetadataSearch {
@@ -23,7 +22,7 @@ final class MetadataSearch {
     }
     long begun = System.nanoTime();
     Path folder = MetadataElections.folder(Host.local(), directory).orElseThrow();
-    ElectionTraces found = MetadataElections.read(Host.local(), folder, 1, Set.of(), Instant.now());
+    ElectionTraces found = MetadataElections.read(Host.local(), folder, 1, List.of());
     System.out.printf(
         "%,d unclean elections found in %.2f s %s%n",
         found.elections().size(),

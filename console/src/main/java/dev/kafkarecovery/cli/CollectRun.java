@@ -92,7 +92,7 @@ final class CollectRun {
       RecoveryContext context =
           Contexts.of(environment, journal, Optional.empty())
               .neverReadOnly()
-              .searching(connection.electionSources(environment, disks, /* throughShells= */ false))
+              .searching(connection.electionSources(disks, /* throughShells= */ false))
               .open(cluster, snapshot.clusterId());
       Journals.notices(context.log()).forEach(output::error);
       int status = ExitStatus.FINE;

@@ -259,10 +259,8 @@ final class ConnectionOptions {
   }
 
   /** Where elections by others are looked for. */
-  ElectionSources electionSources(
-      Environment environment, BrokerDisks disks, boolean throughShells) {
-    return new NodeSources(
-        hosts::logs, disks, hosts.metadataLogs(), throughShells, environment.clock());
+  ElectionSources electionSources(BrokerDisks disks, boolean throughShells) {
+    return new NodeSources(hosts::logs, disks, hosts.metadataLogs(), throughShells);
   }
 
   HostOptions hosts() {

@@ -143,7 +143,7 @@ public final class ConsoleCommand implements Callable<Integer> {
             : Optional.of("The console was started with --read-only.").filter(any -> readOnly);
     Contexts contexts =
         Contexts.of(environment, journal, refusal)
-            .searching(connection.electionSources(environment, disks, /* throughShells= */ true))
+            .searching(connection.electionSources(disks, /* throughShells= */ true))
             .savingTo(
                 id ->
                     salvage(id)

@@ -113,7 +113,7 @@ final class RepairTool {
             context(
                 environment,
                 cluster,
-                connection.electionSources(environment, disks, /* throughShells= */ true),
+                connection.electionSources(disks, /* throughShells= */ true),
                 Optional.empty(),
                 output);
         recovery = down.read(cluster);
@@ -165,7 +165,7 @@ final class RepairTool {
           context(
               environment,
               cluster,
-              connection.electionSources(environment, disks, /* throughShells= */ true),
+              connection.electionSources(disks, /* throughShells= */ true),
               Optional.empty(),
               output);
       Findings found = new RepairCheck(context).confirmed();
@@ -280,8 +280,7 @@ final class RepairTool {
     BrokerDisks disks = connection.disks(environment);
     try (Cluster cluster = connection.open(environment, disks)) {
       // A repair must not wait for files that the check before it has searched.
-      ElectionSources sources =
-          connection.electionSources(environment, disks, /* throughShells= */ false);
+      ElectionSources sources = connection.electionSources(disks, /* throughShells= */ false);
       RecoveryContext context =
           runner.admit(context(environment, cluster, sources, salvage, output));
       if (what.isPresent()) {

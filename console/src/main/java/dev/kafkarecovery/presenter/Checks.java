@@ -263,8 +263,10 @@ public final class Checks {
     if (clear && busy) {
       return new TextScreen.Line(FindingText.UNFINISHED, Role.WAITING);
     }
+    Optional<String> unsearched = FindingText.unsearched(recent.get().findings());
     if (!clear) {
-      return new TextScreen.Line(recent.get().verdict(), Role.WAITING);
+      return new TextScreen.Line(
+          recent.get().verdict() + unsearched.map(hint -> " " + hint).orElse(""), Role.WAITING);
     }
     List<String> sentences = new ArrayList<>(List.of(recent.get().verdict()));
     FindingText.limit(recent.get().findings()).ifPresent(sentences::add);
@@ -280,6 +282,8 @@ public final class Checks {
                         && !sums.reasonsLeftOut().containsKey(Fate.ABANDONED)
                         && !sums.reasonsLeftOut().containsKey(Fate.OUT_OF_ORDER))
             .orElse(true);
-    return new TextScreen.Line(String.join(" ", sentences), whole ? Role.DONE : Role.TEXT);
+    boolean mayHideMore = unsearched.isPresent() && recent.get().findings().history().anyElection();
+    return new TextScreen.Line(
+        String.join(" ", sentences), whole && !mayHideMore ? Role.DONE : Role.TEXT);
   }
 }

@@ -11,6 +11,8 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 
 /** The words for findings about elections that others made. */
 final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
@@ -34,8 +36,8 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
             ElectionFindingText::unclean),
         new Entry<>(
             ElectionCheck.COMMITTED_RECORDS_DROPPED,
-            "leader",
-            "without committed records",
+            "partition",
+            "lost committed records",
             "A disk or a broker's log shows [committed records that the leader lacks](foreign-elections.md), and no election is known.",
             ElectionFindingText::dropped),
         new Entry<>(
@@ -57,12 +59,13 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
       case READ_DISKS ->
           new StepWords(
               "keep down, read the disk",
-              "Next, before %s may start: add --log-dirs or --broker-shell, so that the disk is read"
+              "Next, before %s may start, with DISKS set to the log directories"
                   .formatted(
                       Words.brokers(
                           all.evidence(ElectionCheck.OLD_LEADERS_UNREAD).stream()
                               .map(OldLeader::broker)
-                              .toList())));
+                              .toList())),
+              Optional.of(Program.REPAIR.command("check --log-dirs \"${DISKS:?}\"")));
       case REPORT ->
           new StepWords(
               "tell the owners",
@@ -123,7 +126,19 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
     if (lost == 0) {
       effect = exact ? "no loss" : "loss unknown";
     }
-    return new Description(effect, explanation, lines);
+    Set<Integer> returned = new TreeSet<>();
+    for (ForeignElection one : elections) {
+      if (one.tails().isEmpty()) {
+        returned.addAll(one.unread());
+      }
+    }
+    returned.retainAll(all.health().liveBrokers());
+    String hint =
+        returned.isEmpty()
+            ? ""
+            : " For %s, --broker-log ID=server.log may tell how much was truncated."
+                .formatted(Words.brokers(returned));
+    return new Description(effect, explanation + hint, lines);
   }
 
   private static Description destroyed(Finding<TopicPartition> finding, Findings all) {

@@ -72,15 +72,24 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
           0,
           "No election is journalled here, so commits without a leader epoch were only compared with the log end.");
     }
-    Optional<String> searched =
-        ForeignText.searched(all.searched(), all.health().cluster().takenAt());
-    searched.ifPresent(limits::add);
+    ForeignText.searched(all.searched(), all.health().cluster().takenAt()).ifPresent(limits::add);
     ForeignText.unproven(ElectionCheck.unproven(all), all.searched()).ifPresent(limits::add);
-    if (searched.isEmpty() && !all.history().anyElection()) {
-      limits.add(
-          "To find elections by others, add --metadata-log, --broker-log or --broker-shell.");
-    }
+    unsearched(all).ifPresent(limits::add);
     return limits.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", limits));
+  }
+
+  /** How to look for elections by others, unless that was done. */
+  public static Optional<String> unsearched(Findings all) {
+    if (!ElectionCheck.unsearched(all)) {
+      return Optional.empty();
+    }
+    String options =
+        "add a running node's --metadata-log, or --broker-shell (with ZooKeeper, the controller's --broker-log).";
+    return Optional.of(
+        all.history().anyElection()
+            ? "OTHER PARTITIONS MAY HAVE BEEN ELECTED TOO, and their groups would skip records: "
+                + options
+            : "To find elections by others, " + options);
   }
 
   /** Salvaged records that are no finding, but are not in their topics either. */

@@ -158,6 +158,6 @@ final class ForeignText {
       return "";
     }
     return one.since().map(since -> " from " + time(since, day)).orElse(" (no times in it)")
-        + one.until().map(until -> " until " + time(until, day)).orElse("");
+        + one.until().map(until -> " until %s only".formatted(time(until, day))).orElse("");
   }
 }

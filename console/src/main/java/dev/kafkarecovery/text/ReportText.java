@@ -49,7 +49,10 @@ public record ReportText(IncidentReport report, String cluster) {
                 Words.count(latest.size(), "partition"),
                 report.silence().isPresent() ? " seen offline" : "",
                 latest.size() == 1 || online == 1 ? "has" : "have",
-                report.recoveredAt().map(at -> " since " + Words.moment(at)).orElse(""))
+                report
+                    .recoveredAt()
+                    .map(at -> " since " + Words.moment(at) + foundLater())
+                    .orElse(""))
         + (offline == 0
             ? ""
             : " %s %s STILL OFFLINE.".formatted(Words.number(offline), Words.are(offline)))
@@ -57,6 +60,11 @@ public record ReportText(IncidentReport report, String cluster) {
             ? ""
             : " %s %s unverified."
                 .formatted(Words.count(unverified, "election"), Words.are(unverified)));
+  }
+
+  /** Nobody was watching when others elected. */
+  private String foundLater() {
+    return report.latest().stream().anyMatch(one -> one.foreign().isPresent()) ? " or earlier" : "";
   }
 
   private String title() {
@@ -127,8 +135,8 @@ public record ReportText(IncidentReport report, String cluster) {
         .allWritableAt()
         .map(
             at ->
-                "Reads and acks=all writes are possible again since %sZ."
-                    .formatted(Words.time(at, report.begunAt())));
+                "Reads and acks=all writes are possible again since %sZ%s."
+                    .formatted(Words.time(at, report.begunAt()), foundLater()));
   }
 
   /** What became of the records, in a few lines. */

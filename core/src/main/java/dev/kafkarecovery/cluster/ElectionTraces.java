@@ -86,7 +86,7 @@ public record ElectionTraces(
   /**
    * One source, and how far it reaches.
    *
-   * @param until empty if its node is running
+   * @param until present if leaders have changed since its last record
    * @param problem why it was not read, or not to its end; empty if it was
    */
   public record Searched(

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.ElectionTraces.Searched;
 import dev.kafkarecovery.cluster.ElectionTraces.Source;
 import dev.kafkarecovery.cluster.ElectionTraces.Time;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.host.Host;
 import java.nio.ByteBuffer;
@@ -13,6 +14,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -76,25 +78,36 @@ public final class MetadataElections {
   /**
    * Searches a metadata log, as far as it is intact. Blocks while the disk hangs.
    *
-   * @param topicIds of the cluster, of which the log must have at least one
-   * @param now a log that has no record of the last minutes is of a stopped node, or a copy
+   * @param cluster the partitions as they were before the search began
    */
   public static ElectionTraces read(
-      Host host, Path folder, int node, Set<String> topicIds, Instant now) {
+      Host host, Path folder, int node, Collection<PartitionHealth> cluster) {
     MetadataElections found = new MetadataElections();
     long history = host.remote() ? REMOTE_HISTORY : LOCAL_HISTORY;
     MetadataLogScan.Result scan =
         MetadataLogScan.replay(new DiskFile(host, folder), history, found::take);
     String problem = scan.content().why().map(Observed.Unknown::detail).orElse("");
-    boolean ofCluster =
-        topicIds.isEmpty()
-            || found.names.keySet().stream().anyMatch(id -> topicIds.contains(id.toString()));
-    if (problem.isEmpty() && !ofCluster) {
+    Map<String, Uuid> ids = new HashMap<>();
+    found.names.keySet().forEach(id -> ids.put(id.toString(), id));
+    if (problem.isEmpty()
+        && !cluster.isEmpty()
+        && cluster.stream().noneMatch(one -> ids.containsKey(one.topicId()))) {
       return ElectionTraces.of(
-          Searched.failed(Source.METADATA_LOG, node, "it has none of this cluster's topics"));
+          Searched.failed(
+              Source.METADATA_LOG,
+              node,
+              ids.isEmpty()
+                  ? "no topic can be read in it"
+                  : "it has none of this cluster's topics"));
     }
-    Optional<Time> until =
-        time(found.last).filter(end -> end.instant().isBefore(now.minusSeconds(10)));
+    boolean behind = false;
+    for (PartitionHealth one : cluster) {
+      Partition logged =
+          found.partitions.get(
+              new Key(ids.getOrDefault(one.topicId(), Uuid.ZERO_UUID), one.id().partition()));
+      behind |= one.leaderEpoch() > (logged == null ? 0 : logged.epoch);
+    }
+    Optional<Time> until = behind ? time(found.last).or(() -> time(0)) : Optional.empty();
     return new ElectionTraces(
         found.elections,
         List.of(),

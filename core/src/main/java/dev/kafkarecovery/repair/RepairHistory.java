@@ -431,6 +431,10 @@ public final class RepairHistory {
   }
 
   public boolean anyElection() {
-    return !elections.isEmpty() || foreign.any();
+    return anyJournalled() || foreign.any();
+  }
+
+  public boolean anyJournalled() {
+    return !elections.isEmpty();
   }
 }

@@ -6,7 +6,6 @@ import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.ElectionTraces.Searched;
 import dev.kafkarecovery.cluster.ElectionTraces.Source;
-import dev.kafkarecovery.cluster.ElectionTraces.Time;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -21,7 +20,6 @@ import dev.kafkarecovery.time.Deadline;
 import dev.kafkarecovery.time.Ticker;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -69,7 +67,7 @@ public final class NodeSources implements ElectionSources {
   private final BrokerDisks disks;
   private final List<Path> metadataLogs;
   private final boolean throughShells;
-  private final Clock clock;
+
   private Optional<Reading> last = Optional.empty();
 
   /**
@@ -81,13 +79,11 @@ public final class NodeSources implements ElectionSources {
       Supplier<LogSources> logs,
       BrokerDisks disks,
       List<Path> metadataLogs,
-      boolean throughShells,
-      Clock clock) {
+      boolean throughShells) {
     this.throughShells = throughShells;
     this.logs = logs;
     this.disks = disks;
     this.metadataLogs = metadataLogs;
-    this.clock = clock;
   }
 
   @Override
@@ -163,8 +159,7 @@ public final class NodeSources implements ElectionSources {
   }
 
   private ElectionTraces metadataLogs(ClusterHealth health) throws InterruptedException {
-    Set<String> topicIds = new HashSet<>();
-    health.partitions().values().forEach(one -> topicIds.add(one.topicId()));
+
     List<Search> named = new ArrayList<>();
     for (Path folder : metadataLogs) {
       BrokerSite site = BrokerSite.named(Host.local(), List.of(folder));
@@ -172,7 +167,7 @@ public final class NodeSources implements ElectionSources {
           start(
               Source.METADATA_LOG,
               ElectionTraces.NO_NODE,
-              () -> metadataLog(site, ElectionTraces.NO_NODE, topicIds)));
+              () -> metadataLog(site, ElectionTraces.NO_NODE, health)));
     }
     ElectionTraces found = await(named);
     List<Broker> reachable =
@@ -186,7 +181,7 @@ public final class NodeSources implements ElectionSources {
             start(
                 Source.METADATA_LOG,
                 broker.id(),
-                () -> metadataLog(site(broker), broker.id(), topicIds));
+                () -> metadataLog(site(broker), broker.id(), health));
         found = ElectionTraces.join(List.of(found, await(List.of(live))));
       }
     }
@@ -195,27 +190,10 @@ public final class NodeSources implements ElectionSources {
       int node = disk.getKey();
       BrokerSite site = disk.getValue();
       if (!anyCurrent(found) && (throughShells || !site.host().remote())) {
-        stopped.add(
-            start(
-                Source.METADATA_LOG,
-                node,
-                () -> ofStoppedNode(metadataLog(site, node, topicIds), health, node)));
+        stopped.add(start(Source.METADATA_LOG, node, () -> metadataLog(site, node, health)));
       }
     }
     return ElectionTraces.join(List.of(found, await(stopped)));
-  }
-
-  /** A broker that stopped a moment ago has missed the elections that followed. */
-  private ElectionTraces ofStoppedNode(ElectionTraces found, ClusterHealth health, int node) {
-    if (health.cluster().broker(node).filter(broker -> !broker.live()).isEmpty()) {
-      return found;
-    }
-    List<Searched> ended = new ArrayList<>();
-    for (Searched one : found.searched()) {
-      Time until = one.until().orElse(new Time(clock.instant(), /* zoned= */ true));
-      ended.add(new Searched(one.source(), node, one.since(), Optional.of(until), one.problem()));
-    }
-    return new ElectionTraces(found.elections(), found.truncations(), ended, found.outages());
   }
 
   private boolean hasShell(int node) {
@@ -226,11 +204,12 @@ public final class NodeSources implements ElectionSources {
     return found.searched().stream().anyMatch(Searched::current);
   }
 
-  private ElectionTraces metadataLog(BrokerSite site, int node, Set<String> topicIds) {
+  private ElectionTraces metadataLog(BrokerSite site, int node, ClusterHealth health) {
     for (Path directory : site.directories()) {
       Optional<Path> folder = MetadataElections.folder(site.host(), directory);
       if (folder.isPresent()) {
-        return MetadataElections.read(site.host(), folder.get(), node, topicIds, clock.instant());
+        return MetadataElections.read(
+            site.host(), folder.get(), node, health.partitions().values());
       }
     }
     return ElectionTraces.NONE;

@@ -3,6 +3,9 @@ package dev.kafkarecovery.disk;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.Reassignment;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -10,7 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,13 +25,25 @@ final class MetadataElectionsTest {
   @TempDir private Path directory;
 
   private ElectionTraces read(String topic) {
+    return read(topic, 99);
+  }
+
+  private ElectionTraces read(String topic, int leaderEpoch) {
     Path folder = MetadataElections.folder(Host.local(), directory).orElseThrow();
-    return MetadataElections.read(
-        Host.local(),
-        folder,
-        1,
-        Set.of(MetadataLogWriter.id(topic).toString()),
-        MetadataLogWriter.START.plusSeconds(3_600));
+    PartitionHealth now =
+        new PartitionHealth(
+            new TopicPartition(topic, 0),
+            MetadataLogWriter.id(topic).toString(),
+            2,
+            leaderEpoch,
+            List.of(2),
+            List.of(2),
+            List.of(),
+            Reassignment.NONE,
+            OptionalInt.of(1),
+            true,
+            PartitionHealth.Service.READABLE);
+    return MetadataElections.read(Host.local(), folder, 1, List.of(now));
   }
 
   private static long second(Optional<ElectionTraces.Time> time) {
@@ -129,5 +144,16 @@ final class MetadataElectionsTest {
 
     assertThat(read("other").searched().get(0).problem()).isNotEmpty();
     assertThat(read("orders").searched().get(0).problem()).isEmpty();
+  }
+
+  @Test
+  void a_copy_is_current_until_a_leader_changes() throws IOException {
+    try (MetadataLogWriter log = new MetadataLogWriter(directory)) {
+      log.create("orders", 1);
+      log.change("orders", 0, "leader=2");
+    }
+
+    assertThat(read("orders", 1).searched().get(0).current()).isTrue();
+    assertThat(read("orders", 2).searched().get(0).current()).isFalse();
   }
 }

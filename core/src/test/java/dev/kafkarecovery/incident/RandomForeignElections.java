@@ -85,7 +85,7 @@ final class RandomForeignElections {
         given.contains(Evidence.METADATA_LOG)
             ? List.of(lab.metadataLog(Lab.CONTROLLER_ID))
             : List.of();
-    return new NodeSources(() -> files, disks, metadata, false, Clock.systemUTC());
+    return new NodeSources(() -> files, disks, metadata, false);
   }
 
   /** Searches with each kind of evidence alone, and without a journal; adds what is wrong. */

@@ -1,6 +1,8 @@
 package dev.kafkarecovery.check.elections;
 
 import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.ElectionTraces.Searched;
 import dev.kafkarecovery.cluster.ElectionTraces.Source;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -80,6 +82,26 @@ public final class ElectionCheck implements Check {
     found.add(UNCLEAN_ELECTIONS, recorded, Step.REPORT);
     found.add(COMMITTED_RECORDS_DROPPED, dropped, Step.REPORT);
     found.add(COMMITS_DESTROYED, destroyed(evidence, since), Step.SET_OFFSETS);
+    List<Searched> metadataLogs =
+        evidence.searched().stream().filter(one -> one.source() == Source.METADATA_LOG).toList();
+    boolean named = metadataLogs.stream().anyMatch(one -> one.node() == ElectionTraces.NO_NODE);
+    if (named && metadataLogs.stream().noneMatch(Searched::current)) {
+      String problem = metadataLogs.get(0).problem();
+      found.unknown(
+          "The --metadata-log does not show all elections: %s. Name a running node's, or a new copy."
+              .formatted(
+                  problem.isEmpty() ? "leaders have changed since its last record" : problem));
+    }
+  }
+
+  /** Whether nothing has looked for all elections, and no run of ours explains the incident. */
+  public static boolean unsearched(Findings findings) {
+    boolean read =
+        findings.searched().stream()
+            .anyMatch(one -> one.source() == Source.METADATA_LOG && one.current());
+    boolean recorded =
+        findings.incident().foreignElections().stream().anyMatch(one -> one.elected().isPresent());
+    return !read && !recorded && !findings.history().anyJournalled();
   }
 
   /** The tails that a clean election may have left too, so that they are no finding. */
