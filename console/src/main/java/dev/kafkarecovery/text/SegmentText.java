@@ -124,7 +124,7 @@ public final class SegmentText {
   private static String state(RemoteSegment.State state) {
     return switch (state) {
       case COPYING -> "upload not finished";
-      case COPIED -> "copied";
+      case COPIED -> "stored";
       case DELETING -> "being deleted";
       case DELETED -> "deleted; look for an older version or a backup";
     };
@@ -178,7 +178,7 @@ public final class SegmentText {
   public static List<String> next(Path directory, Path copies, String connection) {
     return List.of(
         dismiss(connection),
-        "Next, with the copies in %s: %s"
+        "Next, with the copies in %s and one salvage directory for all steps: %s"
             .formatted(
                 Words.path(copies),
                 Program.SALVAGE.command(

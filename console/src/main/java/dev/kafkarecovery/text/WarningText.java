@@ -182,7 +182,7 @@ public final class WarningText {
         .filter(any -> !ranges.isEmpty())
         .map(
             all ->
-                "Copy the remote segments of these offsets in your object store %s: %s."
+                "Copy remote segments %s. kafka-salvage segments lists those that are needed, among these offsets: %s."
                     .formatted(
                         when,
                         RemoteRange.joined(all).stream()

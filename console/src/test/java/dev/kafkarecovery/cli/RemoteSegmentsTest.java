@@ -8,6 +8,7 @@ import static dev.kafkarecovery.cli.RestoreRig.transactional;
 import static dev.kafkarecovery.cli.TieredRig.TOPIC_ID;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cli.TieredRig.Upload;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.RemoteMetadata;
@@ -78,6 +79,25 @@ final class RemoteSegmentsTest {
     assertThat(incident.report())
         .contains("6 restored")
         .doesNotContain("remote storage", "remote segments");
+  }
+
+  @Test
+  void a_tail_waits_for_its_segments_in_another_directory() {
+    tiered.offline("0:14", 12, plain(0, 12, "c d"));
+    tiered.copy(tiered.upload(plain(0, 10, "a b")));
+    salvage("collect", "@z-copied", "--segments", "@copies");
+    elect();
+
+    assertThat(incident.produce().status()).isEqualTo(2);
+    JsonNode check = incident.rig.tools.run(RepairCommand::new, "check", "--output=json").tree();
+    assertThat(check.findValuesAsText("command"))
+        .filteredOn(command -> command.contains("produce"))
+        .singleElement()
+        .asString()
+        .contains("z-copied");
+    salvage("produce", "@z-copied", "--into-source-topic", "--yes");
+
+    assertThat(restore()).isEqualTo("a b c d");
   }
 
   @Test

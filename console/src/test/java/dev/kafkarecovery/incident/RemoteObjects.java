@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 /** Does what an operator does with the object store's tools. */
 final class RemoteObjects {
   private static final Pattern ROW =
-      Pattern.compile("([\\w-]{22}) +\\d+-\\d+ +[\\d,]+ +[\\d,]+ +copied");
+      Pattern.compile("([\\w-]{22}) +\\d+-\\d+ +[\\d,]+ +[\\d,]+ +stored");
 
   private RemoteObjects() {}
 

@@ -372,7 +372,25 @@ final class PartitionLedger {
     return gone;
   }
 
-  /** The last directory in which these records were saved. */
+  /** The directory whose unrestored records lead up to this offset. */
+  Optional<String> directoryBefore(long offset) {
+    for (Saved one : saved) {
+      long from = one.span().fromOffset();
+      boolean leadsUp = from < offset && offset <= end(one);
+      if (leadsUp
+          && fates().stream()
+              .anyMatch(
+                  range ->
+                      range.fate() == Fate.PENDING
+                          && range.fromOffset() < offset
+                          && from < range.toOffset())) {
+        return Optional.of(one.directory());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The last directory in which these records were saved from their beginning. */
   Optional<String> directoryOf(FateRange range) {
     return saved.stream()
         .filter(
@@ -380,8 +398,13 @@ final class PartitionLedger {
                 one.span().broker() == range.broker()
                     && one.span().fromOffset() < range.toOffset()
                     && range.fromOffset() < one.span().toOffset())
+        .reduce(
+            (earlier, later) ->
+                later.span().fromOffset()
+                        > Math.max(range.fromOffset(), earlier.span().fromOffset())
+                    ? earlier
+                    : later)
         .map(Saved::directory)
-        .reduce((earlier, later) -> later)
         .or(() -> directories.stream().findFirst());
   }
 

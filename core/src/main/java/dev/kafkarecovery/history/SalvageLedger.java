@@ -9,6 +9,7 @@ import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.Unrestored;
 import java.nio.file.Path;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -205,6 +206,14 @@ public final class SalvageLedger {
         .toList();
   }
 
+  /** Where the copies of remote segments were saved that have to be restored before this offset. */
+  public Optional<Path> segmentsBefore(TopicPartition id, long offset) {
+    if (segments(id).isEmpty()) {
+      return Optional.empty();
+    }
+    return of(id).directoryBefore(offset).map(Path::of).filter(one -> !dismissed.contains(one));
+  }
+
   /** The records of a partition that were restored to a topic since its last election. */
   public List<FateRange> restored(TopicPartition source, String topic) {
     return Stream.concat(Stream.ofNullable(earlier.get(source)), Stream.of(of(source)))
@@ -264,7 +273,10 @@ public final class SalvageLedger {
         .anyMatch(one -> one.span().broker() == broker);
   }
 
-  /** The records still to restore. Several run folders are named by their parent. */
+  /**
+   * The records still to restore, in the order for that. Several run folders are named by their
+   * parent.
+   */
   List<Unrestored> unrestored() {
     List<Path> all = restorable();
     Map<Path, Long> siblings =
@@ -283,7 +295,16 @@ public final class SalvageLedger {
                       any -> new TreeMap<>());
               records.forEach((id, count) -> sums.merge(id, count, Long::sum));
             });
+    Set<Path> first = new HashSet<>();
+    for (TopicPartition id : tiered()) {
+      of(id)
+          .saved()
+          .forEach(one -> segmentsBefore(id, one.span().fromOffset()).ifPresent(first::add));
+    }
     return pending.entrySet().stream()
+        .sorted(
+            Comparator.comparing((Map.Entry<Path, ?> one) -> !first.contains(one.getKey()))
+                .thenComparing(Map.Entry::getKey))
         .map(
             one ->
                 new Unrestored(

@@ -319,7 +319,7 @@ public final class Salvager implements RecordSaver, AutoCloseable {
       for (Offsets gone : deleted) {
         notes.add(
             (gone.to() <= remote.getOrDefault(range, 0L)
-                    ? "%s: broker %d has offsets %d to %d only in tiered storage, so they cannot be salvaged from its disk"
+                    ? "%s: broker %d has offsets %d to %d only in tiered storage, so they are saved only from copied segments"
                     : "%s: broker %d has deleted the offsets %d to %d, or they are damaged")
                 .formatted(range.partition(), range.broker(), gone.from(), gone.to() - 1));
       }

@@ -25,8 +25,6 @@ import dev.kafkarecovery.repair.RepairEvent.Setting;
 import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.workflow.RecoveryContext;
-import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -97,8 +95,7 @@ public record UnfinishedCheck(RecoveryContext context) implements Check {
     ClusterHealth health = evidence.health();
     found.add(UNSAVED_RECORDS, evidence.offline().unsaved().open(), all -> save(all, health));
 
-    List<Unrestored> unrestored = new ArrayList<>(evidence.incident().unrestored());
-    unrestored.sort(Comparator.comparing(Unrestored::directory));
+    List<Unrestored> unrestored = evidence.incident().unrestored();
     found.add(NOT_RESTORED, unrestored, all -> restoreRecords(all, evidence, found));
 
     List<Setting> settings = TemporarySettings.inForce(context, health, evidence.history());

@@ -114,6 +114,7 @@ public record RestorePlanner(RecoveryContext context) {
     }
     if (options.topic().isEmpty()) {
       checkCluster(salvage, topics);
+      checkOrder(ranges, history);
     }
     Map<String, Recognition> purposes =
         options.topic().isPresent()
@@ -202,6 +203,26 @@ public record RestorePlanner(RecoveryContext context) {
             stop)
         .forEach((name, now) -> reviewed.remove(name, now.topicId()));
     return reviewed.keySet();
+  }
+
+  /** A disk's tail must not be appended before the segments that it continues. */
+  private static void checkOrder(
+      Map<TopicPartition, List<SavedRange>> ranges, IncidentHistory history) {
+    ranges.forEach(
+        (id, own) -> {
+          long from =
+              own.stream()
+                  .flatMap(saved -> saved.files().stream())
+                  .mapToLong(SavedRange.SavedFile::firstOffset)
+                  .min()
+                  .orElse(0);
+          Optional<Path> first = history.salvage().segmentsBefore(id, from);
+          if (first.isPresent()) {
+            throw new SalvageException(
+                "older records of %s, from remote segments, are in %s: restore that directory first, or they would come after these"
+                    .formatted(id, first.get()));
+          }
+        });
   }
 
   private void checkCluster(Salvage salvage, Map<String, TopicInfo> topics) {
