@@ -104,6 +104,16 @@ final class RestoreApplicationsTest {
   }
 
   @Test
+  void a_schema_that_was_registered_again_under_its_key_counts_as_lost() {
+    incident.lose(plain(0, 10, SCHEMA));
+    incident.leaderGets(plain(9, 10, SCHEMA.replace("}={", "}={\"schema\":\"other\",")));
+
+    incident.produce();
+
+    assertThat(repair("check").out()).contains("4711");
+  }
+
+  @Test
   void a_write_during_the_review_is_noticed() {
     incident.lose(plain(0, 10, SCHEMA));
     HeadlessConsole console = incident.rig.console();

@@ -24,6 +24,18 @@ record RecordShape(Predicate<TopicRecord> key, Predicate<TopicRecord> value) {
         record -> parts.stream().allMatch(part -> part.matcher(record.value()).find()));
   }
 
+  /**
+   * The same where the value depends on the key: the pattern begins with the key, which a line
+   * break ends.
+   */
+  static RecordShape paired(String keyStart, String keyAndValue) {
+    Pattern start = Pattern.compile(keyStart);
+    Pattern both = Pattern.compile(keyAndValue);
+    return new RecordShape(
+        record -> start.matcher(record.key()).lookingAt(),
+        record -> both.matcher(record.key() + "\n" + record.value()).lookingAt());
+  }
+
   /** The key is so many strings and then so many bytes, in Kafka's wire format. */
   static RecordShape struct(int strings, int otherBytes) {
     return new RecordShape(

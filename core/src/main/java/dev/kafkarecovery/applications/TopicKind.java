@@ -14,9 +14,12 @@ public enum TopicKind {
       Proof.RECORDS_IF_COMPACTED,
       "(.*[-_.])?connect([-_.].*)?[-_.]configs?|mm2-configs\\..+\\.internal",
       "session-key$",
-      RecordShape.text(
+      RecordShape.paired(
           "(connector|task|commit|target-state|tasks-fencing|restart-connector|logger-cluster)-|session-key$",
-          "^\\{\"(properties\":\\{.*\"(connector|task)\\.class\"|tasks\":\\d+\\}|state\":\"(STARTED|PAUSED)\"|key\":.*\"creation-timestamp\")"),
+          "(connector|task)-.*\\n\\{\"properties\":\\{.*\"(connector|task)\\.class\""
+              + "|commit-.*\\n\\{\"tasks\":\\d+\\}"
+              + "|target-state-.*\\n\\{\"state\":\"(STARTED|PAUSED)\""
+              + "|session-key\\n\\{\"key\":.*\"creation-timestamp\""),
       Step.RESTART_WORKERS,
       Step.REPEAT_CONNECTOR_CHANGES),
   CONNECT_OFFSETS(

@@ -29,6 +29,7 @@ final class TopicSignsTest {
           """
       my-cluster-configs     | true  | connector-pg | {'properties':{'connector.class':'X'}} | CONNECT_CONFIGS
       jobs                   | true  | task-17 | {'properties':{'owner':'ann'}} | ORDINARY
+      jobs                   | true  | task-17 | {'state':'STARTED'} | ORDINARY
       connect-configs        | true  | order-1 | {} | ORDINARY
       docker-connect-offsets | true  | | | CONNECT_OFFSETS
       positions              | true  | ['pg',{'server':'a'}] | {'lsn':7} | CONNECT_OFFSETS

@@ -70,6 +70,11 @@ final class RecordJudge implements AutoCloseable {
     if (found != Fate.PENDING && found != Fate.POSSIBLY_RESENT) {
       return new Verdict(record, found, /* send= */ false);
     }
+    // Before the doubts: in a replayed log, a newer value of the key does not make up for the
+    // record.
+    if (task.ordered() && log.writtenSince() && record.kind() != Kind.ABORTED) {
+      return new Verdict(record, Fate.OUT_OF_ORDER, /* send= */ false);
+    }
     collectDoubts(record, found);
     for (Fate doubt : doubts) {
       if (!task.options().included().contains(doubt)) {
@@ -79,9 +84,7 @@ final class RecordJudge implements AutoCloseable {
     if (task.withheld()) {
       return new Verdict(record, Fate.APPLICATION_STATE, /* send= */ false);
     }
-    if (task.ordered() && log.writtenSince()) {
-      return new Verdict(record, Fate.OUT_OF_ORDER, /* send= */ false);
-    }
+
     Optional<Position> resumeAfter = task.options().resumeAfter();
     if (resumeAfter.isPresent() && record.position().compareTo(resumeAfter.get()) <= 0) {
       return new Verdict(
