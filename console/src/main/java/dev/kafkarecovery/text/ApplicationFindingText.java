@@ -220,7 +220,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
             .formatted(sources)
         + (topic.restoreFrom().isPresent()
             ? "All records before the lost positions are in their topics, so restore this topic by name (in the console: ^w in the restore review) before the workers start, and nothing is sent twice."
-            : "That can repeat records. Do not restore the positions while records are missing: the sources would skip those.");
+            : "That can repeat records. Do not restore the positions while records are or may be missing: the sources would skip those.");
   }
 
   private static String connectors(LostChanges changes) {

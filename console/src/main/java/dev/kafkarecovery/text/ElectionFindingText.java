@@ -2,6 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.elections.ElectionCheck.OldLeader;
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
@@ -105,7 +106,7 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
         finding,
         all,
         "Somebody made an unclean election, or a broker came back to lead without its last records."
-            + (ForeignText.readMetadataLog(all.searched())
+            + (ElectionTraces.anyCurrentMetadataLog(all.searched())
                 ? ""
                 : " A running node's --metadata-log tells which, and when."));
   }

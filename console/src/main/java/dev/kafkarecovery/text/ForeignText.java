@@ -120,11 +120,9 @@ final class ForeignText {
         "Dropped by a change of leader: %s. Nothing shows that these were committed, so it may have been clean%s."
             .formatted(
                 Words.few(tails, 3),
-                readMetadataLog(sources) ? "" : "; a running node's --metadata-log tells"));
-  }
-
-  static boolean readMetadataLog(List<Searched> sources) {
-    return sources.stream().anyMatch(one -> one.source() == Source.METADATA_LOG && one.current());
+                ElectionTraces.anyCurrentMetadataLog(sources)
+                    ? ""
+                    : "; a running node's --metadata-log tells"));
   }
 
   /** Which sources were read and how far they reach; empty if none was given. */

@@ -74,6 +74,7 @@ final class ScenariosTest {
                           SalvageCommand::new,
                           WorkflowRig.with(command, "--into-source-topic", "--yes"))
                       .status());
+      case "collect" -> List.of("exit " + rig.tools.run(SalvageCommand::new, command).status());
       case "check" -> check(rig, command);
       default -> repair(rig, command);
     };

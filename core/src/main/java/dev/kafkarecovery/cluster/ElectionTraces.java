@@ -102,6 +102,11 @@ public record ElectionTraces(
     }
   }
 
+  /** Whether one of these sources shows every unclean election within its reach. */
+  public static boolean anyCurrentMetadataLog(List<Searched> sources) {
+    return sources.stream().anyMatch(one -> one.source() == Source.METADATA_LOG && one.current());
+  }
+
   public static ElectionTraces of(Searched only) {
     return new ElectionTraces(List.of(), List.of(), List.of(only));
   }

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.repair;
 
+import dev.kafkarecovery.cluster.TopicPartition;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -8,14 +10,17 @@ import java.util.TreeSet;
 
 /** The consumer groups of each topic that an incident has affected, even if they are repaired. */
 public record AffectedGroups(
-    Map<String, Set<String>> pastTruncation, Map<String, Set<String>> lostCommits) {
+    Map<String, Set<String>> pastTruncation,
+    Map<TopicPartition, Set<String>> byPartition,
+    Map<String, Set<String>> lostCommits) {
   public AffectedGroups() {
-    this(new TreeMap<>(), new TreeMap<>());
+    this(new TreeMap<>(), new HashMap<>(), new TreeMap<>());
   }
 
   void take(RepairEvent event) {
     if (event instanceof RepairEvent.CommitSeen seen) {
       pastTruncation.computeIfAbsent(seen.id().topic(), any -> new TreeSet<>()).add(seen.group());
+      byPartition.computeIfAbsent(seen.id(), any -> new TreeSet<>()).add(seen.group());
     } else if (event instanceof RepairEvent.CommitsLost lost) {
       for (String topic : lost.topics()) {
         lostCommits.computeIfAbsent(topic, any -> new TreeSet<>()).add(lost.group());
@@ -26,6 +31,11 @@ public record AffectedGroups(
   /** Those with a commit that belonged, or may have belonged, to truncated records. */
   public List<String> pastTruncation(String topic) {
     return List.copyOf(pastTruncation.getOrDefault(topic, Set.of()));
+  }
+
+  /** The same in one partition. */
+  public Set<String> pastTruncation(TopicPartition id) {
+    return byPartition.getOrDefault(id, Set.of());
   }
 
   /** Those that may have lost recent commits. */

@@ -201,7 +201,7 @@ public final class NodeSources implements ElectionSources {
   }
 
   private static boolean anyCurrent(ElectionTraces found) {
-    return found.searched().stream().anyMatch(Searched::current);
+    return ElectionTraces.anyCurrentMetadataLog(found.searched());
   }
 
   private ElectionTraces metadataLog(BrokerSite site, int node, ClusterHealth health) {

@@ -172,7 +172,12 @@ public final class ApplicationCheck implements Check {
                   own.stream().filter(one -> !losses.diverged(one.topic()).isEmpty()).toList();
               StreamsState application =
                   StreamsState.of(
-                      name, cut, evidence, losses, Optional.ofNullable(repeats.get(name)));
+                      name,
+                      cut,
+                      used(name, own, evidence),
+                      evidence,
+                      losses,
+                      Optional.ofNullable(repeats.get(name)));
               if (application.advice() != StreamsState.Advice.SKIP_INPUT) {
                 // Its state lacks the results of the restored records, so a skip would lose them.
                 repeats.remove(name);
@@ -253,6 +258,7 @@ public final class ApplicationCheck implements Check {
     boolean restorable =
         topic.kind() == TopicKind.CONNECT_OFFSETS
             && losses.onlyWithheld(name)
+            && !losses.mayBeIncomplete()
             && losses.topics().stream()
                 .allMatch(
                     other ->

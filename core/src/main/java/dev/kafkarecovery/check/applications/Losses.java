@@ -1,11 +1,13 @@
 package dev.kafkarecovery.check.applications;
 
+import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Evidence;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.history.NetResult;
 import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.plan.ForeignElection;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.salvage.Fate;
 import java.nio.file.Path;
@@ -73,6 +75,33 @@ final class Losses {
     return !accountedFor(topic, Set.of());
   }
 
+  /**
+   * Whether a disk or a log shows an election by others, and nothing tells which partitions it
+   * concerned.
+   */
+  boolean mayBeIncomplete() {
+    List<ForeignElection> found = evidence.incident().foreignElections();
+    boolean listed =
+        found.stream().anyMatch(one -> one.elected().isPresent())
+            || ElectionTraces.anyCurrentMetadataLog(evidence.searched());
+    return !found.isEmpty() && !listed;
+  }
+
+  /**
+   * Whether such an election may have cut this topic unseen, because a replica that is down was not
+   * compared.
+   */
+  boolean unexamined(String topic) {
+    for (PartitionHealth partition :
+        mayBeIncomplete() ? evidence.health().topic(topic) : List.<PartitionHealth>of()) {
+      if (partition.down().stream()
+          .anyMatch(broker -> !evidence.incident().salvage().collected(partition.id(), broker))) {
+        return true;
+      }
+    }
+    return false;
+  }
+
   /** Whether naming the topic in a restore would bring all its lost records back. */
   boolean onlyWithheld(String topic) {
     return missing(topic)
@@ -109,7 +138,7 @@ final class Losses {
       return true;
     }
     Optional<NetResult> net = result(topic);
-    if (net.isEmpty() || net.get().alarming()) {
+    if (net.isEmpty() || !net.get().nothingMissing()) {
       return false;
     }
     return net.get().salvaged().keySet().stream()

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.check.applications;
 
 import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicClient;
@@ -75,13 +76,7 @@ final class RepeatSearch {
                             && reset.from() == divergence
                             && group.commit(id).offset() >= reset.to());
         boolean neverRead =
-            own.isEmpty()
-                && (group.commit(id).offset() <= divergence
-                    || !evidence
-                        .history()
-                        .affectedGroups()
-                        .pastTruncation(id.topic())
-                        .contains(group.name()));
+            own.isEmpty() && neverRead(group, partition.get(), divergence, evidence.history());
         if (!movedPast && !neverRead) {
           Optional<Rewind> skip =
               skip(group, id, own, losses.elections(partition.get()), restored, found);
@@ -94,6 +89,35 @@ final class RepeatSearch {
       }
     }
     return repeats;
+  }
+
+  /**
+   * Our own elections journal the commits first. After another's, a consumer or a colleague may
+   * have moved the group back, so only a commit from before the election tells.
+   */
+  private static boolean neverRead(
+      ConsumerGroups.Group group,
+      PartitionHealth partition,
+      long divergence,
+      RepairHistory history) {
+    GroupCommit commit = group.commit(partition.id());
+    if (commit.offset() < divergence) {
+      return true;
+    }
+    if (history.affectedGroups().pastTruncation(partition.id()).contains(group.name())) {
+      return false;
+    }
+    for (RepairHistory.Election election : history.elections(partition)) {
+      boolean predates =
+          commit.offset() == divergence
+              && commit.epoch().isPresent()
+              && commit.epoch().getAsInt() <= election.divergence().epoch()
+              && !group.active();
+      if (election.origin() != RepairHistory.Origin.JOURNALLED && !predates) {
+        return false;
+      }
+    }
+    return true;
   }
 
   private static Map<List<Object>, List<RepairChange.Reset>> resets(RepairHistory history) {

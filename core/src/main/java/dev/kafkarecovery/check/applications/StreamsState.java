@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * A Kafka Streams application whose topics have lost records.
@@ -43,6 +44,7 @@ public record StreamsState(
   static StreamsState of(
       String name,
       List<Recognition> topics,
+      Set<String> used,
       Evidence evidence,
       Losses losses,
       Optional<RepeatSearch.Repeats> repeats) {
@@ -51,6 +53,7 @@ public record StreamsState(
 
     boolean hopeless =
         group.isEmpty()
+            || used.stream().anyMatch(losses::unexamined)
             || commitsLost(name, evidence)
             || repeats.filter(RepeatSearch.Repeats::unavoidable).isPresent();
     List<String> withheld = new ArrayList<>();

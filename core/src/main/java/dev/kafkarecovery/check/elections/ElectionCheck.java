@@ -85,7 +85,7 @@ public final class ElectionCheck implements Check {
     List<Searched> metadataLogs =
         evidence.searched().stream().filter(one -> one.source() == Source.METADATA_LOG).toList();
     boolean named = metadataLogs.stream().anyMatch(one -> one.node() == ElectionTraces.NO_NODE);
-    if (named && metadataLogs.stream().noneMatch(Searched::current)) {
+    if (named && !ElectionTraces.anyCurrentMetadataLog(metadataLogs)) {
       String problem = metadataLogs.get(0).problem();
       found.unknown(
           "The --metadata-log does not show all elections: %s. Name a running node's, or a new copy."
@@ -96,9 +96,7 @@ public final class ElectionCheck implements Check {
 
   /** Whether nothing has looked for all elections, and no run of ours explains the incident. */
   public static boolean unsearched(Findings findings) {
-    boolean read =
-        findings.searched().stream()
-            .anyMatch(one -> one.source() == Source.METADATA_LOG && one.current());
+    boolean read = ElectionTraces.anyCurrentMetadataLog(findings.searched());
     boolean recorded =
         findings.incident().foreignElections().stream().anyMatch(one -> one.elected().isPresent());
     return !read && !recorded && !findings.history().anyJournalled();
