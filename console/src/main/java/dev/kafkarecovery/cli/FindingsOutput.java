@@ -1,6 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.check.brokers.BrokerCheck;
+import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
@@ -171,7 +172,8 @@ record FindingsOutput(Findings findings, String connection) {
 
   private List<String> next() {
     List<String> lines = new ArrayList<>();
-    if (findings.report().filter(report -> report.net().needsRemoteCopy()).isPresent()) {
+    if (ElectionCheck.segmentsUnlisted(findings)
+        || findings.report().filter(report -> report.net().needsRemoteCopy()).isPresent()) {
       lines.add(SegmentText.first(connection));
     }
     findings.next().stream()

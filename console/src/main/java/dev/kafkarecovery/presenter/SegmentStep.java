@@ -1,5 +1,6 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
@@ -81,7 +82,9 @@ final class SegmentStep {
             .filter(Decision::risksRemote)
             .map(Decision::id)
             .collect(Collectors.toSet());
-    boolean reminded = checks.result().filter(result -> result.net().needsRemoteCopy()).isPresent();
+    boolean reminded =
+        checks.result().filter(result -> result.net().needsRemoteCopy()).isPresent()
+            || checks.findings().filter(ElectionCheck::segmentsUnlisted).isPresent();
     boolean needed =
         offloaded
             || reminded

@@ -242,6 +242,22 @@ final class RemoteSegmentsTest {
   }
 
   @Test
+  void listing_the_segments_does_not_end_the_warning_of_the_election() {
+    tiered.offline("0:12", 12);
+    incident.rig.cluster.put(pay().alive(1, "0:10").dead(3).isr(3));
+    incident.rig.cluster.change(
+        PAY,
+        state ->
+            state.mapReplicas(one -> one.withLog(one.log().map(log -> log.offloadedBefore(10)))));
+    tiered.upload(plain(0, 0, "0 1 2 3 4 5 6 7 8 9"));
+    Upload lost = tiered.upload(plain(0, 10, "a b"));
+
+    assertThat(salvage("segments").out()).contains(lost.id());
+
+    assertThat(incident.rig.recover("--dry-run").err()).contains("kafka-salvage segments");
+  }
+
+  @Test
   void a_record_of_an_unknown_version_is_no_all_clear() {
     tiered.list(ByteBuffer.allocate(3).put(new byte[] {1, 0, 1}));
 

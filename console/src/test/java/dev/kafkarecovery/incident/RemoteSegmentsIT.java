@@ -2,6 +2,8 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.lab.Await;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabSpec;
@@ -23,8 +25,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Kafka's own client elects a stale replica of a tiered partition, so there is no journal. Two
- * transactions begin in remote segments and end on the dead broker's disk.
+ * Kafka's own client elects a stale replica of a tiered partition, so no run of ours has seen the
+ * outage. Two transactions begin in remote segments and end on the dead broker's disk.
  */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class RemoteSegmentsIT {
@@ -53,6 +55,15 @@ final class RemoteSegmentsIT {
       loseTheLeader(lab, topics);
       String cluster = "--bootstrap-server=" + lab.address(3);
       String salvage = folder.resolve("salvage").toString();
+      assertThat(
+              Tool.run(
+                      folder,
+                      "kafka-repair",
+                      "check",
+                      cluster,
+                      "--metadata-log=" + lab.metadataLog(3))
+                  .out())
+          .contains("kafka-salvage segments");
       List<String> named = RemoteObjects.named(run(0, "segments", cluster));
       Path copies = RemoteObjects.copy(lab, named, folder.resolve("segments"));
       try (Stream<Path> files = Files.list(copies)) {
@@ -69,6 +80,14 @@ final class RemoteSegmentsIT {
           .hasSize(3)
           .filteredOn(line -> line.contains("\"transaction\":\"open\""))
           .hasSize(2);
+      assertThat(Tool.run(folder, "kafka-repair", "check", cluster).out())
+          .doesNotContain("kafka-salvage segments");
+      JsonNode report =
+          new ObjectMapper()
+              .readTree(Tool.run(folder, "kafka-repair", "report", cluster, "--output=json").out());
+      assertThat(report.findValuesAsText("lost"))
+          .as("the disk is still unread")
+          .containsExactly("unknown");
       run(0, "collect", salvage, cluster, "--log-dirs=" + lab.logDirs(1).get(0));
       run(
           0,

@@ -267,6 +267,11 @@ public final class SalvageLedger {
     return of(range.id()).remote().unsaved(range, OptionalInt.of(leader)).isEmpty();
   }
 
+  /** Whether every offset that is known to be lost under this leader is saved or dismissed. */
+  public boolean nothingToCopy(TopicPartition id, int leader) {
+    return of(id).remote().open(OptionalInt.of(leader)).stream().noneMatch(RemoteRange::lost);
+  }
+
   public boolean anySavedFrom(int broker) {
     return partitions.values().stream()
         .flatMap(one -> one.saved().stream())

@@ -287,6 +287,18 @@ public final class RepairHistory {
         && elections(partition).stream().anyMatch(one -> !one.divergence().branches().isEmpty());
   }
 
+  /** The partitions in which an election has cut a log that was not read. */
+  public Set<TopicPartition> withUnreadLogs() {
+    Set<TopicPartition> ids = new HashSet<>(elections.keySet());
+    foreign.proven().forEach(one -> ids.add(one.id()));
+    ids.removeIf(
+        id ->
+            elections(id).stream()
+                .flatMap(one -> one.divergence().branches().stream())
+                .allMatch(branch -> branch.to().isPresent()));
+    return ids;
+  }
+
   public Optional<Instant> lastElection() {
     Stream<Instant> journalled =
         elections.values().stream().flatMap(List::stream).map(Election::at);

@@ -335,8 +335,15 @@ public final class ElectionSearch {
     }
     SavedRanges saved = new SavedRanges(history);
     for (TopicPartition id : recorded) {
+      List<SavedRange.Offsets> remote =
+          history.salvage().segments(id).map(IncidentEvent.Segments::lost).orElse(List.of());
       for (SavedRange one : saved.of(id)) {
-        if (one.range().topicId().equals(health.partition(id).orElseThrow().topicId())) {
+        // The newest records are never in remote storage, so a range that ends there is no whole
+        // log.
+        boolean onlySegments =
+            remote.stream().anyMatch(offsets -> offsets.to() >= one.range().to());
+        if (!onlySegments
+            && one.range().topicId().equals(health.partition(id).orElseThrow().topicId())) {
           Objects.requireNonNull(partitions.get(id))
               .addSalvaged(one.range().broker(), one.range().from(), one.range().to());
         }

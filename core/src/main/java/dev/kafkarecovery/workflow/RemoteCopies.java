@@ -26,8 +26,9 @@ public final class RemoteCopies {
       Integer leader = leaders.get(decision.id());
       if (leader != null && decision.risksRemote()) {
         SalvageLedger ledger = log.history().salvage();
-        if (RemoteRange.of(decision.partition(), leader).stream()
-            .allMatch(range -> ledger.settles(range, leader))) {
+        if (ledger.nothingToCopy(decision.id(), leader)
+            && RemoteRange.of(decision.partition(), leader).stream()
+                .allMatch(range -> ledger.settles(range, leader))) {
           settled.add(decision.id());
         }
       }

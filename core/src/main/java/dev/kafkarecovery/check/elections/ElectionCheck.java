@@ -94,6 +94,21 @@ public final class ElectionCheck implements Check {
     }
   }
 
+  /**
+   * Whether a tiered partition has lost a log that was not read, and its remote segments were not
+   * listed.
+   */
+  public static boolean segmentsUnlisted(Findings findings) {
+    Set<String> tiered = findings.health().tieredTopics();
+    return !tiered.isEmpty()
+        && findings.incident().continuedBy(findings.health().cluster()).isPresent()
+        && findings.history().withUnreadLogs().stream()
+            .anyMatch(
+                id ->
+                    tiered.contains(id.topic())
+                        && findings.incident().salvage().segments(id).isEmpty());
+  }
+
   /** Whether nothing has looked for all elections, and no run of ours explains the incident. */
   public static boolean unsearched(Findings findings) {
     boolean read = ElectionTraces.anyCurrentMetadataLog(findings.searched());

@@ -40,6 +40,10 @@ import java.util.stream.Collectors;
 public final class RemoteComparison {
   private final RecoveryContext context;
   private final IncidentHistory history;
+
+  /** No disk tells what these partitions had in remote storage. */
+  private final Set<TopicPartition> unread;
+
   private final Map<TopicPartition, List<SavedRange>> saved = new HashMap<>();
 
   /**
@@ -48,6 +52,7 @@ public final class RemoteComparison {
   public RemoteComparison(RecoveryContext context, Optional<Path> directory) {
     this.context = context;
     history = context.log().history();
+    unread = history.repairs().withUnreadLogs();
     Set<Path> directories = new LinkedHashSet<>();
     directory.ifPresent(one -> directories.add(one.toAbsolutePath()));
     directories.addAll(history.salvage().directories());
@@ -91,6 +96,7 @@ public final class RemoteComparison {
     Set<TopicPartition> ids = new TreeSet<>(suspects);
     Set<TopicPartition> journalled = history.salvage().tiered();
     ids.addAll(journalled);
+    ids.addAll(unread);
     Set<Long> sizes = copies.sizes();
     try (TopicClient client = context.cluster().topicClient()) {
       RemoteMetadata metadata =
@@ -99,6 +105,8 @@ public final class RemoteComparison {
       Map<TopicPartition, List<RemoteSegment>> segments =
           metadata.segments().stream().collect(Collectors.groupingBy(RemoteSegment::id));
       ids.addAll(segments.keySet());
+      Set<String> topics =
+          segments.keySet().stream().map(TopicPartition::topic).collect(Collectors.toSet());
       CopiedSegments identified = copies.identifiedBy(metadata);
       ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(ids), DiskComparison.LOOK);
       List<RemoteLoss> losses = new ArrayList<>();
@@ -110,6 +118,7 @@ public final class RemoteComparison {
                 .toList();
         boolean tiered =
             !own.isEmpty()
+                || (unread.contains(partition.id()) && topics.contains(partition.id().topic()))
                 || journalled.contains(partition.id())
                 || partition.replicas().stream()
                     .anyMatch(
@@ -214,7 +223,10 @@ public final class RemoteComparison {
     known.forEach(
         range -> (range.lost() ? remote : atRisk).add(new Offsets(range.from(), range.to())));
     // An earlier comparison, with another candidate, has to be replaced.
-    if (remote.isEmpty() && atRisk.isEmpty() && history.salvage().segments(id).isEmpty()) {
+    if (remote.isEmpty()
+        && atRisk.isEmpty()
+        && history.salvage().segments(id).isEmpty()
+        && !unread.contains(id)) {
       return Optional.empty();
     }
     List<Offsets> lost = RemoteLoss.without(remote, lostHistory.local());
