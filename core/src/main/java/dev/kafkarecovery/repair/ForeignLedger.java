@@ -86,7 +86,9 @@ public final class ForeignLedger {
   }
 
   boolean any() {
-    return proven().stream().anyMatch(one -> one.leaderEnd().isPresent());
+    return partitions.values().stream()
+        .flatMap(List::stream)
+        .anyMatch(one -> one.election().isPresent() && one.found().proven());
   }
 
   /** Also those that are not proven; oldest first. */

@@ -37,14 +37,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Finds the elections that others made, and journals them unless the context is read-only. It never
@@ -74,6 +72,27 @@ public final class ElectionSearch {
 
   /** The disks of one partition, as compared in this leader epoch. */
   private record Comparison(int leaderEpoch, Set<Integer> brokers, List<Compared> logs) {}
+
+  /** The partitions of which one search has a trace. */
+  private record Traced(
+      ClusterHealth health,
+      IncidentHistory history,
+      Map<TopicPartition, ForeignElections> partitions) {
+
+    /** For a partition that exists. */
+    ForeignElections of(TopicPartition id) {
+      return partitions.computeIfAbsent(id, this::journalled);
+    }
+
+    private ForeignElections journalled(TopicPartition id) {
+      PartitionHealth partition = health.partition(id).orElseThrow();
+      List<ForeignElection> known =
+          history.repairs().foreign().of(id).stream()
+              .filter(one -> one.topicId().equals(partition.topicId()))
+              .toList();
+      return new ForeignElections(partition, history.ownElections(partition), known);
+    }
+  }
 
   private final RecoveryContext context;
   private final ElectionSources sources;
@@ -139,34 +158,8 @@ public final class ElectionSearch {
       Consumer<FileException> notJournalled)
       throws InterruptedException {
     Instant now = context.log().now();
-    Map<TopicPartition, ForeignElections> partitions = new TreeMap<>();
-    Function<PartitionHealth, ForeignElections> open =
-        partition ->
-            partitions.computeIfAbsent(
-                partition.id(),
-                id ->
-                    new ForeignElections(
-                        partition, history.ownElections(partition), known(history, partition)));
-    for (ForeignElection known : history.repairs().foreign().all()) {
-      var unused =
-          health
-              .partition(known.id())
-              .filter(one -> one.topicId().equals(known.topicId()))
-              .map(open);
-    }
-    for (Elected election :
-        traces.elections().stream().sorted(Comparator.comparingInt(Elected::epoch)).toList()) {
-      if (recent(election.at(), now)) {
-        health.partition(election.id()).ifPresent(one -> open.apply(one).add(election));
-      }
-    }
-    Set<TopicPartition> recorded = new HashSet<>();
-    partitions.forEach(
-        (id, elections) -> {
-          if (elections.anyRecorded()) {
-            recorded.add(id);
-          }
-        });
+    Traced traced = new Traced(health, history, new TreeMap<>());
+    Set<TopicPartition> recorded = takeRecords(traced, traces.elections(), now);
 
     List<Searched> searched = new ArrayList<>(traces.searched());
     searched.addAll(compareDisks(health, recorded, differing));
@@ -174,12 +167,7 @@ public final class ElectionSearch {
     List<Truncated> truncations =
         traces.truncations().stream().filter(one -> recent(one.at(), now)).toList();
 
-    Map<TopicPartition, Set<Integer>> epochs = new TreeMap<>();
-    partitions.forEach(
-        (id, elections) -> elections.epochs().forEach(epoch -> want(epochs, id, epoch)));
-    disks.forEach((id, logs) -> logs.forEach(disk -> want(epochs, id, disk.log().lastEpoch())));
-    truncations.forEach(one -> want(epochs, one.id(), one.epoch()));
-    epochs.keySet().removeIf(id -> health.partition(id).filter(one -> !one.offline()).isEmpty());
+    Map<TopicPartition, Set<Integer>> epochs = lookups(traced, disks, truncations);
     Map<TopicPartition, LeaderLog> leaders =
         epochs.isEmpty()
             ? Map.of()
@@ -188,7 +176,7 @@ public final class ElectionSearch {
     for (Truncated one : truncations) {
       LeaderLog leader = leaders.get(one.id());
       if (leader != null) {
-        open.apply(health.partition(one.id()).orElseThrow()).add(one, leader);
+        traced.of(one.id()).add(one, leader);
       }
     }
     disks.forEach(
@@ -197,32 +185,79 @@ public final class ElectionSearch {
           if (leader != null) {
             logs.forEach(
                 disk ->
-                    open.apply(health.partition(id).orElseThrow())
+                    traced
+                        .of(id)
                         .add(tail(id, disk, logs, leader), sources.lastUsed(disk.broker())));
           }
         });
-    addSalvaged(history, health, recorded, partitions);
+    addSalvaged(traced, recorded);
 
-    List<RepairEvent> news = new ArrayList<>();
-    Map<TopicPartition, List<GroupCommit>> commits = commits(groups, partitions.keySet());
-    partitions.forEach(
-        (id, elections) -> {
-          List<ForeignElection> found =
-              elections.result(
-                  Optional.ofNullable(leaders.get(id)), commits.getOrDefault(id, List.of()), now);
-          if (!found.isEmpty() && !found.equals(history.repairs().foreign().of(id))) {
-            news.add(new RepairEvent.Foreign(id, found));
-          }
-        });
+    List<RepairEvent> news = news(traced, leaders, groups, now);
     epochs.keySet().removeAll(leaders.keySet());
     return new Result(
         record(history, news, searched, notJournalled), searched, List.copyOf(epochs.keySet()));
   }
 
-  private static List<ForeignElection> known(IncidentHistory history, PartitionHealth partition) {
-    return history.repairs().foreign().of(partition.id()).stream()
-        .filter(one -> one.topicId().equals(partition.topicId()))
-        .toList();
+  /**
+   * Takes the journalled elections and the controllers' records; gives the partitions that have a
+   * record.
+   */
+  private static Set<TopicPartition> takeRecords(
+      Traced traced, List<Elected> records, Instant now) {
+    for (ForeignElection known : traced.history().repairs().foreign().all()) {
+      if (traced
+          .health()
+          .partition(known.id())
+          .filter(one -> one.topicId().equals(known.topicId()))
+          .isPresent()) {
+        var unused = traced.of(known.id());
+      }
+    }
+    for (Elected election :
+        records.stream().sorted(Comparator.comparingInt(Elected::epoch)).toList()) {
+      if (recent(election.at(), now) && traced.health().partition(election.id()).isPresent()) {
+        traced.of(election.id()).add(election);
+      }
+    }
+    Set<TopicPartition> recorded = new HashSet<>(traced.partitions().keySet());
+    recorded.removeIf(id -> !traced.of(id).anyRecorded());
+    return recorded;
+  }
+
+  /** The epochs whose ends the leaders have to tell. An offline partition has to wait. */
+  private static Map<TopicPartition, Set<Integer>> lookups(
+      Traced traced, Map<TopicPartition, List<Compared>> disks, List<Truncated> truncations) {
+    Map<TopicPartition, Set<Integer>> epochs = new TreeMap<>();
+    traced
+        .partitions()
+        .forEach((id, elections) -> elections.epochs().forEach(epoch -> want(epochs, id, epoch)));
+    disks.forEach((id, logs) -> logs.forEach(disk -> want(epochs, id, disk.log().lastEpoch())));
+    truncations.forEach(one -> want(epochs, one.id(), one.epoch()));
+    epochs
+        .keySet()
+        .removeIf(id -> traced.health().partition(id).filter(one -> !one.offline()).isEmpty());
+    return epochs;
+  }
+
+  /** The partitions whose elections differ from the journalled ones. */
+  private static List<RepairEvent> news(
+      Traced traced, Map<TopicPartition, LeaderLog> leaders, ConsumerGroups groups, Instant now) {
+    List<RepairEvent> news = new ArrayList<>();
+    Map<TopicPartition, List<GroupCommit>> commits = commits(groups, traced.partitions().keySet());
+    traced
+        .partitions()
+        .forEach(
+            (id, elections) -> {
+              List<ForeignElection> found =
+                  elections.result(
+                      Optional.ofNullable(leaders.get(id)),
+                      commits.getOrDefault(id, List.of()),
+                      now);
+              if (!found.isEmpty() && !found.equals(traced.history().repairs().foreign().of(id))) {
+                news.add(new RepairEvent.Foreign(id, found));
+              }
+            });
+    return news;
   }
 
   private static boolean recent(Optional<Time> at, Instant now) {
@@ -325,14 +360,11 @@ public final class ElectionSearch {
         droppedBefore);
   }
 
-  private static void addSalvaged(
-      IncidentHistory history,
-      ClusterHealth health,
-      Set<TopicPartition> recorded,
-      Map<TopicPartition, ForeignElections> partitions) {
+  private static void addSalvaged(Traced traced, Set<TopicPartition> recorded) {
     if (recorded.isEmpty()) {
       return;
     }
+    IncidentHistory history = traced.history();
     SavedRanges saved = new SavedRanges(history);
     for (TopicPartition id : recorded) {
       List<SavedRange.Offsets> remote =
@@ -343,9 +375,10 @@ public final class ElectionSearch {
         boolean onlySegments =
             remote.stream().anyMatch(offsets -> offsets.to() >= one.range().to());
         if (!onlySegments
-            && one.range().topicId().equals(health.partition(id).orElseThrow().topicId())) {
-          Objects.requireNonNull(partitions.get(id))
-              .addSalvaged(one.range().broker(), one.range().from(), one.range().to());
+            && one.range()
+                .topicId()
+                .equals(traced.health().partition(id).orElseThrow().topicId())) {
+          traced.of(id).addSalvaged(one.range().broker(), one.range().from(), one.range().to());
         }
       }
     }
