@@ -254,6 +254,12 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
                 .formatted(one.user().name(), one.user().topic(), from));
         lines.add(
             "- Stop its MirrorSourceConnector, set each such position to the offset before the one above, and resume it. The target keeps the lost records, so it gets restored ones twice.");
+      } else if (one.possiblyResent()) {
+        lines.add(
+            "The source connector %s has probably sent its lost records again: the topic has equal ones for %s."
+                .formatted(one.user().name(), from));
+        lines.add(
+            "- Move it back only if those are not the same records. It would send all later ones again.");
       } else {
         lines.add(
             "The source connector %s writes to a topic that lacks records, or may: %s."

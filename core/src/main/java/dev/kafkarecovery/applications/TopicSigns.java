@@ -57,7 +57,9 @@ public record TopicSigns(
     }
     boolean neverCompacted =
         kind == TopicKind.STREAMS_REPARTITION || kind == TopicKind.SCHEMA_HISTORY;
-    if (neverCompacted ? keptForever() && !compacted() : compacted()) {
+    // The stores of a join keep duplicates, so Streams does not compact their changelogs.
+    boolean ofJoin = kind == TopicKind.STREAMS_CHANGELOG && topic.endsWith("-store-changelog");
+    if (ofJoin || (neverCompacted ? keptForever() && !compacted() : compacted())) {
       signs.add(Recognition.Sign.SETTINGS);
     }
     if (application(kind).isPresent()) {

@@ -41,6 +41,7 @@ final class TopicSignsTest {
       shop-audit-changelog   | true  | a | b | ORDINARY
       audit-counts-changelog | true  | a | b | STREAMS_CHANGELOG
       audit-counts-changelog | false | a | b | ORDINARY
+      audit-KSTREAM-JOINTHIS-04-store-changelog | false | a | b | STREAMS_CHANGELOG
       audit-users-changelog  | true  | a | b | ORDINARY
       heartbeats             | true  | device-1 | alive | ORDINARY
       heartbeats             | true  | | | ORDINARY

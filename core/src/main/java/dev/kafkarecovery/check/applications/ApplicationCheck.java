@@ -103,7 +103,8 @@ public final class ApplicationCheck implements Check {
    *
    * @param divergences the first offset that differs, by partition
    */
-  public record Position(TopicUser user, SortedMap<TopicPartition, Long> divergences) {
+  public record Position(
+      TopicUser user, SortedMap<TopicPartition, Long> divergences, boolean possiblyResent) {
     public String subject() {
       return "%s %s on %s"
           .formatted(user.mirror() ? "mirror" : "connector", user.name(), user.topic());
@@ -358,7 +359,7 @@ public final class ApplicationCheck implements Check {
         losses
             .diverged(topic)
             .forEach(partition -> divergences.put(partition.id(), losses.divergence(partition)));
-        positions.add(new Position(user, divergences));
+        positions.add(new Position(user, divergences, losses.possiblyResent(topic)));
       }
     }
     return positions;

@@ -102,6 +102,18 @@ final class Losses {
     return false;
   }
 
+  /** Whether a log that was not read may hold more, perhaps of another history. */
+  boolean uncounted(String topic) {
+    return result(topic).filter(net -> !net.unknown()).isEmpty();
+  }
+
+  /**
+   * Whether all that it lacks has equal records in the topic, as after a source sent them again.
+   */
+  boolean possiblyResent(String topic) {
+    return missing(topic) && accountedFor(topic, Set.of(Fate.POSSIBLY_RESENT));
+  }
+
   /** Whether naming the topic in a restore would bring all its lost records back. */
   boolean onlyWithheld(String topic) {
     return missing(topic)

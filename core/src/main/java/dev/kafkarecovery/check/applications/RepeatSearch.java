@@ -78,8 +78,11 @@ final class RepeatSearch {
         boolean neverRead =
             own.isEmpty() && neverRead(group, partition.get(), divergence, evidence.history());
         if (!movedPast && !neverRead) {
+          // The group may have read the history of a log that nobody has seen.
           Optional<Rewind> skip =
-              skip(group, id, own, losses.elections(partition.get()), restored, found);
+              losses.uncounted(id.topic())
+                  ? Optional.empty()
+                  : skip(group, id, own, losses.elections(partition.get()), restored, found);
           skip.ifPresent(skips::add);
           unavoidable |= skip.isEmpty();
         }

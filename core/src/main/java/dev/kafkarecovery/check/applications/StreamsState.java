@@ -56,6 +56,11 @@ public record StreamsState(
             || used.stream().anyMatch(losses::unexamined)
             || commitsLost(name, evidence)
             || repeats.filter(RepeatSearch.Repeats::unavoidable).isPresent();
+    for (String topic : used) {
+      // Its state may have the results of that input, and gets them again if the input is resent.
+      boolean hadRead = evidence.history().affectedGroups().pastTruncation(topic).contains(name);
+      hopeless |= hadRead && losses.missing(topic) && !losses.onlyWithheld(topic);
+    }
     List<String> withheld = new ArrayList<>();
     for (Recognition one : topics) {
       String topic = one.topic();
