@@ -22,7 +22,8 @@ import java.util.Set;
 /** The words for the steps that applications need. */
 final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> {
   private static final int NAMES = 50;
-  private static final String CORRECTION = " A wrong guess can be corrected in the restore.";
+  private static final String CORRECTION =
+      " If a topic is no application's, restore it with --treat-as TOPIC=ordinary (in the console: ^g in the review).";
   private static final Optional<Dismissal> MARK =
       Optional.of(new Dismissal("When the steps are done", Unfinished.APPLICATIONS));
 
@@ -180,7 +181,8 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
     }
     return new Description(
         "may skip or repeat records",
-        "These applications keep their topics in memory, and do not notice a truncation.",
+        "These applications keep their topics in memory, and do not notice a truncation."
+            + CORRECTION,
         lines,
         MARK);
   }
@@ -300,7 +302,8 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
     }
     return new Description(
         "results may be wrong",
-        "State must hold the results of exactly the input before the group's commits. Local state does not notice a truncated changelog.",
+        "State must hold the results of exactly the input before the group's commits. Local state does not notice a truncated changelog."
+            + CORRECTION,
         lines,
         MARK);
   }
