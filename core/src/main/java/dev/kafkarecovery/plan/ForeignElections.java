@@ -365,10 +365,14 @@ public final class ForeignElections {
         disk.sparse());
   }
 
-  /** A disk that was read before the truncation tells more than the log does after it. */
+  /**
+   * A disk that was read before the truncation tells more than the log does after it. Uncommitted
+   * records that a broker dropped earlier must not replace the proof of a loss.
+   */
   private static Tail better(Tail one, Tail other) {
     Comparator<Tail> order =
         Comparator.comparing((Tail tail) -> tail.droppedBefore().isPresent())
+            .thenComparing(Tail::provesLoss)
             .thenComparingLong(Tail::offsets)
             .thenComparing(Tail::whole)
             .thenComparingLong(Tail::committed);

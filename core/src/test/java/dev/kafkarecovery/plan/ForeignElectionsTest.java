@@ -129,6 +129,23 @@ final class ForeignElectionsTest {
   }
 
   @Test
+  void an_earlier_truncation_of_uncommitted_records_does_not_hide_the_loss_on_the_disk() {
+    List<ForeignElection> found =
+        find(
+            List.of(),
+            List.of(),
+            all -> {
+              all.add(
+                  new Truncated(ID, "", 3, 0, 100, 122, 100, Optional.empty()),
+                  LEADER.orElseThrow());
+              all.add(disk(4, 100, 110, 110), STOPPED);
+            });
+
+    assertThat(shown(found)).containsExactly("epoch 4, proven, 10 lost from 100, unread []");
+    assertThat(found.get(0).tails()).containsExactly(disk(4, 100, 110, 110));
+  }
+
+  @Test
   void a_disk_without_a_tail_shows_no_loss_unless_its_broker_had_returned() {
     for (List<Integer> rejoined : List.of(List.<Integer>of(), List.of(3))) {
       List<ForeignElection> found =
