@@ -72,7 +72,7 @@ public final class HostCauses {
               .sign("Device or resource busy", "()FileSystemException: ")
               .traits(Trait.BREAKS_READING)
               .advice(
-                  "NFS, SMB and folders that are shared with a virtual machine often cannot. Stop the broker, copy log.dirs to a local or block volume with ext4 or XFS, and start it there. On NFS, check the lock service, and that no earlier process still runs.")
+                  "NFS, SMB and folders that are shared with a virtual machine often cannot. Stop the broker, and copy log.dirs to a local or block volume with ext4 or XFS. Then run this again on the copy, for its start verdict. On NFS, check the lock service, and that no earlier process still runs.")
               .warning(Warnings.KEEP_LOGS),
           new Cause("native-memory", "the host cannot give the JVM its memory")
               .signs(
@@ -82,7 +82,7 @@ public final class HostCauses {
                   "os::commit_memory")
               .traits(Trait.SIDE_EFFECT)
               .advice(
-                  "Lower -Xms and -Xmx in KAFKA_HEAP_OPTS, or give the host or container more memory.  A 32-bit Java cannot have a large heap.")
+                  "Lower -Xms and -Xmx in KAFKA_HEAP_OPTS, or give the host or container more memory. A 32-bit Java cannot have a large heap.")
               .warning("Do not raise the heap: that makes it worse."),
           new Cause("oversized-request", "it takes a TLS or HTTP request for a huge Kafka request")
               .sign(
@@ -119,7 +119,7 @@ public final class HostCauses {
               .signs("A fatal error has been detected by the Java Runtime")
               .traits(Trait.SIDE_EFFECT)
               .advice(
-                  "Its report is hs_err_pid*.log in the broker's working directory. SIGBUS usually means a full or failing volume: check that first. Otherwise start it again. If it crashes again, update Java or the image, and the native library that the report names.")
+                  "Its report is hs_err_pid*.log in the broker's working directory. SIGBUS usually means a full or failing volume: check that first. A single crash needs no repair, so its start verdict decides. After several, update Java or the image, and the native library that the report names.")
               .warning(Warnings.KEEP_LOGS),
           new Cause("native-crash", "its process crashed outside Java")
               .signs(
@@ -156,7 +156,7 @@ public final class HostCauses {
                   "CorruptSnapshotException")
               .traits(Trait.SIDE_EFFECT, Trait.BLAMES_FILE)
               .advice(
-                  "Copy the partition's folder that the error names before you change anything. If another broker leads that partition, move the folder out of the log directory, and it is fetched again. If none does, save its records with kafka-salvage collect first.")
+                  "Copy the partition's folder that the error names, and save its records with kafka-salvage collect. If another broker leads that partition, you can then move the folder out of the log directory, so that it is fetched again. Run this again before you start it: a broker without a log can make other replicas truncate.")
               .warning(Warnings.KEEP_LOGS),
           new Cause("missing-file", "a file that it needs is missing")
               .incidentalSigns(

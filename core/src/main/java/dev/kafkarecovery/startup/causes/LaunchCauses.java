@@ -98,7 +98,7 @@ final class LaunchCauses {
                   "argument --cluster-id")
               .traits(Trait.BEFORE_KAFKA)
               .advice(
-                  "Correct the argument or variable that the error names. A node of an existing cluster needs that cluster's ID, 22 characters from the meta.properties of another node. ")
+                  "Correct the argument or variable that the error names. A node of an existing cluster needs that cluster's ID, 22 characters from the meta.properties of another node.")
               .warning(
                   "Do not empty the directory to let the format succeed. Use --standalone only for the first controller of a new cluster."),
           new Cause("formatted", "its start script formats a directory that is already formatted")

@@ -42,7 +42,7 @@ final class SettingCauses {
               .incidentalSigns(
                   "LoginException", "KrbException", "SecurityException: java.io.IOException")
               .advice(
-                  "Correct the path, the type, the password or the JAAS entry in its configuration. With Kerberos, check the keytab, the principal, the clock and the way to the KDC. "),
+                  "Correct the path, the type, the password or the JAAS entry in its configuration. With Kerberos, check the keytab, the principal, the clock and the way to the KDC."),
           new Cause("authorizer", "its authorizer does not fit")
               .sign(
                   "Authorizer",
