@@ -3,9 +3,15 @@ package dev.kafkarecovery.cli;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.SnapshotFile;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.Words;
@@ -13,7 +19,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -111,6 +122,41 @@ final class DownBrokersTest {
     assertThat(rig.recovery("--show-replica-info", "--snapshot=" + saved).out())
         .contains("old copy")
         .doesNotContain("mv -n", "Start broker 3");
+  }
+
+  @Test
+  void a_snapshot_keeps_the_records_that_a_start_would_truncate() {
+    LogTail tail = new LogTail(new TopicPartition("foo", 0), "id", 3, 90, 120);
+    BrokerStart start =
+        new BrokerStart(
+            List.of(),
+            Map.of(),
+            List.of(),
+            /* diskChecked= */ true,
+            /* pending= */ false,
+            Optional.of(new StartVerdict(List.of(), List.of(tail), Set.of())),
+            Optional.empty());
+    BrokerRecovery down =
+        new BrokerRecovery(
+            3,
+            BrokerRecovery.State.UNKNOWN,
+            OptionalInt.empty(),
+            OptionalInt.empty(),
+            Observed.unknown(Observed.Reason.NOT_LIVE, ""),
+            0,
+            "",
+            start);
+    Path saved = folder.resolve("snapshot.json");
+    SnapshotFile.write(
+        saved,
+        new SnapshotFile.Saved(
+            rig.fake.snapshot(Targets.ALL_OFFLINE, Duration.ZERO), Map.of(3, down)),
+        /* overwrite= */ false);
+
+    StartVerdict kept = SnapshotFile.open(saved).recovery().get(3).start().verdict().orElseThrow();
+
+    assertThat(kept.unsaved()).containsExactly(tail);
+    assertThat(kept.withUnsaved(List.of()).kind()).isEqualTo(StartVerdict.Kind.UNKNOWN);
   }
 
   @Test

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cluster;
 
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -63,5 +64,14 @@ public record StartVerdict(
 
   public StartVerdict withUnsaved(List<LogTail> tails) {
     return new StartVerdict(risks, tails, offline);
+  }
+
+  /** Only what a start would harm. */
+  public StartVerdict warnings() {
+    List<StartRisk> harms = new ArrayList<>(risks);
+    harms.removeIf(
+        risk ->
+            risk.kind().verdict() != Kind.KEEP_DOWN || risk.kind() == StartRisk.Kind.NOT_REPAIRED);
+    return new StartVerdict(harms, unsaved, offline);
   }
 }

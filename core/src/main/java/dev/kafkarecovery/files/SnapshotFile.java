@@ -4,6 +4,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
@@ -41,14 +42,11 @@ public final class SnapshotFile {
       String detail,
       List<StartFault> faults,
       List<String> notes,
-      List<StartRisk> keepDown) {
+      List<StartRisk> keepDown,
+      Optional<List<LogTail>> unsaved) {
     static DownBroker of(BrokerRecovery one) {
       List<StartRisk> keepDown =
-          new ArrayList<>(one.start().verdict().map(StartVerdict::risks).orElse(List.of()));
-      keepDown.removeIf(
-          risk ->
-              risk.kind().verdict() != StartVerdict.Kind.KEEP_DOWN
-                  || risk.kind() == StartRisk.Kind.NOT_REPAIRED);
+          one.start().verdict().map(verdict -> verdict.warnings().risks()).orElse(List.of());
       List<String> notes = new ArrayList<>(one.start().notes());
       if (one.start().diskChecked()) {
         notes.add(
@@ -64,14 +62,21 @@ public final class SnapshotFile {
           one.detail(),
           one.start().faults(),
           notes,
-          keepDown);
+          keepDown,
+          one.start().verdict().map(StartVerdict::unsaved).filter(all -> !all.isEmpty()));
     }
 
     BrokerRecovery recovery() {
+      List<LogTail> tails = unsaved.orElse(List.of());
+      List<StartRisk> risks = new ArrayList<>(keepDown);
+      if (!tails.isEmpty()) {
+        // Otherwise the start would count as safe once these records are saved.
+        risks.add(StartRisk.of(StartRisk.Kind.DISK_NOT_READ, "this is a snapshot"));
+      }
       Optional<StartVerdict> verdict =
-          keepDown.isEmpty()
+          risks.isEmpty()
               ? Optional.empty()
-              : Optional.of(new StartVerdict(keepDown, List.of(), Set.of()));
+              : Optional.of(new StartVerdict(risks, tails, Set.of()));
       return new BrokerRecovery(
           broker,
           state,
