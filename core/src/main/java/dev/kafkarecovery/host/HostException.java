@@ -30,6 +30,11 @@ public final class HostException extends RuntimeException {
     this.kind = kind;
   }
 
+  /** Nothing listens on the port. */
+  public static HostException refused(String clause) {
+    return new HostException(clause, Kind.PORT_CLOSED);
+  }
+
   Kind kind() {
     return kind;
   }

@@ -137,10 +137,11 @@ final class Shell implements AutoCloseable {
 
   private void connect(String host, int port, String withNetcat) {
     ShellCommand.requireHostName(host);
+    // BusyBox's cat holds replies back, since it locks the pipe while it waits.
     String relay =
         "exec 5<&0 4<>\"/dev/tcp/$0/$1\" || exit; "
             + echoMark()
-            + "; cat <&4 & a=$!; { cat <&5 >&4; kill $a; } >/dev/null 2>&1 & wait $a";
+            + "; dd bs=65536 <&4 2>/dev/null & a=$!; { dd bs=65536 <&5 >&4; kill $a; } >/dev/null 2>&1 & wait $a";
     try {
       var unused =
           exchange(
@@ -151,9 +152,7 @@ final class Shell implements AutoCloseable {
               0,
               MAX_BANNER);
     } catch (HostException e) {
-      throw lastWords.connectionRefused()
-          ? new HostException("the connection was refused", HostException.Kind.PORT_CLOSED)
-          : e;
+      throw lastWords.connectionRefused() ? HostException.refused("the connection was refused") : e;
     }
   }
 

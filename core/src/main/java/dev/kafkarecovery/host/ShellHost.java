@@ -20,6 +20,8 @@ import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -41,7 +43,8 @@ public final class ShellHost implements Host, AutoCloseable {
   /** One for all hosts, since a command does not show which bastion it passes. */
   private static final Logins LOGINS = new Logins();
 
-  private final ShellCommand command;
+  private final Supplier<ShellCommand> command;
+  private final BooleanSupplier kafkaRuns;
   private final ShellPool shells;
   private final Tunnel tunnel;
   private final Semaphore turns = new Semaphore(3, /* fair= */ true);
@@ -49,13 +52,29 @@ public final class ShellHost implements Host, AutoCloseable {
 
   /** Connects to nothing yet. */
   public ShellHost(ShellCommand command) {
+    this(() -> command, () -> false);
+  }
+
+  /**
+   * The same for a pod, whose containers come and go.
+   *
+   * @param command is asked at each login, and may throw a {@link HostException}
+   * @param kafkaRuns counts as a lock, which another container cannot see
+   */
+  public ShellHost(Supplier<ShellCommand> command, BooleanSupplier kafkaRuns) {
     this.command = command;
+    this.kafkaRuns = kafkaRuns;
     shells = new ShellPool(command, LOGINS);
-    tunnel = new Tunnel(command, 0);
+    tunnel = new Tunnel(new ShellRoute(new ShellPool(command, new Logins()), 0));
   }
 
   public ShellCommand command() {
-    return command;
+    return command.get();
+  }
+
+  /** Ends the shells that are not in use. The next read logs in again. */
+  public void logOut() {
+    shells.closeIdle();
   }
 
   /** Connections from this host. */
@@ -251,6 +270,9 @@ public final class ShellHost implements Host, AutoCloseable {
 
   @Override
   public boolean locked(Path file) throws IOException {
+    if (kafkaRuns.getAsBoolean()) {
+      return true;
+    }
     Shell.Reply reply = run("stat -L -c '%%d %%i' %s && cat /proc/locks".formatted(quote(file)), 0);
     if (reply.status() != 0) {
       return false;

@@ -14,12 +14,10 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Consumer;
 
 /**
- * Opens TCP connections from the far side of a user's command, one shell for each. A client reaches
- * one through a loopback port that accepts a single connection.
+ * Opens TCP connections over a {@link Route}. A client reaches one through a loopback port that
+ * accepts a single connection.
  */
 public final class Tunnel implements AutoCloseable {
   private static final String PROPERTY = Tunnel.class.getName();
@@ -31,20 +29,33 @@ public final class Tunnel implements AutoCloseable {
     boolean accepted(Socket client) throws IOException;
   }
 
-  private final ShellPool shells;
-  private final int spare;
-  private final AtomicInteger opening = new AtomicInteger();
-  private final Set<Shell> connected = ConcurrentHashMap.newKeySet();
+  private final Route route;
+  private final Set<Route.Connection> connected = ConcurrentHashMap.newKeySet();
   private final Map<String, HostException> failures = new ConcurrentHashMap<>();
 
   /**
-   * Connects to nothing yet.
+   * Leads to the far side of a user's command. Connects to nothing yet.
    *
    * @param spare how many shells are logged in ahead, from the first connection on
    */
   public Tunnel(ShellCommand command, int spare) {
-    this.shells = new ShellPool(command, new Logins());
-    this.spare = spare;
+    this(behind(command, spare));
+  }
+
+  public Tunnel(Route route) {
+    this.route = route;
+  }
+
+  private static Route behind(ShellCommand command, int spare) {
+    ShellPool shells = new ShellPool(command, new Logins());
+    return SshRoute.fits(command)
+        ? new SshRoute(command, shells, spare)
+        : new ShellRoute(shells, spare);
+  }
+
+  /** See {@link Route#loginHint}. */
+  public String loginHint() {
+    return route.loginHint();
   }
 
   /** Sends the clients that are made from these properties this way. No file can do that. */
@@ -101,9 +112,12 @@ public final class Tunnel implements AutoCloseable {
   /** Connects and disconnects at once. */
   public Attempt probe(String host, int port) {
     try {
-      open(host, port, shell -> shell.probe(host, port)).close();
+      ShellCommand.requireHostName(host);
+      route.probe(host, port);
+      failures.remove(host + ":" + port);
       return Attempt.ACCEPTED;
     } catch (HostException e) {
+      failures.put(host + ":" + port, e);
       return e.kind() == HostException.Kind.PORT_CLOSED ? Attempt.REFUSED : Attempt.FAILED;
     }
   }
@@ -130,76 +144,57 @@ public final class Tunnel implements AutoCloseable {
     return address;
   }
 
-  private Optional<Shell> connect(String host, int port) {
-    try {
-      return Optional.of(open(host, port, shell -> shell.connect(host, port)));
-    } catch (HostException e) {
-      return Optional.empty();
-    }
-  }
-
-  private Shell open(String host, int port, Consumer<Shell> connection) {
+  private void relay(Socket client, String host, int port) throws IOException {
+    String address = host + ":" + port;
+    InputStream requests = client.getInputStream();
     try {
       ShellCommand.requireHostName(host);
-      logInAhead();
-      Shell shell = shells.take();
-      connection.accept(shell);
-      failures.remove(host + ":" + port);
-      return shell;
-    } catch (HostException e) {
-      failures.put(host + ":" + port, e);
-      throw e;
-    }
-  }
-
-  private synchronized void logInAhead() {
-    while (shells.idle() + opening.get() < spare) {
-      opening.incrementAndGet();
-      var unused = Children.background("tunnel-login", this::logIn);
-    }
-  }
-
-  private void logIn() {
-    try {
-      shells.give(shells.open());
-    } catch (HostException e) {
-      // The connection that needs a shell reports it.
-    } finally {
-      synchronized (this) {
-        opening.decrementAndGet();
+      Route.Connection connection = route.connect(host, port);
+      failures.remove(address);
+      connected.add(connection);
+      try (connection) {
+        Thread sender = Children.background("tunnel", () -> send(requests, connection));
+        boolean answered = receive(connection, client.getOutputStream());
+        if (!answered && sender.isAlive()) {
+          connection.explainEnd();
+        }
+      } finally {
+        connected.remove(connection);
       }
+    } catch (HostException e) {
+      failures.put(address, e);
     }
   }
 
-  private void relay(Socket client, String host, int port) throws IOException {
-    InputStream requests = client.getInputStream();
-    OutputStream responses = client.getOutputStream();
-    connect(host, port)
-        .ifPresent(
-            shell -> {
-              connected.add(shell);
-              var unused =
-                  Children.background("tunnel", () -> copy(requests, shell.output(), shell));
-              copy(shell.input(), responses, shell);
-            });
-  }
-
-  private void copy(InputStream from, OutputStream to, Shell shell) {
+  private static void send(InputStream requests, Route.Connection connection) {
     byte[] bytes = new byte[BUFFER];
-    try (shell) {
-      for (int count = from.read(bytes); count >= 0; count = from.read(bytes)) {
-        to.write(bytes, 0, count);
-        to.flush();
+    try (connection) {
+      for (int count = requests.read(bytes); count >= 0; count = requests.read(bytes)) {
+        connection.write(bytes, count);
       }
     } catch (IOException e) {
       // Either end has gone, and with it the connection.
     }
-    connected.remove(shell);
+  }
+
+  /** Returns whether anything came. */
+  private static boolean receive(Route.Connection connection, OutputStream responses) {
+    byte[] bytes = new byte[BUFFER];
+    boolean any = false;
+    try {
+      for (int count = connection.read(bytes); count >= 0; count = connection.read(bytes)) {
+        any = true;
+        responses.write(bytes, 0, count);
+      }
+    } catch (IOException e) {
+      // Either end has gone, and with it the connection.
+    }
+    return any;
   }
 
   @Override
   public void close() {
-    shells.close();
-    connected.forEach(Shell::close);
+    connected.forEach(Route.Connection::close);
+    route.close();
   }
 }

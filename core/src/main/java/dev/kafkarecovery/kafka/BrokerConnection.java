@@ -2,6 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.debug.DebugLog;
+import dev.kafkarecovery.host.Tunnel;
 import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -286,7 +287,9 @@ final class BrokerConnection implements AutoCloseable {
   }
 
   private String hint() {
-    return " (security.protocol is " + settings.securityProtocol() + ")";
+    String login = settings.tunnel().map(Tunnel::loginHint).orElse("");
+    return " (security.protocol is %s%s)"
+        .formatted(settings.securityProtocol(), login.isEmpty() ? "" : "; " + login);
   }
 
   @Override
