@@ -1,0 +1,53 @@
+package dev.kafkarecovery.host;
+
+import dev.kafkarecovery.debug.DebugLog;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/** Runs a command to its end. */
+public final class ShortCommand {
+  private ShortCommand() {}
+
+  /**
+   * Gives what it printed. Throws a {@link HostException} with its last words if it fails or hangs.
+   */
+  public static String run(ShellCommand command, String input) {
+    Process process = Children.start(command, command.executable());
+    LastWords lastWords = new LastWords(command, process);
+    AtomicBoolean hung = new AtomicBoolean();
+    var unused =
+        process
+            .onExit()
+            .orTimeout(Shell.SILENCE.toSeconds(), TimeUnit.SECONDS)
+            .exceptionally(
+                late -> {
+                  hung.set(true);
+                  Children.end(process);
+                  return process;
+                });
+    try {
+      try (OutputStream in = process.getOutputStream()) {
+        in.write(input.getBytes(StandardCharsets.UTF_8));
+      } catch (IOException e) {
+        // It has failed before it read, and says why.
+      }
+      String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+      if (process.waitFor() == 0) {
+        return output;
+      }
+    } catch (IOException e) {
+      DebugLog.failure("reading a command's output", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      Children.end(process);
+    }
+    throw new HostException(
+        hung.get()
+            ? "%s did not answer within %d s".formatted(command, Shell.SILENCE.toSeconds())
+            : "%s failed: %s".formatted(command, lastWords.line()));
+  }
+}
