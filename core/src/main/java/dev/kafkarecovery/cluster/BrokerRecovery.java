@@ -73,8 +73,11 @@ public record BrokerRecovery(
     if (comingBack() || state == State.SERVING || sourceFailed() || start.pending()) {
       return true;
     }
+    if (start.pod().filter(NodePod::runs).isPresent()) {
+      return true;
+    }
     if (willNotStart()) {
-      return start.faults().stream().anyMatch(fault -> fault.cause().equals(StartFault.LOCK));
+      return start.faults().stream().anyMatch(fault -> StartFault.PASSING.contains(fault.cause()));
     }
     if (timeLeft.isUnknown(Observed.Reason.NOT_REQUESTED)) {
       boolean hostWasRead = !start.equals(BrokerStart.NONE);

@@ -22,9 +22,22 @@ public record BrokerStart(
     boolean diskChecked,
     boolean pending,
     Optional<StartVerdict> verdict,
-    Optional<Remedy> remedy) {
+    Optional<Remedy> remedy,
+    Optional<NodePod> pod) {
   public static final BrokerStart NONE =
       new BrokerStart(List.of(), Map.of(), List.of(), false, false);
+
+  /** Without a pod. */
+  public BrokerStart(
+      List<StartFault> faults,
+      Map<TopicPartition, Long> loadedEnds,
+      List<String> notes,
+      boolean diskChecked,
+      boolean pending,
+      Optional<StartVerdict> verdict,
+      Optional<Remedy> remedy) {
+    this(faults, loadedEnds, notes, diskChecked, pending, verdict, remedy, Optional.empty());
+  }
 
   /** Without a verdict. */
   public BrokerStart(
@@ -34,6 +47,17 @@ public record BrokerStart(
       boolean diskChecked,
       boolean pending) {
     this(faults, loadedEnds, notes, diskChecked, pending, Optional.empty(), Optional.empty());
+  }
+
+  /**
+   * The same for a node in this pod.
+   *
+   * @param hasItsFiles whether the disk was read there, so that the remedy has to run there too
+   */
+  public BrokerStart in(NodePod place, boolean hasItsFiles) {
+    Optional<Remedy> there = hasItsFiles ? remedy.flatMap(one -> one.in(place)) : remedy;
+    return new BrokerStart(
+        faults, loadedEnds, notes, diskChecked, pending, verdict, there, Optional.of(place));
   }
 
   /** The first fault and how many more there are; empty if there is none. */

@@ -21,7 +21,20 @@ public record Remedy(
     List<Precondition> preconditions,
     List<FileOperation> operations,
     List<String> costs,
-    StartVerdict after) {
+    StartVerdict after,
+    Optional<NodePod> pod) {
+  /** For a host that is no pod. */
+  public Remedy(
+      String host,
+      User user,
+      List<Path> directories,
+      List<Precondition> preconditions,
+      List<FileOperation> operations,
+      List<String> costs,
+      StartVerdict after) {
+    this(host, user, directories, preconditions, operations, costs, after, Optional.empty());
+  }
+
   /**
    * A user of the host.
    *
@@ -45,6 +58,22 @@ public record Remedy(
   public record Stamp(long inode, boolean directory, long size, long modifiedSecond) {}
 
   public Remedy withAfter(StartVerdict verdict) {
-    return new Remedy(host, user, directories, preconditions, operations, costs, verdict);
+    return new Remedy(host, user, directories, preconditions, operations, costs, verdict, pod);
+  }
+
+  /** The same through this pod; empty if it changes a file that the pod does not keep. */
+  public Optional<Remedy> in(NodePod place) {
+    return place.keeps(operations)
+        ? Optional.of(
+            new Remedy(
+                host,
+                user,
+                directories,
+                preconditions,
+                operations,
+                costs,
+                after,
+                Optional.of(place)))
+        : Optional.empty();
   }
 }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.cluster;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /**
  * Something that keeps a node from starting, as it is shown.
@@ -24,6 +25,15 @@ public record StartFault(
     String warning) {
   /** The cause that shows another process to run on the node's disk. */
   public static final String LOCK = "lock";
+
+  /**
+   * The causes with which a broker may serve soon all the same: a process runs, or Kubernetes tries
+   * again.
+   */
+  public static final Set<String> PASSING = Set.of(LOCK, "pod-waiting", "oom-killed", "probe");
+
+  /** The cause of a volume without room. */
+  public static final String FULL_VOLUME = "full-volume";
 
   public StartFault {
     advice = List.copyOf(advice);

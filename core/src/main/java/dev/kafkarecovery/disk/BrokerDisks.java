@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.MetadataLog;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -122,6 +123,7 @@ public final class BrokerDisks {
   private final Set<Path> diagnosed = ConcurrentHashMap.newKeySet();
   private final DiskFinder finder;
   private final BrokerShells shells;
+  private final Optional<Pods> pods;
 
   /** What is known of the directories that nobody named, by {@link BrokerDisk#key}. */
   private final Map<String, LastUse> guessed = new ConcurrentHashMap<>();
@@ -149,8 +151,19 @@ public final class BrokerDisks {
    */
   public BrokerDisks(
       List<String> directories, Running running, BrokerShells shells, List<String> bootstrapHosts) {
+    this(directories, running, shells, bootstrapHosts, Optional.empty());
+  }
+
+  /** The same where the nodes without a shell are read through their pods. */
+  public BrokerDisks(
+      List<String> directories,
+      Running running,
+      BrokerShells shells,
+      List<String> bootstrapHosts,
+      Optional<Pods> pods) {
+    this.pods = pods;
     this.shells = shells;
-    finder = new DiskFinder(shells, bootstrapHosts, this::takeFound);
+    finder = new DiskFinder(shells, pods, bootstrapHosts, this::takeFound);
     for (Named named : directories.stream().map(Named::of).toList()) {
       if (finder.claim(named.broker(), named.directory())) {
         continue;
@@ -325,6 +338,21 @@ public final class BrokerDisks {
   /** The commands that open the brokers' shells. */
   public PerBroker shells() {
     return shells.commands();
+  }
+
+  /** Empty unless the cluster runs on Kubernetes. */
+  public Optional<Pods> pods() {
+    return pods;
+  }
+
+  /** Whether this node's files are read through a shell or its pod. */
+  public boolean hasShell(int node) {
+    return finder.hasShell(node);
+  }
+
+  /** The pod through which this node's files are read. */
+  public Optional<NodePod> podOfFiles(int node) {
+    return pods.filter(any -> shells.commands().of(node).isEmpty()).flatMap(all -> all.of(node));
   }
 
   /** The nodes that a directory or a shell was given for. */

@@ -47,7 +47,9 @@ final class DiskFinder {
           "/tmp/kafka-logs",
           "/tmp/kraft-*-logs");
 
-  /** Their {@code log.dirs} are looked at too. */
+  /**
+   * Their {@code log.dirs} are looked at too. The last is where a pod's reader has single files.
+   */
   private static final List<String> CONFIGURATIONS =
       List.of(
           "/etc/kafka/server.properties",
@@ -55,7 +57,10 @@ final class DiskFinder {
           "/opt/kafka*/config/server.properties",
           "/opt/kafka*/config/kraft/*.properties",
           "/usr/local/kafka*/config/server.properties",
-          "/opt/bitnami/kafka/config/server.properties");
+          "/opt/bitnami/kafka/config/server.properties",
+          "/opt/kafka/custom-config/server.config",
+          "/opt/confluentinc/etc/kafka/kafka.properties",
+          "/recovery/*/server.properties");
 
   private static final Duration RETRY = Duration.ofSeconds(5);
 
@@ -80,6 +85,7 @@ final class DiskFinder {
 
   private final KnownPaths known = new KnownPaths();
   private final BrokerShells shells;
+  private final Optional<Pods> pods;
   private final List<String> bootstrapHosts;
   private final Taker taker;
   private final Map<Integer, List<String>> named = new HashMap<>();
@@ -89,19 +95,20 @@ final class DiskFinder {
   private volatile Map<Integer, List<String>> liveDirectories = Map.of();
   private PerBroker commands = PerBroker.NONE;
 
-  DiskFinder(BrokerShells shells, List<String> bootstrapHosts, Taker taker) {
+  DiskFinder(BrokerShells shells, Optional<Pods> pods, List<String> bootstrapHosts, Taker taker) {
     this.shells = shells;
+    this.pods = pods;
     this.bootstrapHosts = List.copyOf(bootstrapHosts);
     this.taker = taker;
   }
 
   boolean hasShell(int broker) {
-    return shells.commands().of(broker).isPresent();
+    return pods.isPresent() || shells.commands().of(broker).isPresent();
   }
 
   /** Takes a directory that the user named, if it is behind a shell. */
   synchronized boolean claim(Optional<Integer> broker, String directory) {
-    if (broker.map(this::hasShell).orElse(!shells.commands().isEmpty())) {
+    if (broker.map(this::hasShell).orElse(pods.isPresent() || !shells.commands().isEmpty())) {
       broker
           .map(id -> named.computeIfAbsent(id, any -> new ArrayList<>()))
           .orElse(unnamed)
@@ -185,11 +192,7 @@ final class DiskFinder {
   private Found search(Broker broker, List<String> typed) {
     int id = broker.id();
     known.expect(List.of(broker.port()));
-    ShellCommand command = shells.command(id).orElseThrow();
-    ShellHost host =
-        command.needsHost() && broker.host().isEmpty()
-            ? amongBootstrapHosts(command, id, patterns(id, typed))
-            : shells.host(command.of(id, broker.host()));
+    ShellHost host = host(broker, typed);
     List<String> patterns = patterns(id, typed);
     boolean exact = named.containsKey(id) && typed.stream().noneMatch(one -> one.contains("*"));
     ClusterPaths.Node process = running(host).get(id);
@@ -245,6 +248,17 @@ final class DiskFinder {
     }
     List<Path> given = spelledOut || !found.isEmpty() ? found : directories;
     return new Found(new BrokerSite(host, given, problem, spelledOut, hints), complete);
+  }
+
+  private ShellHost host(Broker broker, List<String> typed) {
+    int id = broker.id();
+    Optional<ShellCommand> command = shells.command(id);
+    if (command.isEmpty()) {
+      return pods.orElseThrow().host(id);
+    }
+    return command.get().needsHost() && broker.host().isEmpty()
+        ? amongBootstrapHosts(command.get(), id, patterns(id, typed))
+        : shells.host(command.get().of(id, broker.host()));
   }
 
   /** Whether the paths that processes have shown are not those of these directories' cluster. */
@@ -423,6 +437,7 @@ final class DiskFinder {
   synchronized Set<Integer> named() {
     Set<Integer> ids = new TreeSet<>(named.keySet());
     ids.addAll(shells.commands().named().keySet());
+    pods.ifPresent(all -> ids.addAll(all.shown()));
     return ids;
   }
 

@@ -1,0 +1,133 @@
+package dev.kafkarecovery.cluster;
+
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * A node's pod, as Kubernetes last reported it.
+ *
+ * @param kubectl the words before each command for its namespace
+ * @param broker false for a dedicated controller
+ * @param container that runs Kafka
+ * @param image of that container, also while it is held
+ * @param history what Kubernetes knows of its restarts
+ * @param claims by the path at which each is mounted
+ * @param reader the container of ours that reads its volumes; empty if none runs
+ * @param operator that would restart or replace it
+ * @param othersHeld whether other pods of the cluster are held
+ */
+public record NodePod(
+    int node,
+    String name,
+    List<String> kubectl,
+    boolean broker,
+    String container,
+    String image,
+    State state,
+    History history,
+    Map<Path, String> claims,
+    String reader,
+    Helper helper,
+    Optional<Operator> operator,
+    boolean othersHeld) {
+  /**
+   * After an image's name this makes it invalid, so that Kubernetes neither pulls nor starts it.
+   */
+  public static final String HELD = "+held";
+
+  /** What its Kafka container does. */
+  public enum State {
+    READY,
+    /** It runs, and is not ready. */
+    RUNNING,
+    /** It has ended, and Kubernetes will start it again. */
+    RESTARTING,
+    /** It does not run, and its image ends with {@link #HELD}. */
+    HELD,
+    /** It is being scheduled or created, or cannot be. */
+    WAITING
+  }
+
+  /**
+   * Each text is empty where there is nothing to say.
+   *
+   * @param lastReason Kubernetes' word for the last end, such as {@code OOMKilled}
+   * @param lastRun how long the run that ended last had lasted
+   * @param probe the failure of a probe for which it was last ended
+   * @param obstacle why Kubernetes cannot start it
+   */
+  public record History(
+      int restarts,
+      OptionalInt lastExit,
+      String lastReason,
+      Optional<Duration> lastRun,
+      Optional<Duration> restartIn,
+      String probe,
+      String obstacle) {}
+
+  /**
+   * The settings of an ephemeral container with the pod's volumes, as JSON.
+   *
+   * @param refusal why there can be none; empty if there can
+   */
+  public record Helper(String readOnly, String writable, String asRoot, String refusal) {
+    /**
+     * Runs until nothing else has run in its container for ten minutes, so none is left after a
+     * kill.
+     */
+    public static final String UNTIL_IDLE =
+        "trap \"exit 0\" TERM; idle=0; while [ $idle -lt 600 ]; do sleep 1; n=0; for p in /proc/[0-9]*; do [ $p/root -ef / ] && n=$((n+1)); done; [ $n = 1 ] && idle=$((idle+1)) || idle=0; done";
+
+    /** Ends its own container's processes, also where the pod's containers share them. */
+    public static final String STOP =
+        "for p in /proc/[0-9]*; do [ $p/root -ef / ] && [ $p != /proc/$$ ] && kill ${p##*/}; done; :";
+  }
+
+  /**
+   * The Kubernetes operator that would undo changes to the pod.
+   *
+   * @param resource that has the annotation which pauses it, as {@code TYPE/NAME}
+   * @param removesQuorumState its pods delete that file at each start
+   */
+  public record Operator(String resource, String pause, boolean removesQuorumState) {}
+
+  public boolean runs() {
+    return state == State.READY || state == State.RUNNING;
+  }
+
+  /**
+   * Whether its disk needs a reader, and has none. A pod that crash-loops runs for some of the
+   * time.
+   */
+  public boolean needsReader() {
+    boolean loops = state == State.RUNNING && history.restarts() > 0;
+    return (!runs() || loops) && reader.isEmpty() && helper.refusal().isEmpty();
+  }
+
+  /** Whether all these files are on its claims, so that a change to them lasts. */
+  public boolean keeps(List<FileOperation> operations) {
+    for (FileOperation operation : operations) {
+      boolean onClaim = claims.keySet().stream().anyMatch(operation.path()::startsWith);
+      if (!onClaim || operation instanceof FileOperation.MoveOffVolume) {
+        return false;
+      }
+    }
+    return helper.refusal().isEmpty();
+  }
+
+  /** The arguments of kubectl that add a container, whose settings come on standard input. */
+  public List<String> debug(String containerName) {
+    return List.of(
+        "debug",
+        name,
+        "--quiet",
+        "--container=" + containerName,
+        "--image=" + image,
+        "--profile=baseline",
+        "--custom=/dev/stdin");
+  }
+}
