@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 
 /** Checks in the background whether applications work, and keeps the last result. */
@@ -140,9 +141,12 @@ public final class Checks {
 
   /** A check that ran before any disk was read does not replace what the console resumed with. */
   private void takeUnsaved(UnsavedRecords unsaved) {
-    comparedDisks |= !unsaved.equals(UnsavedRecords.NONE);
+    comparedDisks |= !unsaved.withUnread(Set.of()).equals(UnsavedRecords.NONE);
+    UnsavedRecords known = desk.incident().unsaved();
     if (comparedDisks) {
       desk.incident().unsaved(unsaved);
+    } else if (!known.unread().equals(unsaved.unread())) {
+      desk.incident().unsaved(known.withUnread(unsaved.unread()));
     }
   }
 

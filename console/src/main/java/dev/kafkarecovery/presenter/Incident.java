@@ -215,6 +215,10 @@ public final class Incident {
     }
   }
 
+  UnsavedRecords unsaved() {
+    return unsaved;
+  }
+
   /** Takes what the last check found out about the records on stopped brokers. */
   void unsaved(UnsavedRecords checked) {
     unsaved = checked;

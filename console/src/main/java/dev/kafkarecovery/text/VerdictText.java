@@ -82,7 +82,8 @@ public final class VerdictText {
         .forEach(reason -> lines.add(AdviceLine.detail(DecisionText.capital(reason))));
     if (!verdict.unsaved().isEmpty() && unsaved.directory().isPresent()) {
 
-      String next = hasDisk ? "Next: " : "Next, with its disk in --log-dirs: ";
+      String next =
+          hasDisk || advice.pod().isPresent() ? "Next: " : "Next, with its disk in --log-dirs: ";
       lines.add(
           new AdviceLine(
               AdviceLine.Kind.NEXT, next + collect(unsaved.directory().get()) + " " + connection));
@@ -179,10 +180,12 @@ public final class VerdictText {
           verdict.kind() == StartVerdict.Kind.KEEP_DOWN
               && risk.kind().verdict() == StartVerdict.Kind.SAFE;
       if (risk.kind() == StartRisk.Kind.NOT_REPAIRED) {
-        reasons.add(0, reason(risk));
+        reasons.add(0, reason(risk, advice.pod().isPresent()));
       } else if (!outweighed) {
         boolean asItIs = verdict.has(StartRisk.Kind.NOT_REPAIRED);
-        reasons.add((asItIs ? "Unless the repair changes it: " : "") + reason(risk));
+        reasons.add(
+            (asItIs ? "Unless the repair changes it: " : "")
+                + reason(risk, advice.pod().isPresent()));
       }
     }
     if (verdict.kind() == StartVerdict.Kind.SAVE_FIRST) {
@@ -214,7 +217,7 @@ public final class VerdictText {
         .formatted(Words.count(offsets, "record"), Words.few(logs));
   }
 
-  private static String reason(StartRisk risk) {
+  private static String reason(StartRisk risk, boolean inPod) {
     String partitions = Words.few(ComputedList.of(risk.partitions(), TopicPartition::toString));
     String brokers = Words.brokers(risk.brokers());
     return switch (risk.kind()) {
@@ -258,6 +261,8 @@ public final class VerdictText {
                   risk.partitions().isEmpty()
                       ? risk.detail()
                       : "its logs of %s are missing".formatted(partitions));
+      case CLAIMS_EMPTY ->
+          "its volume seems empty. Its pod would format it, and the other replicas could then truncate to it. Check that the right volumes are bound; --log-dirs names an unusual path. If its data is lost for good, declare it lost, and bring its partitions online first.";
       case HARMS_QUORUM ->
           "%s. Name its metadata.log.dir in --log-dirs, and check that the right volume is mounted. If the log is lost, %s gives the steps."
               .formatted(risk.detail(), Program.REPAIR.command("quorum"));
@@ -266,10 +271,12 @@ public final class VerdictText {
               .formatted(risk.detail());
       case NOT_REPAIRED ->
           "its disk is not repaired, and no command is known to be right. Repair it, then run this again.";
+      case ELECTED_UNREAD ->
+          "another replica was elected without its log. Unless it has served or was compared since, its disk may have the only copy of acknowledged records.";
       case BEING_READ -> "its disk is still being compared with the cluster.";
       case DISK_NOT_READ ->
           risk.detail().isEmpty()
-              ? "its disk was not compared with the cluster. " + SUPPLY_DISK
+              ? "its disk was not compared with the cluster. " + (inPod ? COST : SUPPLY_DISK)
               : "its disk was not read in full (%s). %s".formatted(risk.detail(), COST);
       case RUNNING -> "a process already runs on its disk.";
       case DIRECTORIES_UNCONFIRMED ->

@@ -30,12 +30,16 @@ public record StartRisk(
     TOPICS_UNKNOWN(StartVerdict.Kind.KEEP_DOWN),
     /** Logs or a log directory that it had are gone. */
     DATA_MISSING(StartVerdict.Kind.KEEP_DOWN),
+    /** Its pod would format an empty volume, while partitions of it have no leader. */
+    CLAIMS_EMPTY(StartVerdict.Kind.KEEP_DOWN),
     /** Its metadata log is missing, or is not this cluster's. */
     HARMS_QUORUM(StartVerdict.Kind.KEEP_DOWN),
     /** A remedy would set aside records that no remaining log has. */
     SETS_RECORDS_ASIDE(StartVerdict.Kind.KEEP_DOWN),
     /** Its disk has a fault. */
     NOT_REPAIRED(StartVerdict.Kind.KEEP_DOWN),
+    /** An election has cut its log unread, and Kubernetes starts it by itself. */
+    ELECTED_UNREAD(StartVerdict.Kind.UNKNOWN),
     BEING_READ(StartVerdict.Kind.UNKNOWN),
     DISK_NOT_READ(StartVerdict.Kind.UNKNOWN),
     /** A process holds its lock. */

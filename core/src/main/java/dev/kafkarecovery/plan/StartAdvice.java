@@ -3,6 +3,8 @@ package dev.kafkarecovery.plan;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartRisk;
@@ -24,13 +26,25 @@ import java.util.TreeSet;
  * @param rehearsed the verdict on a start after the remedy; empty if there is no remedy
  * @param remedy present only if its rehearsal allows it to be printed
  * @param faulty something keeps the node from starting
+ * @param pod the name of its pod, which Kubernetes starts whatever is advised
  */
 public record StartAdvice(
     int node,
     StartVerdict verdict,
     Optional<StartVerdict> rehearsed,
     Optional<Remedy> remedy,
-    boolean faulty) {
+    boolean faulty,
+    Optional<String> pod) {
+  /** Without a pod. */
+  public StartAdvice(
+      int node,
+      StartVerdict verdict,
+      Optional<StartVerdict> rehearsed,
+      Optional<Remedy> remedy,
+      boolean faulty) {
+    this(node, verdict, rehearsed, remedy, faulty, Optional.empty());
+  }
+
   /** What comes first for a node, the worst last. */
   public enum Step {
     START,
@@ -70,12 +84,21 @@ public record StartAdvice(
       StartRisk.Kind missing =
           start.pending() ? StartRisk.Kind.BEING_READ : StartRisk.Kind.DISK_NOT_READ;
       missing = running ? StartRisk.Kind.RUNNING : missing;
-      verdict = StartVerdict.of(missing, "");
+      verdict = running ? start.verdict().get() : StartVerdict.of(missing, "");
+      List<LogTail> seen = verdict.unsaved();
       if (snapshot.isPresent()) {
         verdict = StartRisks.of(node, snapshot.get(), Map.of()).with(verdict.risks());
       }
       // A snapshot does not say whether its tails are saved, so only the journalled ones count.
-      verdict = unsaved.apply(node, verdict.withUnsaved(List.of()));
+      verdict = unsaved.apply(node, verdict.withUnsaved(seen));
+    }
+
+    // With a reader, the start of a pod follows a verdict on its disk.
+    boolean startsUnread =
+        start.pod().filter(pod -> !pod.runs() || pod.reader().isEmpty()).isPresent();
+    boolean notCompared = verdict.has(StartRisk.Kind.DISK_NOT_READ) || running;
+    if (startsUnread && notCompared && unsaved.unread().contains(node)) {
+      verdict = verdict.with(List.of(StartRisk.of(StartRisk.Kind.ELECTED_UNREAD, "")));
     }
     Optional<Remedy> remedy =
         start.remedy().map(one -> one.withAfter(unsaved.apply(node, one.after())));
@@ -84,7 +107,8 @@ public record StartAdvice(
         verdict,
         remedy.map(Remedy::after),
         remedy.filter(StartAdvice::harmless),
-        !start.faults().isEmpty());
+        !start.faults().isEmpty(),
+        start.pod().map(NodePod::name));
   }
 
   /**
@@ -142,6 +166,11 @@ public record StartAdvice(
     }
     List<StartRisk> stale = List.of(StartRisk.of(StartRisk.Kind.BEING_READ, ""));
     return new StartAdvice(
-        node, verdict.with(stale), rehearsed.map(one -> one.with(stale)), Optional.empty(), faulty);
+        node,
+        verdict.with(stale),
+        rehearsed.map(one -> one.with(stale)),
+        Optional.empty(),
+        faulty,
+        pod);
   }
 }

@@ -19,16 +19,27 @@ import java.util.Set;
  * @param settled seen now, but saved or dismissed
  * @param dismissed those of the settled ones that are not saved
  * @param directory a new salvage directory that could take them; empty if none is known
+ * @param unread the brokers whose logs a recent election has cut unread, and that were not
+ *     collected
  */
 public record UnsavedRecords(
-    List<LogTail> open, Set<LogTail> settled, Set<LogTail> dismissed, Optional<Path> directory) {
+    List<LogTail> open,
+    Set<LogTail> settled,
+    Set<LogTail> dismissed,
+    Optional<Path> directory,
+    Set<Integer> unread) {
   public static final UnsavedRecords NONE =
-      new UnsavedRecords(List.of(), Set.of(), Set.of(), Optional.empty());
+      new UnsavedRecords(List.of(), Set.of(), Set.of(), Optional.empty(), Set.of());
 
   public UnsavedRecords {
     open = List.copyOf(open);
     settled = Set.copyOf(settled);
     dismissed = Set.copyOf(dismissed);
+    unread = Set.copyOf(unread);
+  }
+
+  public UnsavedRecords withUnread(Set<Integer> brokers) {
+    return new UnsavedRecords(open, settled, dismissed, directory, brokers);
   }
 
   /** The verdict without what is settled, and with what was seen on this broker earlier. */

@@ -43,6 +43,6 @@ public record Resumption(
         since.isPresent() ? history.outages() : Map.of(),
         Stream.concat(history.unreadable().stream(), witness.unread().stream()).toList(),
         new UnsavedRecords(
-            List.of(), new SavedRanges(history).tails(), Set.of(), Optional.empty()));
+            List.of(), new SavedRanges(history).tails(), Set.of(), Optional.empty(), Set.of()));
   }
 }

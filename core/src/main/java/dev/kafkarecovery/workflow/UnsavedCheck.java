@@ -2,13 +2,18 @@ package dev.kafkarecovery.workflow;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.JournalFolder;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.IncidentHistory;
+import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.history.UnsavedLedger;
+import dev.kafkarecovery.plan.ForeignElection;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -17,6 +22,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
@@ -26,6 +32,9 @@ import java.util.function.Consumer;
  * @param folder the salvage directory to suggest; empty for one beside the journals
  */
 public record UnsavedCheck(IncidentLog log, boolean journalled, Optional<Path> folder) {
+  /** Nothing records that a broker has served since an election, so an older one is left out. */
+  private static final Duration RECENT = Duration.ofDays(3);
+
   public UnsavedCheck(RecoveryContext context) {
     this(context.log(), context.readOnly().isEmpty(), context.collectFolder());
   }
@@ -63,7 +72,7 @@ public record UnsavedCheck(IncidentLog log, boolean journalled, Optional<Path> f
         (broker, seen) ->
             seen.forEach(tail -> (tail.broker() == broker ? tails : ofFollowers).add(tail)));
     if (tails.isEmpty() && ofFollowers.isEmpty()) {
-      return UnsavedRecords.NONE;
+      return UnsavedRecords.NONE.withUnread(unread(history));
     }
     SavedRanges ranges = new SavedRanges(history);
     List<LogTail> open = new ArrayList<>();
@@ -90,7 +99,36 @@ public record UnsavedCheck(IncidentLog log, boolean journalled, Optional<Path> f
       }
     }
     return new UnsavedRecords(
-        open, settled, dismissed, Optional.of(folder.orElseGet(this::inStateFolder)));
+        open,
+        settled,
+        dismissed,
+        Optional.of(folder.orElseGet(this::inStateFolder)),
+        unread(history));
+  }
+
+  private Set<Integer> unread(IncidentHistory history) {
+    Instant since = log.now().minus(RECENT);
+    Set<Integer> brokers = new TreeSet<>();
+    for (Map.Entry<TopicPartition, Outage> one : history.outages().entrySet()) {
+      Outage outage = one.getValue();
+      if (outage.impact().isPresent() && outage.backOnlineAt().orElse(Instant.MAX).isAfter(since)) {
+        brokers.addAll(
+            notCollected(history, one.getKey(), outage.impact().get().loss().unreadBrokers()));
+      }
+    }
+    for (ForeignElection one : history.foreignElections()) {
+      if (one.foundAt().isAfter(since)) {
+        List<Integer> unread = one.unread();
+        one.elected().ifPresent(elected -> unread.removeAll(elected.rejoined()));
+        brokers.addAll(notCollected(history, one.id(), unread));
+      }
+    }
+    return brokers;
+  }
+
+  private static List<Integer> notCollected(
+      IncidentHistory history, TopicPartition id, List<Integer> brokers) {
+    return brokers.stream().filter(broker -> !history.salvage().collected(id, broker)).toList();
   }
 
   private Path inStateFolder() {
