@@ -26,7 +26,10 @@ final class QuorumStepsTest {
     nodes.controller(3);
     var place =
         new QuorumAdvice.Place(
-            Optional.empty(), List.of(Path.of("/data")), Optional.of(Path.of("/data")));
+            Optional.empty(),
+            List.of(Path.of("/data")),
+            Optional.of(Path.of("/data")),
+            Optional.empty());
     console.quorumGuide =
         (choices, warning) ->
             new QuorumAdvice(
@@ -36,7 +39,8 @@ final class QuorumStepsTest {
                 Optional.empty(),
                 Map.of(1, place, 2, place, 3, place),
                 UnsavedRecords.NONE,
-                Path.of("/state"));
+                Path.of("/state"),
+                /* needReaders= */ false);
     console.look();
   }
 

@@ -45,6 +45,7 @@ final class NodeReader {
     this.disks = disks;
     this.configs = configs;
     disks.nodes().forEach(node -> add(node, ""));
+    disks.pods().ifPresent(pods -> pods.nodes().forEach(node -> add(node, "")));
     configs.named().keySet().forEach(node -> add(node, ""));
     configs.others().ifPresent(this::addMatches);
   }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.quorum;
 
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.host.ShellCommand;
 import dev.kafkarecovery.plan.UnsavedRecords;
@@ -15,6 +16,7 @@ import java.util.Optional;
  * @param remedy the script of a step that changes files on a node
  * @param places of the nodes that were read
  * @param folder takes the backup of the metadata log, and the salvaged records
+ * @param needReaders a pod can only be read once it has a reader
  */
 public record QuorumAdvice(
     QuorumEvidence evidence,
@@ -23,7 +25,8 @@ public record QuorumAdvice(
     Optional<Remedy> remedy,
     Map<Integer, Place> places,
     UnsavedRecords unsaved,
-    Path folder) {
+    Path folder,
+    boolean needReaders) {
   /**
    * Where a node's files are.
    *
@@ -32,7 +35,10 @@ public record QuorumAdvice(
    * @param metadata the one for its metadata log; empty if it does not exist
    */
   public record Place(
-      Optional<ShellCommand> shell, List<Path> directories, Optional<Path> metadata) {}
+      Optional<ShellCommand> shell,
+      List<Path> directories,
+      Optional<Path> metadata,
+      Optional<NodePod> pod) {}
 
   public Place place(int node) {
     return Objects.requireNonNull(places.get(node));

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Remedy;
@@ -136,7 +137,7 @@ public record QuorumGuide(
     Optional<Remedy> remedy = Optional.empty();
     if (plan.state().isPresent()) {
       try {
-        remedy = QuorumRemedies.of(plan.step(), plan.state().get(), read);
+        remedy = inPod(QuorumRemedies.of(plan.step(), plan.state().get(), read), plan);
         prepareCommands(plan.step(), plan.state().get(), places, folder);
       } catch (IOException | HostException | FileException e) {
         plan =
@@ -145,7 +146,8 @@ public record QuorumGuide(
       }
       journal(plan.step(), plan.state().orElseThrow(), notJournalled);
     }
-    return new QuorumAdvice(evidence, choices, plan, remedy, places, unsaved, folder);
+    return new QuorumAdvice(
+        evidence, choices, plan, remedy, places, unsaved, folder, needReaders());
   }
 
   /** Writes the list that an election reads, and refuses a copy that would reach the wrong path. */
@@ -176,11 +178,42 @@ public record QuorumGuide(
     }
   }
 
-  private static QuorumAdvice.Place place(NodeDisk disk) throws IOException {
+  private QuorumAdvice.Place place(NodeDisk disk) throws IOException {
     return new QuorumAdvice.Place(
         disk.host() instanceof ShellHost shell ? Optional.of(shell.command()) : Optional.empty(),
         disk.layout().directories(),
-        NodeFiles.metadataDirectory(disk).map(StorageDirectory::path));
+        NodeFiles.metadataDirectory(disk).map(StorageDirectory::path),
+        disks.podOfFiles(disk.node()));
+  }
+
+  private boolean needReaders() {
+    return disks
+        .pods()
+        .filter(
+            pods ->
+                pods.nodes().stream()
+                    .anyMatch(node -> pods.of(node).filter(NodePod::needsReader).isPresent()))
+        .isPresent();
+  }
+
+  /** Refuses with a {@link HostException} what a pod would undo at its next start. */
+  private Optional<Remedy> inPod(Optional<Remedy> remedy, QuorumPlanner.Plan plan) {
+    Optional<NodePod> pod = remedy.flatMap(any -> disks.podOfFiles(plan.step().node()));
+    if (pod.isEmpty()) {
+      return remedy;
+    }
+    if (!plan.state().orElseThrow().active()
+        && pod.get().operator().filter(NodePod.Operator::removesQuorumState).isPresent()) {
+      throw new HostException(
+          "Strimzi deletes quorum-state at each start, and a rebuild without a leader depends on that file");
+    }
+    Optional<Remedy> there = remedy.orElseThrow().in(pod.get());
+    if (there.isEmpty()) {
+      throw new HostException(
+          "the configuration of node %d would have to change, and its pod generates it at each start"
+              .formatted(pod.get().node()));
+    }
+    return there;
   }
 
   private Optional<ClusterHealth> health() throws InterruptedException {

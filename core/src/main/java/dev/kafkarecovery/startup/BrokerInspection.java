@@ -3,6 +3,7 @@ package dev.kafkarecovery.startup;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartFault;
@@ -48,6 +49,7 @@ final class BrokerInspection implements AutoCloseable {
   private final DiskInspection inspection;
   private final List<Thread> threads =
       List.of(new Thread(this::followLog, "broker-log"), new Thread(this::checkDisk, "disk-check"));
+  private final CrashLoop crashLoop = new CrashLoop(System::nanoTime);
   private final CountDownLatch logRead = new CountDownLatch(1);
 
   /** Wakes the thread that publishes the result, and the one that reads the disk. */
@@ -56,6 +58,7 @@ final class BrokerInspection implements AutoCloseable {
   private final Semaphore logChanged = new Semaphore(0);
   private volatile FromLog fromLog = FromLog.NOTHING;
   private volatile boolean starting;
+  private volatile boolean beforeLoading;
   private volatile Optional<DiskCheck> disk = Optional.empty();
   private volatile Optional<Diagnosis> diagnosis = Optional.empty();
   private volatile Optional<BrokerRecovery> latest = Optional.empty();
@@ -124,7 +127,18 @@ final class BrokerInspection implements AutoCloseable {
         disk = Optional.of(read.check());
         // Its lock may be invisible from here.
         boolean runs = starting || read.running();
+        if (runs && pod().isPresent()) {
+          return inspection.diagnoseRunningPod(read, log, beforeLoading);
+        }
         return runs ? inspection.diagnoseRunning(read, log) : inspection.diagnose(read, log);
+      }
+      boolean searchedClaims =
+          disks
+              .podOfFiles(broker.id())
+              .filter(pod -> !pod.claims().isEmpty() && pod.state() != NodePod.State.READY)
+              .isPresent();
+      if (searchedClaims) {
+        return inspection.diagnoseEmptyClaims(log);
       }
       problem = site.problem();
     } catch (IOException | HostException | InvalidPathException e) {
@@ -141,11 +155,14 @@ final class BrokerInspection implements AutoCloseable {
   private void followLog() {
     try {
       while (true) {
-        Optional<DiskCheck> checked = disk;
-        Optional<BrokerRecovery> read = byLog(checked).map(byLog -> unlessEnded(byLog, checked));
+        // A pod tells sooner than its disk whether Kafka runs.
+        Optional<DiskCheck> checked =
+            disk.filter(any -> pod().map(pod -> pod.runs() == any.running()).orElse(true));
+        Optional<BrokerRecovery> read = byLog(checked).map(byLog -> withPod(byLog, checked));
         if (read.isPresent()) {
           tellDisk(read.get());
-          latest = Optional.of(withDisk(read.get(), checked));
+          BrokerRecovery whole = withDisk(read.get(), checked);
+          latest = Optional.of(pod().map(pod -> crashLoop.steady(whole, pod)).orElse(whole));
         }
         var unused = diskChanged.tryAcquire(LOG_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
       }
@@ -154,6 +171,15 @@ final class BrokerInspection implements AutoCloseable {
     } finally {
       feed.ifPresent(LogFeed::close);
     }
+  }
+
+  private Optional<NodePod> pod() {
+    return disks.pods().flatMap(pods -> pods.of(broker.id()));
+  }
+
+  private BrokerRecovery withPod(BrokerRecovery byLog, Optional<DiskCheck> checked) {
+    Optional<NodePod> pod = pod();
+    return pod.isPresent() ? PodEvidence.add(byLog, pod.get()) : unlessEnded(byLog, checked);
   }
 
   /** A broker holds its lock while it loads logs. Once the lock was seen, its absence counts. */
@@ -184,6 +210,7 @@ final class BrokerInspection implements AutoCloseable {
     boolean changed = !now.equals(fromLog) || starting != byLog.comingBack();
     fromLog = now;
     starting = byLog.comingBack();
+    beforeLoading = byLog.state() == BrokerRecovery.State.STARTING;
     if (changed) {
       logChanged.release();
     }
@@ -192,7 +219,7 @@ final class BrokerInspection implements AutoCloseable {
 
   private Optional<BrokerRecovery> byLog(Optional<DiskCheck> checked) throws InterruptedException {
     try {
-      feed = feed.isPresent() ? feed : logs.command(broker);
+      feed = feed.isPresent() ? feed : logs.command(broker, disks);
       if (feed.isEmpty()) {
         BrokerSite site = site();
         feed = logs.file(broker, site);
@@ -223,7 +250,8 @@ final class BrokerInspection implements AutoCloseable {
         List<BrokerRun> runs = own.map(BrokerLog::runs).orElse(List.of());
         stuckOn = runs.isEmpty() ? Set.of() : runs.get(runs.size() - 1).stuckOn();
         logOwner = logOwner.isPresent() ? logOwner : source.owner();
-        return Optional.of(LogVerdict.of(broker.id(), read.get(), checked));
+        return Optional.of(
+            LogVerdict.of(broker.id(), read.get(), checked, /* alone= */ pod().isPresent()));
       }
     } catch (IOException | HostException | InvalidPathException e) {
       return Optional.of(

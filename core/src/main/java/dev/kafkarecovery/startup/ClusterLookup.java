@@ -49,6 +49,25 @@ final class ClusterLookup {
     }
   }
 
+  /**
+   * The node's partitions that have no leader; empty if no broker answers, or some may be hidden.
+   */
+  static Optional<Set<TopicPartition>> offlineOn(Cluster cluster, int node)
+      throws InterruptedException {
+    try {
+      ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, LIMIT);
+      Set<TopicPartition> ids = new HashSet<>();
+      for (PartitionState partition : snapshot.partitions()) {
+        if (partition.offline() && partition.replica(node).isPresent()) {
+          ids.add(partition.id());
+        }
+      }
+      return ids.isEmpty() && snapshot.mayHidePartitions() ? Optional.empty() : Optional.of(ids);
+    } catch (ClusterException e) {
+      return Optional.empty();
+    }
+  }
+
   private static Set<TopicPartition> inForeignFolders(NodeDisk disk) {
     Set<TopicPartition> partitions = new HashSet<>();
     for (StorageDirectory directory : disk.directories()) {

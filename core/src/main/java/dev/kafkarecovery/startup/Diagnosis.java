@@ -60,6 +60,11 @@ public record Diagnosis(
         Optional.empty());
   }
 
+  Diagnosis with(StartVerdict warnings) {
+    return new Diagnosis(
+        logged, faults, notes, verdict.map(one -> warnings.with(one.risks())), remedy);
+  }
+
   public static Diagnosis of(Evidence evidence, List<StartFault> logged) throws IOException {
     Rehearsal disk = Rehearsal.of(evidence);
     List<StartFault> faults = new ArrayList<>(disk.faults());

@@ -3,7 +3,11 @@ package dev.kafkarecovery.startup;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.disk.BrokerSite;
 import dev.kafkarecovery.disk.DiskCheck;
@@ -15,6 +19,7 @@ import dev.kafkarecovery.startup.causes.ClusterView;
 import dev.kafkarecovery.startup.causes.Evidence;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -27,6 +32,9 @@ final class DiskInspection {
   private final BrokerDisks disks;
   private final StartInspector.Clusters clusters;
   private Optional<NodeDisk> last = Optional.empty();
+
+  /** What spoke against a start when the disk was last judged. */
+  private StartVerdict warnings = new StartVerdict(List.of(), List.of(), Set.of());
 
   /** Stays while the disk does, so that the undo on the screen fits a script that was copied. */
   private String suffix = "";
@@ -87,9 +95,48 @@ final class DiskInspection {
     return Diagnosis.ofRunning(log.faults());
   }
 
+  /**
+   * Nobody has chosen to start a pod, and a hold can still stop it, so its warnings stay.
+   *
+   * @param beforeLoading Kafka has not touched its partitions yet, so they can be judged now
+   */
+  Diagnosis diagnoseRunningPod(NodeDisk disk, FromLog log, boolean beforeLoading)
+      throws IOException, InterruptedException {
+    if (beforeLoading) {
+      var unused = diagnose(disk, log);
+    }
+    return diagnoseRunning(disk, log).with(warnings);
+  }
+
+  /** For a pod whose claims were searched, and have no log directory of its node. */
+  Diagnosis diagnoseEmptyClaims(FromLog log) throws InterruptedException {
+    Optional<Set<TopicPartition>> offline = Optional.empty();
+    Optional<Cluster> cluster = open(new BrokerDisks(List.of()));
+    try {
+      if (cluster.isPresent()) {
+        offline = ClusterLookup.offlineOn(cluster.get(), node);
+      }
+    } finally {
+      cluster.ifPresent(Cluster::close);
+    }
+    List<StartRisk> risks =
+        new ArrayList<>(
+            List.of(
+                StartRisk.of(
+                    StartRisk.Kind.DISK_NOT_READ,
+                    "its claims have no log directory of this broker")));
+    if (offline.filter(Set::isEmpty).isEmpty()) {
+      risks.add(StartRisk.of(StartRisk.Kind.CLAIMS_EMPTY, ""));
+    }
+    StartVerdict verdict = new StartVerdict(risks, List.of(), offline.orElse(Set.of()));
+    warnings = verdict.warnings();
+    return new Diagnosis(
+        log.faults(), log.faults(), List.of(), Optional.of(verdict), Optional.empty());
+  }
+
   /** Compares the disk with the cluster, and rehearses the remedies. */
   Diagnosis diagnose(NodeDisk disk, FromLog log) throws IOException, InterruptedException {
-    Optional<Cluster> cluster = open(disk);
+    Optional<Cluster> cluster = open(disks.with(disk));
     try {
       Optional<ClusterView> view =
           cluster.isPresent() ? ClusterLookup.of(cluster.get(), disk) : Optional.empty();
@@ -100,8 +147,15 @@ final class DiskInspection {
       if (suffix.isEmpty()) {
         suffix = Evidence.suffix(disk.host().now());
       }
-      return Diagnosis.of(
-          new Evidence(disk, view, logged, ownerOnHost(disk, log), suffix), log.faults());
+      Diagnosis found =
+          Diagnosis.of(
+              new Evidence(disk, view, logged, ownerOnHost(disk, log), suffix), log.faults());
+      found
+          .remedy()
+          .map(Remedy::after)
+          .or(found::verdict)
+          .ifPresent(one -> warnings = one.warnings());
+      return found;
     } finally {
       cluster.ifPresent(Cluster::close);
     }
@@ -118,9 +172,9 @@ final class DiskInspection {
   }
 
   /** Asking a cluster that has never answered would only delay what the disk shows. */
-  private Optional<Cluster> open(NodeDisk disk) {
+  private Optional<Cluster> open(BrokerDisks view) {
     try {
-      return disks.clusterId().isEmpty() ? Optional.empty() : clusters.open(disks.with(disk));
+      return disks.clusterId().isEmpty() ? Optional.empty() : clusters.open(view);
     } catch (ClusterException e) {
       return Optional.empty();
     }

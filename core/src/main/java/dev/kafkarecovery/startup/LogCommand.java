@@ -9,6 +9,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** A command that prints a broker's log. It is run again when it ends, as after a pod's restart. */
 final class LogCommand implements LogFeed {
@@ -19,7 +20,7 @@ final class LogCommand implements LogFeed {
 
   private static final Duration LONGEST_PAST = Duration.ofSeconds(8);
 
-  private final ShellCommand command;
+  private final Supplier<ShellCommand> command;
   private Output output;
   private Optional<Output> previous = Optional.empty();
 
@@ -31,7 +32,7 @@ final class LogCommand implements LogFeed {
     private Optional<Long> lastNanos = Optional.empty();
     private boolean current;
     private boolean grew;
-    private final FollowedCommand process = new FollowedCommand(command, this::add);
+    private final FollowedCommand process = new FollowedCommand(command.get(), this::add);
 
     private void add(ByteBuffer bytes) {
       synchronized (LogCommand.this) {
@@ -79,7 +80,7 @@ final class LogCommand implements LogFeed {
     }
   }
 
-  LogCommand(ShellCommand command) {
+  LogCommand(Supplier<ShellCommand> command) {
     this.command = command;
     output = new Output();
   }

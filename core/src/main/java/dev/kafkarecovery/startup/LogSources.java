@@ -57,14 +57,17 @@ public record LogSources(PerBroker files, PerBroker commands) {
   }
 
   /** A command runs here, so it needs no shell on the broker's host. */
-  Optional<LogFeed> command(Broker broker) {
+  Optional<LogFeed> command(Broker broker, BrokerDisks disks) {
+    if (!covers(broker.id())) {
+      return disks.pods().map(pods -> new LogCommand(() -> pods.log(broker.id())));
+    }
     return commands
         .of(broker.id())
         .filter(
             any ->
                 commands.named().containsKey(broker.id())
                     || !files.named().containsKey(broker.id()))
-        .map(text -> new LogCommand(ShellCommand.parse(text).of(broker.id(), broker.host())));
+        .map(text -> new LogCommand(() -> ShellCommand.parse(text).of(broker.id(), broker.host())));
   }
 
   /** The named file, or else the one that is found behind a shell. */
@@ -102,7 +105,7 @@ public record LogSources(PerBroker files, PerBroker commands) {
   <T> Observed<T> readOnce(Broker broker, BrokerDisks disks, Function<BrokerLog, T> result)
       throws InterruptedException {
     try {
-      Optional<LogFeed> feed = command(broker);
+      Optional<LogFeed> feed = command(broker, disks);
       if (feed.isEmpty()) {
         feed = file(broker, disks.site(broker).get());
       }

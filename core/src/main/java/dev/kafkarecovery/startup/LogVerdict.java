@@ -60,6 +60,14 @@ final class LogVerdict {
   }
 
   static BrokerRecovery of(int broker, LogFeed.Reading reading, Optional<DiskCheck> disk) {
+    return of(broker, reading, disk, /* alone= */ false);
+  }
+
+  /**
+   * @param alone no other process can hold its lock, as in a pod
+   */
+  static BrokerRecovery of(
+      int broker, LogFeed.Reading reading, Optional<DiskCheck> disk, boolean alone) {
     Observed<BrokerLog> own = reading.logs().of(broker);
     if (own.why().isPresent()) {
       return unknown(broker, Reason.FAILED, own.why().get().detail());
@@ -101,7 +109,7 @@ final class LogVerdict {
                   verdict.notes.add(
                       "Container %s has errors too: give its lines alone.".formatted(name)));
     }
-    return verdict.verdict();
+    return verdict.verdict(alone);
   }
 
   /** Leaves out the last starts if they were tried while an earlier one was going on. */
@@ -132,11 +140,11 @@ final class LogVerdict {
         detail);
   }
 
-  private BrokerRecovery verdict() {
+  private BrokerRecovery verdict(boolean alone) {
     BrokerRun run = runs.isEmpty() ? new BrokerRun(0) : runs.get(runs.size() - 1);
     List<StartFault> faults = run.faults();
     if (!faults.isEmpty()) {
-      return lockHeld() && !run.failedOn(Causes.LOCK)
+      return lockHeld() && !alone && !run.failedOn(Causes.LOCK)
           ? inDoubt(
               "its log ends with a failure (%s), but a process holds its lock"
                   .formatted(faults.get(0).clause()))
@@ -158,7 +166,7 @@ final class LogVerdict {
     List<BrokerRun> ended = interrupted();
     if (!ended.isEmpty()) {
       notes.add(killer(ended));
-    } else if (runs.size() > 1 && (run.stage().compareTo(Stage.LOADING) < 0 || silent())) {
+    } else if (runs.size() > 1 && (mayFailAgain(run) || silent())) {
       note("Its previous start failed", runs.get(runs.size() - 2).faults());
     }
     if (silent()) {
@@ -167,6 +175,13 @@ final class LogVerdict {
               .formatted(ago(), trouble.isEmpty() ? "" : ", after errors"));
     }
     return starting(run);
+  }
+
+  /** Whether it has come no further than the start before it, which may have failed there. */
+  private boolean mayFailAgain(BrokerRun run) {
+    BrokerRun before = runs.get(runs.size() - 2);
+    return run.stage().compareTo(Stage.LOADING) < 0
+        || (run.stage().compareTo(before.stage()) <= 0 && run.lifetime() <= 2 * before.lifetime());
   }
 
   /** Notes the errors of a process that has not given up. Says what they are; empty if none. */

@@ -193,7 +193,7 @@ public final class NodeSources implements ElectionSources {
   }
 
   private boolean hasShell(int node) {
-    return throughShells && disks.shells().of(node).isPresent();
+    return throughShells && disks.hasShell(node);
   }
 
   private static boolean anyCurrent(ElectionTraces found) {

@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
@@ -41,6 +42,14 @@ public final class StartInspector implements Inspector {
 
   @Override
   public synchronized BrokerRecovery refine(Broker broker, BrokerRecovery byGauges) {
+    BrokerRecovery known = inspect(broker, byGauges);
+    Optional<NodePod> pod = disks.pods().flatMap(pods -> pods.of(broker.id()));
+    return pod.isEmpty()
+        ? known
+        : known.with(known.start().in(pod.get(), disks.podOfFiles(broker.id()).isPresent()));
+  }
+
+  private BrokerRecovery inspect(Broker broker, BrokerRecovery byGauges) {
     if (closed) {
       return byGauges;
     }
@@ -78,7 +87,10 @@ public final class StartInspector implements Inspector {
                 start.notes(),
                 start.diskChecked(),
                 start.pending(),
-                Optional.of(StartVerdict.of(StartRisk.Kind.RUNNING, "")),
+                start
+                    .verdict()
+                    .filter(one -> one.has(StartRisk.Kind.RUNNING))
+                    .or(() -> Optional.of(StartVerdict.of(StartRisk.Kind.RUNNING, ""))),
                 Optional.empty()));
   }
 

@@ -12,6 +12,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What is left to do while no broker answers. It orders the starts, and replaces no verdict.
@@ -55,6 +56,7 @@ public record StartSequence(
       }
     }
     order.sort(Comparator.comparing(id -> stopped.behind().getOrDefault(id, Integer.MAX_VALUE)));
+    order.sort(Comparator.comparing(id -> !onlyController(recovery.get(id))));
     // A broker loads its logs only after it has reached the controllers. One that has loaded them
     // and does not serve may have lost them since.
     boolean controllersRan = loading.stream().anyMatch(one -> one.state() == State.RECOVERING);
@@ -68,6 +70,10 @@ public record StartSequence(
         loading.stream().min(Comparator.comparing(StartSequence::timeLeft)),
         order,
         held);
+  }
+
+  private static boolean onlyController(@Nullable BrokerRecovery node) {
+    return node != null && node.start().pod().filter(pod -> !pod.broker()).isPresent();
   }
 
   private static boolean runs(BrokerRecovery broker) {

@@ -257,6 +257,20 @@ final class BrokerLogTest {
   }
 
   @Test
+  void a_failure_is_kept_in_view_until_a_start_gets_further() {
+    String failed = start(0, 0, 3, 100) + line(0, 4, EXIT) + FOREIGN + "\n";
+    LogFeed.Reading ending = new LogFeed.Reading(Logs.read(failed), Duration.ZERO);
+
+    assertThat(read(failed + start(0, 30, 2, 100)).start().notes())
+        .anyMatch(note -> note.contains("/d/old"));
+    assertThat(read(failed + start(0, 30, 20, 100)).start().notes())
+        .noneMatch(note -> note.contains("/d/old"));
+    assertThat(causes(LogVerdict.of(3, ending, disk(true), /* alone= */ true)))
+        .containsExactly("foreign-folder");
+    assertThat(causes(LogVerdict.of(3, ending, disk(true), /* alone= */ false))).isEmpty();
+  }
+
+  @Test
   void failure_of_a_later_start_counts_unless_the_earlier_one_goes_on() {
     List<String> first = start(0, 0, 42, 100).lines().map(line -> line + "\n").toList();
     String failed = String.join("", first.subList(0, 42)) + line(0, 40, LAUNCH) + line(0, 41, EXIT);
@@ -344,7 +358,8 @@ final class BrokerLogTest {
   @Test
   void old_output_of_a_command_is_not_progress() throws Exception {
     Path file = Files.writeString(folder.resolve("old"), start(0, 0, 5, 9));
-    try (LogCommand feed = new LogCommand(new ShellCommand(List.of("cat", file.toString())))) {
+    try (LogCommand feed =
+        new LogCommand(() -> new ShellCommand(List.of("cat", file.toString())))) {
       Deadline.after(Duration.ofSeconds(20))
           .poll(
               new Backoff(20, 20),

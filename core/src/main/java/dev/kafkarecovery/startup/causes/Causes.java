@@ -84,6 +84,7 @@ public final class Causes {
   /** In the order in which a line is matched, and in which the faults are repaired. */
   public static final List<Cause> ALL =
       Stream.of(
+              PodCauses.ALL,
               LaunchCauses.ALL,
               List.of(FullVolume.CAUSE),
               HostCauses.ALL,

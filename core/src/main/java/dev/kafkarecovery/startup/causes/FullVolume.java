@@ -3,6 +3,7 @@ package dev.kafkarecovery.startup.causes;
 import dev.kafkarecovery.cluster.FileOperation;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.disk.LogFolder;
 import dev.kafkarecovery.disk.StorageDirectory;
 import dev.kafkarecovery.host.Host;
@@ -19,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /** The volume of a directory has no room left. */
 record FullVolume(StorageDirectory directory) implements DiskFault {
   static final Cause CAUSE =
-      new Cause("full-volume", "its volume is full")
+      new Cause(StartFault.FULL_VOLUME, "its volume is full")
           .withPath("%s is full")
           .sign("No space left on device")
           .sign("unsafe memory access")
