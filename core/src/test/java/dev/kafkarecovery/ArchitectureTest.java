@@ -45,6 +45,7 @@ final class ArchitectureTest {
     "disk, cluster host",
     "startup, cluster plan host disk progress",
     "quorum, cluster plan host disk startup files salvage history workflow",
+    "kubernetes, cluster host disk files workflow",
     "kafka, cluster plan execute progress disk host"
   })
   void packages_know_only_those_below_them(String name, String below) {
@@ -70,6 +71,7 @@ final class ArchitectureTest {
         "..legacy..",
         "dev.kafkarecovery.salvage..",
         "..history..",
+        "..kubernetes..",
         "dev.kafkarecovery.repair..");
     onlyIn("org.apache.kafka..", "..kafka..", "dev.kafkarecovery.salvage..", "..disk..");
   }
