@@ -32,7 +32,8 @@ public final class JournalReader {
   private static final int VERSION = 2;
 
   private static final Set<String> NO_ORDER_CHANGE =
-      Set.of("election-sent", "election-answered", HISTORY, MEMORY);
+      Set.of(
+          "election-sent", "election-answered", "reader-sent", "reader-answered", HISTORY, MEMORY);
 
   /**
    * What a journal says.
