@@ -57,16 +57,7 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
   @Override
   public StepWords words(ElectionCheck.Step action, NextStep step, Findings all) {
     return switch (action) {
-      case READ_DISKS ->
-          new StepWords(
-              "keep down, read the disk",
-              "Next, before %s may start, with DISKS set to the log directories"
-                  .formatted(
-                      Words.brokers(
-                          all.evidence(ElectionCheck.OLD_LEADERS_UNREAD).stream()
-                              .map(OldLeader::broker)
-                              .toList())),
-              Optional.of(Program.REPAIR.command("check --log-dirs \"${DISKS:?}\"")));
+      case READ_DISKS -> readDisks(all);
       case REPORT ->
           new StepWords(
               "tell the owners",
@@ -81,15 +72,36 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
     return List.of();
   }
 
+  private static StepWords readDisks(Findings all) {
+    List<Integer> brokers =
+        all.evidence(ElectionCheck.OLD_LEADERS_UNREAD).stream().map(OldLeader::broker).toList();
+    String names = Words.brokers(brokers);
+    if (PodText.anyInPod(brokers, all.offline().starts())) {
+      return new StepWords(
+          "hold, read the disk",
+          "Next, hold %s at once, with the commands below the start verdict. Then".formatted(names),
+          Optional.of(Program.REPAIR.command("readers")));
+    }
+    return new StepWords(
+        "keep down, read the disk",
+        "Next, before %s may start, with DISKS set to the log directories".formatted(names),
+        Optional.of(Program.REPAIR.command("check --log-dirs \"${DISKS:?}\"")));
+  }
+
   private static Description oldLeaders(Finding<OldLeader> finding, Findings all) {
     List<String> lines = new ArrayList<>();
     for (OldLeader one : finding.evidence()) {
       lines.add(
           "broker %d: %s".formatted(one.broker(), Words.few(Words.byTopic(one.partitions()))));
     }
+    List<Integer> brokers = finding.evidence().stream().map(OldLeader::broker).toList();
     return new Description(
         "truncated at startup",
-        "Another replica was elected while these were down, so their disks may have the only copy of acknowledged records. Keep them down until their disks are read and collected: with --log-dirs or --broker-shell, or after r in the console. If a disk is gone, declare its broker lost.",
+        "Another replica was elected while these were down, so their disks may have the only copy of acknowledged records. Keep them down until their disks are read and collected: %s. If a disk is gone, declare its broker lost."
+            .formatted(
+                PodText.anyInPod(brokers, all.offline().starts())
+                    ? PodText.HOLD_AND_READ
+                    : "with --log-dirs or --broker-shell, or after r in the console"),
         lines);
   }
 

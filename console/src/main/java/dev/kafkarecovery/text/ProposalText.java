@@ -3,6 +3,7 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.history.Outage;
@@ -127,12 +128,17 @@ public final class ProposalText {
                 .filter(any -> !suspect.isEmpty())
                 .toList(),
             MemoryText.replacedNotice(proposal).stream().toList(),
+            PodText.holdFirst(PodText.unread(proposal, this::pod)).stream().toList(),
             ResultText.causes(proposal.unsent(), "left out"),
             guessedDisks(),
             advice(),
             risks())
         .flatMap(List::stream)
         .toList();
+  }
+
+  private Optional<NodePod> pod(int broker) {
+    return Optional.ofNullable(recovery.get(broker)).flatMap(one -> one.start().pod());
   }
 
   private List<Notice> guessedDisks() {

@@ -39,31 +39,55 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
                     "metadata-%d-%d-from-node-%d-for-%d.tar"
                         .formatted(source.epoch(), source.endOffset(), source.node(), node)));
     String target = Words.shell(to.resolve(LOG).toString());
-    return List.of(
-        AdviceLine.of(
-            "Copy the metadata log of node %d to node %d. Do not start node %d yet."
-                .formatted(source.node(), node, node)),
-        AdviceLine.detail(
-            "The archive stays as a backup, and holds the cluster's secrets. The login on node %d must be Kafka's user or root."
-                .formatted(node)),
-        AdviceLine.detail("On this machine:"),
-        // The first line fails at a second paste, which would replace the archive with a later log.
-        command("%smkdir %s </dev/null &&".formatted(shell(node), target)),
-        // GNU tar exits with 1 if a running node writes meanwhile. The next run verifies the copy.
-        command(
-            "(umask 077 && mkdir -p %s && { %star -C %s --exclude=%s -cf - %s </dev/null >%s || [ $? = 1 ]; }) &&"
-                .formatted(
-                    Words.path(advice.folder()),
-                    shell(source.node()),
-                    Words.shell(from.toString()),
-                    MetadataFolder.QUORUM_STATE,
-                    LOG,
-                    backup)),
-        command(
-            "%star -C %s -xf - <%s && echo Done."
-                .formatted(shell(node), Words.shell(to.toString()), backup)),
-        AdviceLine.detail("To undo, before it has started:"),
-        command("# %smv %s %s".formatted(shell(node), target, Words.shell(to + ".undone"))));
+    Optional<PodCommands> pod = advice.place(node).pod().map(PodCommands::new);
+    String there = pod.isPresent() ? "there " : shell(node);
+    List<String> commands = new ArrayList<>();
+    // The first line fails at a second paste, which would replace the archive with a later log.
+    commands.add("%smkdir %s </dev/null &&".formatted(there, target));
+    // GNU tar exits with 1 if a running node writes meanwhile. The next run verifies the copy.
+    commands.add(
+        "(umask 077 && mkdir -p %s && { %s </dev/null >%s || [ $? = 1 ]; }) &&"
+            .formatted(Words.path(advice.folder()), archive(source.node(), from), backup));
+    commands.add(
+        "%star -C %s -xf - <%s && echo Done."
+            .formatted(pod.isPresent() ? "feed " : there, Words.shell(to.toString()), backup));
+    String undo = "mv %s %s".formatted(target, Words.shell(to + ".undone"));
+    if (pod.isPresent()) {
+      String guard = "there test ! -e %s || refuse 'it has a metadata log'".formatted(target);
+      commands.addAll(0, pod.get().opening(/* asRoot= */ false, List.of(), List.of(guard)));
+      commands.add(0, "(");
+      commands.add(")");
+    }
+    List<AdviceLine> lines =
+        new ArrayList<>(
+            said(
+                "Copy the metadata log of node %d to node %d. Do not start node %d yet."
+                    .formatted(source.node(), node, node),
+                "The archive stays as a backup, and holds the cluster's secrets."
+                    + (pod.isPresent()
+                        ? ""
+                        : " The login on node %d must be Kafka's user or root.".formatted(node))));
+    lines.add(AdviceLine.detail("On this machine:"));
+    commands.forEach(line -> lines.add(command(line)));
+    lines.add(AdviceLine.detail("To undo, before it has started:"));
+    lines.add(
+        command("# " + pod.map(one -> one.once(/* asRoot= */ false, undo)).orElse(there + undo)));
+    return lines;
+  }
+
+  /**
+   * Prints a node's metadata log without its votes. The tar of some images cannot exclude a file.
+   */
+  private String archive(int node, Path from) {
+    String directory = Words.shell(from.toString());
+    if (advice.place(node).pod().isEmpty()) {
+      return "%star -C %s --exclude=%s -cf - %s"
+          .formatted(shell(node), directory, MetadataFolder.QUORUM_STATE, LOG);
+    }
+    String script =
+        "cd \"$0\" && tar -cf - $(ls -d %s/* | grep -v /%s)"
+            .formatted(LOG, MetadataFolder.QUORUM_STATE);
+    return "%ssh -c %s %s".formatted(shell(node), Words.shell(script), directory);
   }
 
   /**
@@ -71,6 +95,9 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
    * secret.
    */
   private String shell(int node) {
+    if (advice.place(node).pod().isPresent()) {
+      return new PodCommands(advice.place(node).pod().get()).reading() + " ";
+    }
     Optional<ShellCommand> shell = advice.place(node).shell();
     if (shell.isEmpty()) {
       return "";
@@ -89,11 +116,13 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
             .map(Broker::address)
             .findFirst()
             .orElse("BROKER:PORT");
+    String inPod = advice.place(node).pod().isPresent() ? shell(node) : "";
     String tool =
-        "kafka-metadata-quorum.sh --bootstrap-server %s --command-config %s "
-            .formatted(
-                Words.shell(server),
-                Words.shell(state().config(node).orElseThrow().file().toString()));
+        inPod
+            + "kafka-metadata-quorum.sh --bootstrap-server %s --command-config %s "
+                .formatted(
+                    Words.shell(server),
+                    Words.shell(state().config(node).orElseThrow().file().toString()));
     List<AdviceLine> lines =
         new ArrayList<>(
             said(

@@ -2,6 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.FileOperation;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.NodeConfig;
@@ -14,9 +15,12 @@ import dev.kafkarecovery.quorum.QuorumState;
 import dev.kafkarecovery.quorum.QuorumStep;
 import dev.kafkarecovery.quorum.QuorumStep.Kind;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.EnumSet;
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeSet;
@@ -83,10 +87,7 @@ public final class QuorumStepText {
               AdviceLine.detail("See docs/incident/lost-quorum.md."));
       case READ -> read(step);
       case CHOOSE -> choose();
-      case STOP ->
-          said(
-              "Stop %s: %s.".formatted(nodes, step.reason()),
-              "Make sure that nothing starts Kafka there again, such as systemd or a Kubernetes operator.");
+      case STOP -> stop(step);
       case DECLARE -> declare(step);
       case SAVE ->
           List.of(
@@ -132,6 +133,33 @@ public final class QuorumStepText {
     return advice.plan().state().orElseThrow();
   }
 
+  private Optional<NodePod> pod(int node) {
+    return Optional.ofNullable(advice.places().get(node)).flatMap(QuorumAdvice.Place::pod);
+  }
+
+  private List<AdviceLine> stop(QuorumStep step) {
+    List<AdviceLine> lines =
+        new ArrayList<>(
+            said(
+                "Stop %s: %s.".formatted(QuorumText.nodes(step.nodes()), step.reason()),
+                "Make sure that nothing starts Kafka there again, such as systemd or a Kubernetes operator."));
+    step.nodes().forEach(node -> pod(node).ifPresent(pod -> lines.addAll(PodText.hold(pod))));
+    return lines;
+  }
+
+  /** Empty unless Kubernetes would start one of these nodes, which do not run now. */
+  private List<AdviceLine> holdStopped(Collection<Integer> nodes) {
+    Set<AdviceLine> lines = new LinkedHashSet<>();
+    for (int node : new TreeSet<>(nodes)) {
+      Optional<NodePod> pod = pod(node).filter(one -> one.state() != NodePod.State.HELD);
+      if (pod.isPresent() && !advice.evidence().running().contains(node)) {
+        lines.add(AdviceLine.detail("Kubernetes restarts a stopped pod by itself. To hold it:"));
+        lines.addAll(PodText.hold(pod.get()));
+      }
+    }
+    return List.copyOf(lines);
+  }
+
   private List<AdviceLine> done() {
     List<Controllers.Member> missing = advice.evidence().controllers().orElseThrow().missing();
     String rest =
@@ -147,6 +175,18 @@ public final class QuorumStepText {
   }
 
   private List<AdviceLine> read(QuorumStep step) {
+    if (advice.needReaders()) {
+      return List.of(
+          AdviceLine.of(
+              "Add readers to the pods whose Kafka does not run: %s.".formatted(step.reason())),
+          inConsole
+              ? AdviceLine.detail("Press esc, and then R.")
+              : next("Next: " + Program.REPAIR.command("readers " + connection)),
+          inConsole
+              ? AdviceLine.detail("Then press Q again.")
+              : next(
+                  "Then, to verify it and get the next step: " + printed.again(advice.choices())));
+    }
     List<AdviceLine> lines =
         new ArrayList<>(
             said(
@@ -176,6 +216,7 @@ public final class QuorumStepText {
             said(
                 "Choose the metadata to keep: the nodes have that of different quorums. Start none of them meanwhile.",
                 "That happens when controllers are formatted again or started from a backup, or controller.quorum.voters is changed. Topics that only the others have are saved first, and then lost."));
+    lines.addAll(holdStopped(advice.places().keySet()));
     for (MetadataHistory history : advice.plan().histories()) {
       int node =
           history.active()
@@ -242,6 +283,7 @@ public final class QuorumStepText {
     lines.add(
         AdviceLine.detail(
             "Make sure that no old machine with such an ID comes back, and pause whatever starts or formats Kafka by itself."));
+    lines.addAll(holdStopped(step.nodes()));
     if (!state().active()) {
       lines.add(
           AdviceLine.detail(
@@ -299,10 +341,13 @@ public final class QuorumStepText {
         new ArrayList<>(
             List.of(
                 AdviceLine.of(
-                    "Start %s, %sthe way you usually do."
+                    "Start %s, %s%s."
                         .formatted(
                             QuorumText.nodes(nodes),
-                            nodes.size() > 1 ? "within a minute of each other, " : ""))));
+                            nodes.size() > 1 ? "within a minute of each other, " : "",
+                            pod(nodes.get(0)).isPresent()
+                                ? "through Kubernetes"
+                                : "the way you usually do"))));
     for (int node : nodes) {
       boolean broker = state().config(node).map(NodeConfig::broker).orElse(true);
       if (!broker) {
@@ -315,6 +360,13 @@ public final class QuorumStepText {
       } else {
         lines.add(AdviceLine.detail(VerdictText.sentence(verdict(node))));
       }
+      pod(node)
+          .ifPresent(
+              pod ->
+                  lines.addAll(
+                      pod.state() == NodePod.State.HELD
+                          ? PodText.start(pod)
+                          : List.of(AdviceLine.detail(PodText.summary(pod)))));
     }
     List<Integer> unread =
         state().unread().stream().filter(advice.evidence().running()::contains).toList();
@@ -358,6 +410,7 @@ public final class QuorumStepText {
           AdviceLine.detail(
               "The quorum needs this node. If the directory of its metadata log also holds partitions, give a copy of it in --log-dirs, because the controller has locked it."));
     }
+    lines.addAll(holdStopped(List.of(node)));
     if (verdict(node).faulty()) {
       lines.add(
           next(

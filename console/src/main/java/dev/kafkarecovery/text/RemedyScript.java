@@ -1,6 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.FileOperation;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Remedy;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -18,14 +19,56 @@ public final class RemedyScript {
   private static final String SPARE = "\"$SPARE\"/";
   private static final String AGAIN = "Run the tool again";
 
+  private static final String SAME =
+      "same() { [ \"$(%sstat -L -c \"$1\" \"$3\" 2>/dev/null)\" = \"$2\" ] || refuse \"$3 is not as it was read\"; }";
+  private static final String CHANGE =
+      "change() { \"$@\" || { echo \"Failed halfway. Keep the broker down. %s.\" >&2; exit 1; }; }"
+          .formatted(AGAIN);
+
   private RemedyScript() {}
 
   public static List<String> lines(Remedy remedy) {
+    List<String> lines = new ArrayList<>(List.of("("));
+    lines.addAll(
+        remedy.pod().isPresent() ? openingInPod(remedy, remedy.pod().get()) : opening(remedy));
+    Set<String> folders = new HashSet<>();
+    for (FileOperation operation : remedy.operations()) {
+      for (String command : operation.accept(new Commands())) {
+        boolean own = command.startsWith("put ") || command.startsWith("add ");
+        if (!command.startsWith("mkdir") || folders.add(command)) {
+          lines.add("change " + (own ? "" : there(remedy)) + command);
+        }
+      }
+    }
+    lines.add("change echo Done.");
+    lines.add(")");
+    return lines;
+  }
+
+  /** What precedes a command that works on the node's files. */
+  private static String there(Remedy remedy) {
+    return remedy.pod().isPresent() ? "there " : "";
+  }
+
+  private static List<String> openingInPod(Remedy remedy, NodePod pod) {
+    List<String> definitions = new ArrayList<>();
+    definitions.add(SAME.formatted("there "));
+    definitions.add("absent() { there test ! -e \"$1\" || refuse \"$1 exists\"; }");
+    if (remedy.operations().stream().anyMatch(FileOperation.Write.class::isInstance)) {
+      definitions.add("put() { f=$1; shift; printf '%s\\n' \"$@\" | feed tee \"$f\" >/dev/null; }");
+    }
+    if (remedy.operations().stream().anyMatch(FileOperation.Rewrite.class::isInstance)) {
+      definitions.add(
+          "add() { f=$1; shift; printf '%s\\n' '' \"$@\" | feed tee -a \"$f\" >/dev/null; }");
+    }
+    definitions.add(CHANGE);
+    return new PodCommands(pod).opening(remedy.user().id() == 0, definitions, guards(remedy));
+  }
+
+  private static List<String> opening(Remedy remedy) {
     List<String> lines = new ArrayList<>();
-    lines.add("(");
     lines.add("refuse() { echo \"Nothing was changed: $1. %s.\" >&2; exit 1; }".formatted(AGAIN));
-    lines.add(
-        "same() { [ \"$(stat -L -c \"$1\" \"$3\" 2>/dev/null)\" = \"$2\" ] || refuse \"$3 is not as it was read\"; }");
+    lines.add(SAME.formatted(""));
     if (remedy.preconditions().stream().anyMatch(one -> one.stamp().isEmpty())) {
       lines.add("absent() { if [ -e \"$1\" ]; then refuse \"$1 exists\"; fi; }");
     }
@@ -37,20 +80,8 @@ public final class RemedyScript {
     if (remedy.operations().stream().anyMatch(FileOperation.Rewrite.class::isInstance)) {
       lines.add("add() { f=$1; shift; printf '%s\\n' '' \"$@\" >>\"$f\"; }");
     }
-    lines.add(
-        "change() { \"$@\" || { echo \"Failed halfway. Keep the broker down. %s.\" >&2; exit 1; }; }"
-            .formatted(AGAIN));
+    lines.add(CHANGE);
     lines.addAll(guards(remedy));
-    Set<String> folders = new HashSet<>();
-    for (FileOperation operation : remedy.operations()) {
-      for (String command : operation.accept(new Commands())) {
-        if (!command.startsWith("mkdir") || folders.add(command)) {
-          lines.add("change " + command);
-        }
-      }
-    }
-    lines.add("change echo Done.");
-    lines.add(")");
     return lines;
   }
 
@@ -69,15 +100,15 @@ public final class RemedyScript {
     List<String> lines = new ArrayList<>();
     if (!remedy.host().isEmpty()) {
       lines.add(
-          "[ \"$(uname -n)\" = %s ] || refuse 'this is another host'"
-              .formatted(Words.shell(remedy.host())));
+          "[ \"$(%suname -n)\" = %s ] || refuse 'this is another host'"
+              .formatted(there(remedy), Words.shell(remedy.host())));
     }
     long user = remedy.user().id();
+    String id = "[ \"$(%sid -u)\" = ".formatted(there(remedy));
     lines.add(
         user == 0
-            ? "[ \"$(id -u)\" = 0 ] || refuse 'this needs root'"
-            : "[ \"$(id -u)\" = %d ] || [ \"$(id -u)\" = 0 ] || refuse 'this is another user'"
-                .formatted(user));
+            ? id + "0 ] || refuse 'this needs root'"
+            : "%1$s%2$d ] || %1$s0 ] || refuse 'this is another user'".formatted(id, user));
     for (Remedy.Precondition condition : remedy.preconditions()) {
       String path = word(condition.path());
       if (condition.stamp().isEmpty()) {
@@ -91,7 +122,9 @@ public final class RemedyScript {
               : "same %%i,%%s,%%Y %d,%d,%d %s"
                   .formatted(stamp.inode(), stamp.size(), stamp.modifiedSecond(), path));
     }
-    remedy.directories().forEach(directory -> lines.add("stopped " + word(directory)));
+    if (remedy.pod().isEmpty()) {
+      remedy.directories().forEach(directory -> lines.add("stopped " + word(directory)));
+    }
     lines.addAll(spareGuards(remedy));
     return lines;
   }
@@ -123,6 +156,11 @@ public final class RemedyScript {
     List<String> lines = new ArrayList<>();
     for (FileOperation operation : remedy.operations()) {
       lines.add(0, operation.accept(new Undo()));
+    }
+    if (remedy.pod().isPresent()) {
+      return List.of(
+          new PodCommands(remedy.pod().get())
+              .once(remedy.user().id() == 0, String.join(" && ", lines)));
     }
     return lines;
   }

@@ -2,6 +2,7 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartFault;
@@ -133,21 +134,35 @@ public record StartText(
       BrokerRecovery known = recovery.get(one.node());
       BrokerStart start = known == null ? BrokerStart.NONE : known.start();
       boolean hasDisk = start.verdict().isPresent() || start.pending();
-      boolean warns = one.step().compareTo(StartAdvice.Step.SAVE) >= 0;
+      boolean warns =
+          one.step().compareTo(StartAdvice.Step.SAVE) >= 0
+              || start.pod().filter(pod -> PodText.needsHold(one, pod)).isPresent();
       if (one.remedy().isPresent()) {
         lines.add(AdviceLine.of(""));
         lines.add(AdviceLine.of(VerdictText.beforeRemedy(one.node())));
         faults("Broker " + one.node(), start, lines);
         remedy(one.remedy().get(), lines);
       }
-      if (warns || one.faulty() || (hasDisk && !starting(one.node()))) {
+      boolean inPod = start.pod().isPresent();
+      if (warns || one.faulty() || ((hasDisk || inPod) && !starting(one.node()))) {
         lines.add(AdviceLine.of(""));
-        lines.addAll(VerdictText.lines(one, unsaved, hasDisk, connection));
+        List<AdviceLine> verdict =
+            new ArrayList<>(VerdictText.lines(one, unsaved, hasDisk, connection));
+        // A hold comes before the commands that lead on.
+        int steps =
+            (int) verdict.stream().takeWhile(line -> line.kind() != AdviceLine.Kind.NEXT).count();
+        start
+            .pod()
+            .ifPresent(
+                pod -> verdict.addAll(steps, PodText.afterVerdict(one, start, pod, connection)));
+        lines.addAll(verdict);
         if (one.remedy().isEmpty()) {
           faults("Broker " + one.node(), start, lines);
         }
       } else if (!starting(one.node())) {
         unread.add(one.node());
+      } else {
+        start.pod().ifPresent(pod -> lines.addAll(PodText.whileStarting(pod)));
       }
       start
           .notes()
@@ -218,6 +233,11 @@ public record StartText(
 
   /** Such as {@code On kafka-3.example.net, as user kafka}. */
   public static String place(Remedy remedy) {
+    if (remedy.pod().isPresent()) {
+      NodePod pod = remedy.pod().get();
+      return "On this machine. It %skeeps the pod %s down, and repairs its volume from a container beside it"
+          .formatted(pod.operator().isPresent() ? "pauses the operator, " : "", pod.name());
+    }
     Remedy.User user = remedy.user();
     return "On %s, as user %s"
         .formatted(

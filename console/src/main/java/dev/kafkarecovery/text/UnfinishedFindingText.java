@@ -105,11 +105,16 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
       lines.add(
           tail.subject() + (stopped ? "" : ": it has started since, so they are probably lost"));
     }
+    List<Integer> brokers = finding.evidence().stream().map(LogTail::broker).toList();
     return new Description(
         finding.step().action() == UnfinishedCheck.Step.COLLECT
             ? "truncated at startup"
             : "probably truncated",
-        "Only these brokers' disks had these records, and a broker truncates them when it starts. Save them before that, with its disk in --log-dirs or behind --broker-shell, or after r in the console.",
+        "Only these brokers' disks had these records, and a broker truncates them when it starts. Save them before that%s."
+            .formatted(
+                PodText.anyInPod(brokers, all.offline().starts())
+                    ? ": " + PodText.HOLD_AND_READ
+                    : ", with its disk in --log-dirs or behind --broker-shell, or after r in the console"),
         lines,
         dismissal("To do without them", Unfinished.UNSAVED));
   }

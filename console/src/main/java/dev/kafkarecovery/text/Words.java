@@ -131,6 +131,12 @@ public final class Words {
     return ShellWord.quote(word, StandardCharsets.UTF_8);
   }
 
+  /** The same for a word of another program, in which leading dashes make an option. */
+  static String option(String word) {
+    String rest = word.replaceFirst("^-+", "");
+    return word.substring(0, word.length() - rest.length()) + (rest.isEmpty() ? "" : shell(rest));
+  }
+
   /** The path as Java takes it: {@code ~/} is known to shells only. */
   public static String withHome(String path) {
     return path.startsWith("~/") ? System.getProperty("user.home") + path.substring(1) : path;

@@ -1,0 +1,302 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.disk.Pods;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.workflow.election.Proposal;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
+import java.util.stream.Stream;
+
+/** What Kubernetes knows of a node, and the commands that hold and start it. */
+public final class PodText {
+  private static final String WHAT_A_HOLD_IS =
+      "A hold makes its image name invalid, so Kafka stays down and the volume stays attached. This tool then shows the commands that undo it.";
+
+  public static final String RESUME = "resume the operator, which is still paused (f, then y).";
+  static final String HOLD_AND_READ =
+      "hold their pods, which restart by themselves, and add readers (f and R in the console)";
+
+  private PodText() {}
+
+  static boolean anyInPod(List<Integer> brokers, Map<Integer, StartAdvice> advice) {
+    return brokers.stream()
+        .flatMap(broker -> Stream.ofNullable(advice.get(broker)))
+        .anyMatch(one -> one.pod().isPresent());
+  }
+
+  /** What comes before any other step, as a sentence for the console; empty if nothing does. */
+  public static Optional<String> firstStep(StartText known) {
+    List<NodePod> toHold = new ArrayList<>();
+    List<NodePod> toRead = new ArrayList<>();
+    for (StartAdvice advice : known.advice().values()) {
+      BrokerRecovery broker = known.recovery().get(advice.node());
+      if (broker == null || broker.start().pod().isEmpty()) {
+        continue;
+      }
+      NodePod pod = broker.start().pod().get();
+      if (needsHold(advice, pod) && advice.remedy().isEmpty()) {
+        toHold.add(pod);
+      } else if (pod.needsReader() && !broker.comingBack()) {
+        toRead.add(pod);
+      }
+    }
+    if (!toHold.isEmpty()) {
+      return Optional.of(
+          "hold %s now (f, then y): %s."
+              .formatted(
+                  named(toHold),
+                  toHold.size() == 1 ? danger(toHold.get(0)) : "Kubernetes starts them"));
+    }
+    return toRead.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "R reads the %s of %s."
+                .formatted(toRead.size() == 1 ? "disk" : "disks", named(toRead)));
+  }
+
+  private static String danger(NodePod pod) {
+    return pod.runs() ? "it is starting" : "Kubernetes starts it";
+  }
+
+  /** The pods that would truncate logs which these elections have not read. */
+  public static List<NodePod> unread(Proposal proposal, IntFunction<Optional<NodePod>> pods) {
+    Set<Integer> brokers = new TreeSet<>();
+    proposal.plan().elections().forEach(one -> brokers.addAll(one.loss().unreadBrokers()));
+    // One that is only slow to answer may lead other partitions.
+    brokers.removeIf(id -> proposal.snapshot().broker(id).filter(Broker::live).isPresent());
+    return brokers.stream()
+        .flatMap(broker -> pods.apply(broker).stream())
+        .filter(pod -> pod.state() != NodePod.State.HELD)
+        .toList();
+  }
+
+  /** For the pods of {@link #unread}; empty if there is none. */
+  public static List<String> holdUnread(List<NodePod> pods) {
+    Set<String> lines = new LinkedHashSet<>();
+    for (NodePod pod : pods) {
+      lines.add(
+          "Hold %s now. Kubernetes starts a pod as soon as it can, and after an election the start truncates the records that were not read:"
+              .formatted(named(pods)));
+      new PodCommands(pod).hold().forEach(command -> lines.add(StartText.COMMAND + command));
+    }
+    return List.copyOf(lines);
+  }
+
+  /** The same for the review of an election in the console. */
+  static Optional<Notice> holdFirst(List<NodePod> pods) {
+    return pods.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            new Notice(
+                "Hold %s first, or its unread records are truncated".formatted(named(pods)),
+                holdUnread(pods),
+                List.of()));
+  }
+
+  /** A pod's number is often not its node's ID. */
+  private static String named(List<NodePod> pods) {
+    String brokers = Words.brokers(pods.stream().map(NodePod::node).toList());
+    return pods.size() == 1 ? "%s (pod %s)".formatted(brokers, pods.get(0).name()) : brokers;
+  }
+
+  /** Its state and its restarts, in one sentence. */
+  public static String summary(NodePod pod) {
+    NodePod.History history = pod.history();
+    List<String> clauses = new ArrayList<>();
+    clauses.add(
+        switch (pod.state()) {
+          case READY -> "is ready";
+          case RUNNING -> "runs, and is not ready";
+          case RESTARTING ->
+              "restarts by itself "
+                  + history
+                      .restartIn()
+                      .filter(left -> left.toSeconds() > 3)
+                      .map(left -> "in about " + Words.duration(left))
+                      .orElse("at any moment");
+          case HELD -> "is held, and stays down unless it is deleted or evicted";
+          case WAITING -> "starts by itself as soon as it can";
+        });
+    if (history.restarts() > 0) {
+      clauses.add("it has restarted " + Words.times(history.restarts()));
+    }
+    history
+        .lastExit()
+        .ifPresent(
+            status ->
+                clauses.add(
+                    "its last run ended with status %d (%s)"
+                        .formatted(status, history.lastReason())));
+    return "Its pod %s %s.".formatted(pod.name(), String.join("; ", clauses));
+  }
+
+  /**
+   * What follows a verdict.
+   *
+   * @param connection the options that reach this cluster
+   */
+  static List<AdviceLine> afterVerdict(
+      StartAdvice advice, BrokerStart start, NodePod pod, String connection) {
+    List<AdviceLine> lines = new ArrayList<>(List.of(AdviceLine.detail(summary(pod))));
+    if (advice.remedy().isPresent()) {
+      lines.add(
+          AdviceLine.detail(
+              "The script leaves it held: its image name is invalid, so Kubernetes cannot start it. Look again afterwards: this tool then verifies the disk, and gives the command that starts it."));
+      return lines;
+    }
+    if (needsHold(advice, pod)) {
+      lines.add(
+          new AdviceLine(
+              AdviceLine.Kind.WARNING,
+              "Hold broker %d now, before any other step: %s:".formatted(pod.node(), danger(pod))));
+      lines.addAll(hold(pod));
+      lines.add(AdviceLine.detail(WHAT_A_HOLD_IS));
+    } else if (advice.outcome().kind() == StartVerdict.Kind.UNKNOWN
+        && pod.state() != NodePod.State.HELD) {
+      lines.addAll(
+          holdIf(
+              pod,
+              "If another replica was elected in its place, or will be before its disk is read"));
+    }
+    if (!pod.runs() && !pod.helper().refusal().isEmpty()) {
+      lines.add(
+          AdviceLine.detail("Its disk cannot be read now: %s.".formatted(pod.helper().refusal())));
+    }
+    if (pod.needsReader()) {
+      lines.add(
+          AdviceLine.detail(
+              "To read its disk, add a reader: a container that mounts its volumes read-only. In the console, press R."));
+      lines.add(
+          new AdviceLine(
+              AdviceLine.Kind.NEXT, "Next: " + Program.REPAIR.command("readers " + connection)));
+    } else if (advice.faulty() && pod.runs()) {
+      lines.add(AdviceLine.detail("Its disk is judged between two starts: look again then."));
+    }
+    if (start.faults().stream().anyMatch(fault -> fault.cause().equals(StartFault.FULL_VOLUME))) {
+      for (String claim : new TreeSet<>(pod.claims().values())) {
+        lines.add(
+            AdviceLine.detail(
+                "To enlarge its volume, raise the storage request here and in the cluster's resource or chart:"));
+        lines.add(command("# " + new PodCommands(pod).kubectl(List.of("edit", "pvc", claim))));
+      }
+    }
+    if (pod.state() == NodePod.State.HELD
+        && advice.outcome().kind().compareTo(StartVerdict.Kind.SAVE_FIRST) < 0) {
+      boolean safe = advice.outcome().kind() == StartVerdict.Kind.SAFE;
+      lines.add(
+          AdviceLine.detail(safe ? "To start it:" : "If you decide to start it all the same:"));
+      for (AdviceLine line : start(pod)) {
+        lines.add(
+            safe || line.kind() != AdviceLine.Kind.COMMAND || line.text().startsWith("#")
+                ? line
+                : command("# " + line.text()));
+      }
+    }
+    return lines;
+  }
+
+  /** For a pod whose Kafka is starting, and of which no warning is known. */
+  static List<AdviceLine> whileStarting(NodePod pod) {
+    List<AdviceLine> lines =
+        new ArrayList<>(
+            List.of(AdviceLine.of("Broker %d: %s".formatted(pod.node(), summary(pod)))));
+    if (pod.reader().isEmpty()) {
+      lines.addAll(
+          holdIf(
+              pod,
+              "This start was not shown to be safe. If its volume was replaced, or another replica was elected in its place"));
+    }
+    return lines;
+  }
+
+  private static List<AdviceLine> holdIf(NodePod pod, String condition) {
+    List<AdviceLine> lines =
+        new ArrayList<>(List.of(AdviceLine.detail(condition + ", hold it now (without the #):")));
+    hold(pod).forEach(line -> lines.add(command("# " + line.text())));
+    lines.add(AdviceLine.detail(WHAT_A_HOLD_IS));
+    return lines;
+  }
+
+  static boolean needsHold(StartAdvice advice, NodePod pod) {
+    boolean harmful =
+        advice.outcome().kind().compareTo(StartVerdict.Kind.SAVE_FIRST) >= 0
+            || advice.outcome().has(StartRisk.Kind.REPAIR_NOT_VISIBLE)
+            || advice.outcome().has(StartRisk.Kind.ELECTED_UNREAD);
+    return harmful && pod.state() != NodePod.State.HELD;
+  }
+
+  /** The commands of {@link #afterVerdict} that are to be run now; may be empty. */
+  public static List<String> commands(StartAdvice advice, BrokerStart start) {
+    return start.pod().stream()
+        .flatMap(pod -> afterVerdict(advice, start, pod, "").stream())
+        .filter(line -> line.kind() == AdviceLine.Kind.COMMAND && !line.text().startsWith("#"))
+        .map(AdviceLine::text)
+        .toList();
+  }
+
+  static List<AdviceLine> hold(NodePod pod) {
+    return new PodCommands(pod).hold().stream().map(PodText::command).toList();
+  }
+
+  /** Releases a held pod, and resumes the operator after the last one. */
+  static List<AdviceLine> start(NodePod pod) {
+    PodCommands commands = new PodCommands(pod);
+    List<AdviceLine> lines = new ArrayList<>(List.of(command(commands.release())));
+    if (commands.resume().isPresent() && pod.othersHeld()) {
+      lines.add(
+          AdviceLine.detail(
+              "Leave the operator paused: it would replace the other pods that are held."));
+    } else if (commands.resume().isPresent()) {
+      lines.add(
+          AdviceLine.detail(
+              "Later, once it serves and no other broker has to stay down, resume the operator (without the #):"));
+      lines.add(command("# " + commands.resume().get()));
+    }
+    return lines;
+  }
+
+  /** Reminds of the pods that are held, and of operators that are still paused; may be empty. */
+  public static List<String> left(Pods pods) {
+    List<String> lines = new ArrayList<>(AdviceLine.plain(resume(pods.pausedInVain())));
+    List<NodePod> held =
+        pods.nodes().stream()
+            .flatMap(node -> pods.of(node).stream())
+            .filter(pod -> pod.state() == NodePod.State.HELD)
+            .toList();
+    if (!held.isEmpty()) {
+      lines.add(
+          "Still held: %s. Kubernetes does not start a held pod; its start verdict has the commands."
+              .formatted(named(held)));
+    }
+    return lines;
+  }
+
+  /** For the pods of {@link Pods#pausedInVain}. */
+  public static List<AdviceLine> resume(List<NodePod> paused) {
+    List<AdviceLine> lines = new ArrayList<>();
+    for (NodePod pod : paused) {
+      lines.add(
+          AdviceLine.of(
+              "The operator is still paused. Unless a broker has to stay down, resume it:"));
+      lines.add(command(new PodCommands(pod).resume().orElseThrow()));
+    }
+    return lines;
+  }
+
+  private static AdviceLine command(String text) {
+    return new AdviceLine(AdviceLine.Kind.COMMAND, text);
+  }
+}

@@ -1,0 +1,109 @@
+package dev.kafkarecovery.text;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.UnsavedRecords;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** Which commands a pod gets for each verdict. */
+final class PodTextTest {
+  private static NodePod pod(NodePod.State state, String reader) {
+    return new NodePod(
+        3,
+        "k-3",
+        List.of("kubectl"),
+        /* broker= */ true,
+        "kafka",
+        "i:1",
+        state,
+        new NodePod.History(
+            4, OptionalInt.of(1), "Error", Optional.empty(), Optional.empty(), "", ""),
+        Map.of(),
+        reader,
+        new NodePod.Helper("", "", "", ""),
+        Optional.empty(),
+        /* othersHeld= */ false);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "RESTARTING, TRUNCATES_OTHERS, i:1+held, true",
+    "WAITING, REPAIR_NOT_VISIBLE, i:1+held, true",
+    "RESTARTING, DISK_NOT_READ, '', false",
+    "HELD, TRUNCATES_OTHERS, '', false",
+    "HELD, DISK_NOT_READ, '', false",
+    "HELD, NOT_IN_SYNC, i:1, false"
+  })
+  void a_harmful_start_is_held_first_and_only_a_safe_one_is_released(
+      NodePod.State state, StartRisk.Kind risk, String image, boolean comesFirst) {
+    Map<Integer, BrokerRecovery> recovery =
+        down(pod(state, "reader"), Optional.of(StartVerdict.of(risk, "x")));
+    BrokerStart start = recovery.get(3).start();
+    Map<Integer, StartAdvice> advice =
+        StartAdvice.of(Optional.empty(), recovery, UnsavedRecords.NONE);
+    StartText text = new StartText(recovery, advice, UnsavedRecords.NONE, "");
+
+    assertThat(PodText.commands(advice.get(3), start))
+        .map(line -> line.replaceFirst(".*kafka='?([^']*)'?", "$1"))
+        .isEqualTo(image.isEmpty() ? List.of() : List.of(image));
+    assertThat(PodText.firstStep(text).isPresent()).isEqualTo(comesFirst);
+    assertThat(AdviceLine.plain(text.all())).noneMatch(line -> line.contains("--broker-shell"));
+  }
+
+  private static Map<Integer, BrokerRecovery> down(NodePod pod, Optional<StartVerdict> verdict) {
+    BrokerStart start =
+        new BrokerStart(
+            List.of(),
+            Map.of(),
+            List.of(),
+            verdict.isPresent(),
+            /* pending= */ false,
+            verdict,
+            Optional.empty(),
+            Optional.of(pod));
+    return Map.of(
+        3,
+        new BrokerRecovery(
+            3,
+            BrokerRecovery.State.UNKNOWN,
+            OptionalInt.empty(),
+            OptionalInt.empty(),
+            Observed.unknown(Observed.Reason.NOT_LIVE, ""),
+            0,
+            "",
+            start));
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "WAITING, '', 3, 1",
+    "RUNNING, '', 3, 1",
+    "RUNNING, reader, 3, 0",
+    "WAITING, '', 4, 0"
+  })
+  void a_pod_whose_log_an_election_has_cut_unread_is_held(
+      NodePod.State state, String reader, int unread, int commands) {
+    Map<Integer, BrokerRecovery> recovery = down(pod(state, reader), Optional.empty());
+
+    StartAdvice advice =
+        StartAdvice.of(Optional.empty(), recovery, UnsavedRecords.NONE.withUnread(Set.of(unread)))
+            .get(3);
+
+    assertThat(PodText.commands(advice, recovery.get(3).start()))
+        .hasSize(commands)
+        .allMatch(line -> line.contains(NodePod.HELD));
+  }
+}
