@@ -10,6 +10,7 @@ import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.text.CollectText;
+import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.SalvageText;
 import dev.kafkarecovery.text.SegmentText;
 import dev.kafkarecovery.text.Words;
@@ -98,12 +99,16 @@ final class CollectRun {
                 .select(ConfigFile.of(command), cluster.clusterId(DiskComparison.LOOK));
         requireDisks(disks);
       }
-      if (connection.hosts().any()) {
+      if (connection.reachesDisks()) {
         unreached(cluster, disks).forEach(output::error);
       }
       Set<Integer> brokers = disks.brokers();
       if (brokers.isEmpty() && segments == null) {
-        throw new UsageException("no disk of a stopped broker was found behind --broker-shell");
+        throw new UsageException(
+            connection.kubernetes().isPresent()
+                ? "no disk of a stopped broker could be read. Hold its pod, and add a reader: "
+                    + Program.REPAIR.command("readers " + connection.asTyped(journal))
+                : "no disk of a stopped broker was found behind --broker-shell");
       }
       ClusterSnapshot snapshot =
           cluster.snapshot(Targets.of(disks.partitions()), DiskComparison.LOOK);
@@ -200,7 +205,7 @@ final class CollectRun {
   }
 
   private void requireDisks(BrokerDisks disks) {
-    if (segments == null && disks.brokers().isEmpty() && !connection.hosts().any()) {
+    if (segments == null && disks.brokers().isEmpty() && !connection.reachesDisks()) {
       throw new UsageException(
           "--log-dirs is required: the log directories of a stopped broker, mounted here. Or add --broker-shell or --segments");
     }

@@ -164,7 +164,10 @@ public final class Commands {
       CommandLine line = commandLine(command, arguments);
       Optional<ConfigFile> config =
           Collections.disjoint(List.of(arguments), HELP)
-              ? Optional.of(new ConfigFile(environment.variables(), arguments))
+              ? Optional.of(
+                  command instanceof ClustersCommand
+                      ? ConfigFile.withoutCluster(environment.variables())
+                      : new ConfigFile(environment.variables(), arguments))
               : Optional.empty();
       if (config.isPresent()) {
         line.setDefaultValueProvider(config.get());

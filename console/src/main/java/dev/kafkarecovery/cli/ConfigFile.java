@@ -35,6 +35,13 @@ import picocli.CommandLine.Model.OptionSpec;
  */
 final class ConfigFile implements IDefaultValueProvider {
   private static final String CLUSTER = "--cluster";
+  static final String CURRENT = "current-cluster";
+  static final String VARIABLE = "KAFKA_RECOVERY_CLUSTER";
+
+  /** With one of these, the command line says what to work on, and no current cluster applies. */
+  private static final List<String> OTHER_TARGETS =
+      List.of("--bootstrap-server", "--kubernetes", "--snapshot");
+
   private static final String PREFIX = "cluster.";
   private static final Set<String> SWITCHES = Set.of("jmx-tls", "read-only");
   private static final Set<String> PATHS =
@@ -57,6 +64,9 @@ final class ConfigFile implements IDefaultValueProvider {
           "connect-via",
           "jmx",
           "json-version",
+          "kube-context",
+          "kube-selector",
+          "kubernetes",
           "metrics-names",
           "metrics-url",
           "progress-user",
@@ -96,18 +106,33 @@ final class ConfigFile implements IDefaultValueProvider {
    * @throws UsageException for a setting or a cluster that does not exist
    */
   ConfigFile(Map<String, String> variables, String... arguments) {
+    this(variables, List.of(arguments), /* choosing= */ true);
+  }
+
+  /** The file alone, whichever cluster is the current one. */
+  static ConfigFile withoutCluster(Map<String, String> variables) {
+    return new ConfigFile(variables, List.of(), /* choosing= */ false);
+  }
+
+  private ConfigFile(Map<String, String> variables, List<String> arguments, boolean choosing) {
     this.variables = variables;
-    this.arguments = List.of(arguments);
+    this.arguments = arguments;
     file = Environment.folder(variables, "XDG_CONFIG_HOME", ".config").resolve("config.properties");
-    cluster = named(this.arguments).map(ShellWord::read).orElse("");
     if (Files.exists(file)) {
       read();
     }
+    Optional<String> named = named(arguments).map(ShellWord::read);
+    boolean ownTarget = OTHER_TARGETS.stream().anyMatch(this::typed);
+    cluster = named.orElse(choosing && !ownTarget ? current() : "");
     // With an address of its own on the command line, it is only a name to show.
-    if (!cluster.isEmpty() && !clusters.contains(cluster) && !typed("--bootstrap-server")) {
+    if (!cluster.isEmpty()
+        && !clusters.contains(cluster)
+        && !typed("--bootstrap-server")
+        && !typed("--kubernetes")) {
       throw new UsageException(
-          "--cluster: %s has no cluster %s%s"
+          "%s: %s has no cluster %s%s"
               .formatted(
+                  named.isPresent() ? CLUSTER : currentByVariable() ? VARIABLE : CURRENT,
                   file,
                   cluster,
                   clusters.isEmpty()
@@ -119,6 +144,32 @@ final class ConfigFile implements IDefaultValueProvider {
   /** The configuration that a running command was given. */
   static ConfigFile of(@Nullable CommandSpec command) {
     return (ConfigFile) Objects.requireNonNull(command).defaultValueProvider();
+  }
+
+  /** The cluster for commands that name none; empty if there is none. */
+  String current() {
+    return currentByVariable()
+        ? variables.getOrDefault(VARIABLE, "").strip()
+        : values.getOrDefault(CURRENT, "");
+  }
+
+  boolean currentByVariable() {
+    return !variables.getOrDefault(VARIABLE, "").isBlank();
+  }
+
+  /** Where each cluster is that can be chosen by its name. */
+  Map<String, String> places() {
+    Map<String, String> places = byCluster("bootstrap-server");
+    Map<String, String> contexts = byCluster("kube-context");
+    String otherwise = values.getOrDefault("kube-context", "that is current");
+    byCluster("kubernetes")
+        .forEach(
+            (name, place) ->
+                places.put(
+                    name,
+                    "Kubernetes %s, in the context %s"
+                        .formatted(place, contexts.getOrDefault(name, otherwise))));
+    return places;
   }
 
   /** About lines that have no effect. */
@@ -163,7 +214,7 @@ final class ConfigFile implements IDefaultValueProvider {
     boolean ofCluster = key.startsWith(PREFIX) && key.lastIndexOf('.') > PREFIX.length();
     if (ofCluster
         ? !SETTINGS.contains(setting) && !setting.equals("name")
-        : !SETTINGS.contains(key)) {
+        : !SETTINGS.contains(key) && !key.equals(CURRENT)) {
       throw new UsageException(
           ("%s, line %d: unknown setting%s; valid settings are %s, optionally prefixed with"
                   + " cluster.NAME.")
@@ -315,6 +366,20 @@ final class ConfigFile implements IDefaultValueProvider {
       return null;
     }
     String name = option.names()[0].replaceAll("^--", "");
+    if (name.equals("cluster")) {
+      return cluster.isEmpty() ? null : cluster;
+    }
+    // A typed address or namespace must not be mixed with the other of the file's default cluster.
+    boolean otherTarget =
+        name.equals("kubernetes")
+            ? typed("--bootstrap-server") || typed("--snapshot")
+            : name.equals("bootstrap-server") && typed("--kubernetes");
+    boolean ownTarget =
+        (name.equals("kubernetes") || name.equals("bootstrap-server"))
+            && places().containsKey(cluster);
+    if ((otherTarget || ownTarget) && !values.containsKey(PREFIX + cluster + "." + name)) {
+      return null;
+    }
     if (name.equals("json-version")
         && !variables.getOrDefault(JsonVersion.VARIABLE, "").isBlank()) {
       return variables.get(JsonVersion.VARIABLE);

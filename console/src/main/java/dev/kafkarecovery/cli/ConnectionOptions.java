@@ -6,10 +6,12 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.disk.Pods;
 import dev.kafkarecovery.files.PathsFolder;
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.kafka.AddOnClient;
 import dev.kafkarecovery.kafka.AddOns;
+import dev.kafkarecovery.kubernetes.KubernetesCluster;
 import dev.kafkarecovery.progress.BrokerAddresses;
 import dev.kafkarecovery.progress.Inspector;
 import dev.kafkarecovery.progress.InvalidOptionException;
@@ -21,12 +23,14 @@ import dev.kafkarecovery.startup.LiveBrokerLogs;
 import dev.kafkarecovery.startup.NodeSources;
 import dev.kafkarecovery.startup.StartInspector;
 import dev.kafkarecovery.startup.StoppedCluster;
+import dev.kafkarecovery.text.PodText;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
@@ -90,6 +94,8 @@ final class ConnectionOptions {
       description = "Client properties for the add-on. Default: --command-config.")
   private @Nullable Path addOnConfig;
 
+  @Mixin private final KubernetesOptions kubernetes = new KubernetesOptions();
+
   @Mixin private final HostOptions hosts = new HostOptions();
 
   @Mixin private final ProgressOptions progress = new ProgressOptions();
@@ -107,13 +113,42 @@ final class ConnectionOptions {
   /** The files that were read: a second time a pipe would be empty. */
   private final Map<Path, Properties> files = new HashMap<>();
 
-  /** The cluster's name in the configuration file; empty if it has none. */
+  /** The name of the cluster in the configuration file or on Kubernetes; empty if it has none. */
   String clusterName() {
-    return cluster == null ? "" : cluster;
+    return cluster == null ? kubernetes.name() : cluster + kubernetes.currentContext();
   }
 
   String address() {
-    return bootstrapServer == null ? "" : bootstrapServer;
+    return bootstrapServer == null
+        ? kubernetes.cluster().map(this::addressesOf).orElse("")
+        : bootstrapServer;
+  }
+
+  private String addressesOf(KubernetesCluster pods) {
+    String servers =
+        pods.bootstrapServers(
+            client()
+                .getProperty("security.protocol", "")
+                .strip()
+                .toUpperCase(Locale.ROOT)
+                .endsWith("SSL"));
+    if (servers.isEmpty()) {
+      throw new UsageException(
+          "--kubernetes: no pod of %s has a port for clients: add --bootstrap-server POD:PORT"
+              .formatted(pods.place()));
+    }
+    return servers;
+  }
+
+  /** Blocks. The holds and pauses that are left on Kubernetes. */
+  List<String> leftOnKubernetes() {
+    kubernetes.cluster().ifPresent(KubernetesCluster::lookAgain);
+    return kubernetes.cluster().map(PodText::left).orElse(List.of());
+  }
+
+  /** Empty without {@code --kubernetes}. */
+  Optional<KubernetesCluster> kubernetes() {
+    return kubernetes.cluster();
   }
 
   /** The options that reach this cluster and this journal, if one was named. */
@@ -126,12 +161,13 @@ final class ConnectionOptions {
     String named = cluster == null ? "" : "--cluster %s ".formatted(Words.shell(cluster));
     String config = commandConfig == null ? "" : " --command-config " + Words.path(commandConfig);
     String disks = logDirs.isEmpty() ? "" : " --log-dirs " + Words.shell(String.join(",", logDirs));
-    return named
-        + "--bootstrap-server "
-        + (bootstrapServer == null ? "HOST:PORT" : Words.shell(bootstrapServer))
-        + config
-        + hosts.asTyped()
-        + disks;
+    List<String> place = new ArrayList<>(kubernetes.asTyped());
+    if (bootstrapServer != null || place.isEmpty()) {
+      place.add(
+          "--bootstrap-server "
+              + (bootstrapServer == null ? "HOST:PORT" : Words.shell(bootstrapServer)));
+    }
+    return named + String.join(" ", place) + config + hosts.asTyped() + disks;
   }
 
   /**
@@ -141,14 +177,16 @@ final class ConnectionOptions {
    *     value out of the file
    */
   Properties properties() {
-    if (bootstrapServer == null) {
-      throw new UsageException("--bootstrap-server is required: host:port of one or more brokers");
+    if (!namesCluster()) {
+      throw new UsageException(
+          "--bootstrap-server is required: host:port of one or more brokers. On Kubernetes, --kubernetes NAMESPACE will do");
     }
-    if (bootstrapServer.contains("@")) {
+    String servers = address();
+    if (servers.contains("@")) {
       throw new UsageException(
           "--bootstrap-server must be host:port, without a login: put that in --command-config");
     }
-    for (String address : bootstrapServer.split(",", -1)) {
+    for (String address : servers.split(",", -1)) {
       Matcher matcher = ADDRESS.matcher(address.strip());
       if (!matcher.matches()) {
         throw new UsageException(
@@ -162,7 +200,7 @@ final class ConnectionOptions {
       }
     }
     Properties properties = client();
-    properties.setProperty("bootstrap.servers", bootstrapServer);
+    properties.setProperty("bootstrap.servers", servers);
     return properties;
   }
 
@@ -172,12 +210,12 @@ final class ConnectionOptions {
   }
 
   boolean namesCluster() {
-    return bootstrapServer != null;
+    return bootstrapServer != null || kubernetes.given();
   }
 
   /** Whether there is no cluster to ask, but disks, logs or ports of single brokers. */
   boolean withoutCluster() {
-    return bootstrapServer == null && (!logDirs.isEmpty() || tellsOfRecovery());
+    return !namesCluster() && (!logDirs.isEmpty() || tellsOfRecovery());
   }
 
   /** A copy of what a file says; nothing for no file. */
@@ -186,7 +224,7 @@ final class ConnectionOptions {
     if (file != null) {
       copy.putAll(files.computeIfAbsent(file, unread -> ClientProperties.load(unread, option)));
     }
-    hosts.tunnel().ifPresent(tunnel -> tunnel.attachTo(copy));
+    hosts.tunnel().or(kubernetes::tunnel).ifPresent(tunnel -> tunnel.attachTo(copy));
     return copy;
   }
 
@@ -221,7 +259,7 @@ final class ConnectionOptions {
   /** Opens this cluster with other disks; nothing without an address. */
   StartInspector.Clusters clusters(Environment environment) {
     return disks ->
-        bootstrapServer == null
+        !namesCluster()
             ? Optional.empty()
             : Optional.of(
                 environment
@@ -237,7 +275,13 @@ final class ConnectionOptions {
       through.requirePipe(environment);
       var unused = through.logs();
       var unusedFolders = through.metadataLogs();
-      BrokerDisks disks = new BrokerDisks(logDirs, running, through.shells(), names);
+      BrokerDisks disks =
+          new BrokerDisks(
+              logDirs,
+              running,
+              through.shells(),
+              names,
+              kubernetes.cluster().map(Pods.class::cast));
       disks.knownPaths().expect(ports());
       disks.knownPaths().resume(pathsFolder(environment).read());
       return disks;
@@ -323,7 +367,11 @@ final class ConnectionOptions {
   }
 
   RecoverySource source(SourceAddresses addresses, Map<String, String> variables) {
-    return progress.source(addresses, client(), variables, hosts::route);
+    return progress.source(
+        addresses,
+        client(),
+        variables,
+        (broker, page) -> hosts.route(broker, page).or(kubernetes::tunnel));
   }
 
   ProgressOptions progress() {
@@ -397,11 +445,16 @@ final class ConnectionOptions {
   boolean tellsOfRecovery() {
     return (addOn != null && !addOn.equals("none"))
         || !progress.configured().isEmpty()
-        || hosts.any();
+        || reachesDisks();
   }
 
   /** The time between two readings of log recovery. */
   Duration progressInterval() {
     return legacy.progressInterval();
+  }
+
+  /** Whether the options lead to disks that are not mounted here. */
+  boolean reachesDisks() {
+    return hosts.any() || kubernetes.given();
   }
 }

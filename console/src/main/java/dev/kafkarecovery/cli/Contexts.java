@@ -34,7 +34,7 @@ record Contexts(
    * @param refusal why the options allow no change. The configuration can forbid it too
    */
   static Contexts of(Environment environment, @Nullable Path journal, Optional<String> refusal) {
-    ConfigFile config = new ConfigFile(environment.variables());
+    ConfigFile config = ConfigFile.withoutCluster(environment.variables());
     return new Contexts(
         Journals.store(journal, environment),
         id ->

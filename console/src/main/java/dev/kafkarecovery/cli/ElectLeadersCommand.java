@@ -117,7 +117,7 @@ public final class ElectLeadersCommand implements Callable<Integer> {
     RecoveryPlan plan = what.plan();
     Output output = new Output(environment, options.format());
     JsonReport report = new JsonReport("kafka-elect-leaders", options);
-    ElectionOutput elections = new ElectionOutput(environment, options, output, report);
+    ElectionOutput elections = new ElectionOutput(environment, connection, options, output, report);
     if (plan.elections().isEmpty()) {
       output.line("The plan is empty: nothing to do.");
       return elections.finish();
@@ -165,7 +165,7 @@ public final class ElectLeadersCommand implements Callable<Integer> {
       }
       elections.warn(LostBrokerText.warnings(plan.declaredLost(), snapshot));
       elections.run(workflow, BrokerWait.NONE);
-      elections.conclude(recall, connection);
+      elections.conclude(recall);
     }
     return elections.finish();
   }

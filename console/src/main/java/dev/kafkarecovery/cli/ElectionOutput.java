@@ -9,6 +9,7 @@ import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.text.PodText;
 import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.ResultText;
@@ -38,14 +39,22 @@ final class ElectionOutput {
   private final RunOptions options;
   private final Output output;
   private final JsonReport report;
+  private final ConnectionOptions connection;
 
   /** Result lines wait here, so that they are printed in order. */
   private final Map<TopicPartition, Runnable> unprinted = new TreeMap<>();
 
   private final OperationRunner runner;
   private Optional<Path> journal = Optional.empty();
+  private Optional<Proposal> reviewed = Optional.empty();
 
-  ElectionOutput(Environment environment, RunOptions options, Output output, JsonReport report) {
+  ElectionOutput(
+      Environment environment,
+      ConnectionOptions connection,
+      RunOptions options,
+      Output output,
+      JsonReport report) {
+    this.connection = connection;
     this.environment = environment;
     this.options = options;
     this.output = output;
@@ -67,7 +76,7 @@ final class ElectionOutput {
 
   /** See {@link OperationRunner#admit}. */
   RecoveryContext admit(RecoveryContext context) {
-    return runner.admit(context);
+    return runner.admit(context, connection);
   }
 
   void warn(List<String> sentences) {
@@ -110,6 +119,8 @@ final class ElectionOutput {
     text.cost().forEach(options.dryRun() ? output::line : output::error);
     warn(text.warnings());
     text.remarks().forEach(output::error);
+    reviewed = Optional.of(proposal);
+    warn(holds());
     try {
       var unused = runner.run(workflow, new Presenter(proposal, text, wait));
     } catch (NotStartedException e) {
@@ -119,6 +130,13 @@ final class ElectionOutput {
       failed();
       warn(List.of(RunText.nothingSent(e)));
     }
+  }
+
+  private List<String> holds() {
+    if (reviewed.isEmpty() || connection.kubernetes().isEmpty()) {
+      return List.of();
+    }
+    return PodText.holdUnread(PodText.unread(reviewed.get(), connection.kubernetes().get()::of));
   }
 
   private final class Presenter implements OperationRunner.Presenter<ElectionProgress, Applied> {
@@ -221,7 +239,7 @@ final class ElectionOutput {
   }
 
   /** After a change: writes the incident report, and says what still blocks applications. */
-  void conclude(Recall recall, ConnectionOptions connection) throws InterruptedException {
+  void conclude(Recall recall) throws InterruptedException {
     RecoveryContext context = recall.context();
     if (journal.isEmpty()) {
       return;
@@ -259,6 +277,7 @@ final class ElectionOutput {
             found.print(output, /* details= */ false);
           }
         });
+    holds().forEach(output::error);
   }
 
   /** Prints the document in JSON mode; gives the exit status. */

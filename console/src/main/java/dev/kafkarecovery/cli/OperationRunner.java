@@ -65,13 +65,17 @@ final class OperationRunner {
   }
 
   /**
-   * Refuses a read-only context before anything is proposed, unless this is a dry run.
+   * Names the cluster, and refuses a read-only context before anything is proposed, unless this is
+   * a dry run.
    *
    * @throws UsageException with the reason
    */
-  RecoveryContext admit(RecoveryContext context) {
+  RecoveryContext admit(RecoveryContext context, ConnectionOptions connection) {
     if (!dryRun && context.readOnly().isPresent()) {
       throw new UsageException(context.readOnly().get() + " --dry-run shows what would be done.");
+    }
+    if (!dryRun) {
+      output.error(RunText.cluster(connection.clusterName(), context.log().clusterId()));
     }
     return context;
   }

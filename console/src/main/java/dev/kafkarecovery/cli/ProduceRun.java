@@ -119,7 +119,7 @@ final class ProduceRun {
     try (Cluster cluster = connection.open(environment, new BrokerDisks(List.of()))) {
       OperationRunner runner = change.runner(environment, output);
       RecoveryContext context =
-          runner.admit(change.contexts(environment, journal).connect(cluster));
+          runner.admit(change.contexts(environment, journal).connect(cluster), connection);
       Journals.notices(context.log()).forEach(output::error);
       RestoreProposal proposal = review(context, salvage, options, output);
       if (proposal.needsNewTimestamps()

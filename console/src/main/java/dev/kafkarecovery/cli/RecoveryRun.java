@@ -393,7 +393,7 @@ final class RecoveryRun {
       }
       elections.run(empty, BrokerWait.NONE);
     }
-    elections.conclude(recall, connection);
+    elections.conclude(recall);
   }
 
   /** The partitions that {@code --wait} holds back. */

@@ -54,7 +54,7 @@ import picocli.CommandLine.ScopeType;
     },
     versionProvider = Commands.Version.class,
     customSynopsis =
-        "${bin}kafka-repair (check | quorum | replicas | min-isr | offsets | transactions |%n         dismiss | report)"
+        "${bin}kafka-repair (check | quorum | replicas | min-isr | offsets | transactions |%n         readers | dismiss | report)"
             + RepairCommand.OPTIONS,
     scope = ScopeType.INHERIT,
     addMethodSubcommands = false,
@@ -100,7 +100,7 @@ public final class RepairCommand implements Callable<Integer> {
   @Override
   public Integer call() {
     throw new UsageException(
-        "specify a command: check, quorum, replicas, min-isr, offsets, transactions, dismiss or report (--help shows more)");
+        "specify a command: check, quorum, replicas, min-isr, offsets, transactions, readers, dismiss or report (--help shows more)");
   }
 
   @Command(
@@ -122,6 +122,17 @@ public final class RepairCommand implements Callable<Integer> {
       },
       customSynopsis = "${bin}kafka-repair quorum" + OPTIONS)
   int quorum(@Mixin QuorumRun run) throws InterruptedException {
+    return run.call(environment);
+  }
+
+  @Command(
+      name = "readers",
+      description = {
+        "On Kubernetes, adds a read-only reader to each pod whose Kafka does not run.",
+        "With --read-only it prints the kubectl commands instead."
+      },
+      customSynopsis = "${bin}kafka-repair readers --kubernetes <namespace[/cluster]> [options]")
+  int readers(@Mixin ReadersRun run) throws InterruptedException {
     return run.call(environment);
   }
 

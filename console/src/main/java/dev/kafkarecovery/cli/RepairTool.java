@@ -133,6 +133,9 @@ final class RepairTool {
       List<String> declared = LostBrokerText.declared(found.offline());
       warnings.addAll(declared);
       output.lines(declared);
+      List<String> paused = connection.leftOnKubernetes();
+      warnings.addAll(paused);
+      output.verbatim(paused);
       show(found, output, /* details= */ true);
       return finish(
           output,
@@ -282,7 +285,7 @@ final class RepairTool {
       // A repair must not wait for files that the check before it has searched.
       ElectionSources sources = connection.electionSources(disks, /* throughShells= */ false);
       RecoveryContext context =
-          runner.admit(context(environment, cluster, sources, salvage, output));
+          runner.admit(context(environment, cluster, sources, salvage, output), connection);
       if (what.isPresent()) {
         context.log().journals().check();
       }

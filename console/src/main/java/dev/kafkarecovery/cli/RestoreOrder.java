@@ -61,7 +61,9 @@ final class RestoreOrder {
     ClusterSnapshot snapshot = cluster.snapshot(Targets.of(changes.keySet()), LOOK);
     checkCluster(snapshot.clusterId(), runs);
     RecoveryContext context =
-        runner.admit(options.context(environment, cluster, snapshot)).appendingTo(journalFile);
+        runner
+            .admit(options.context(environment, cluster, snapshot), connection)
+            .appendingTo(journalFile);
     Journals.notices(context.log()).forEach(output::error);
     OrderRestoreWorkflow workflow = new OrderRestoreWorkflow(context, journalFile, changes);
     Presenter presenter = new Presenter(workflow.dryRun());

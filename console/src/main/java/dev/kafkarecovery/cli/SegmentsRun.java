@@ -44,7 +44,7 @@ final class SegmentsRun {
       if (connection
               .hosts()
               .select(new ConfigFile(environment.variables()), context.log().clusterId())
-          || connection.hosts().any()) {
+          || connection.reachesDisks()) {
         // It finds the disks behind the shells.
         var unused = cluster.snapshot(Targets.ALL_OFFLINE, DiskComparison.LOOK);
       }

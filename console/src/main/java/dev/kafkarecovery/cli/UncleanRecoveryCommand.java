@@ -138,7 +138,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     request.waitLimit().flatMap(WaitLimit::notice).ifPresent(output::error);
     JsonReport report = new JsonReport(NAME, options);
     // In every mode, it prints the JSON document of a run that fails or is stopped.
-    ElectionOutput elections = new ElectionOutput(environment, options, output, report);
+    ElectionOutput elections = new ElectionOutput(environment, connection, options, output, report);
     return switch (request.mode()) {
       case RANK_METADATA_LOGS -> rankMetadataLogs(request.timeLimit(), output, report, elections);
       case RESTORE_ORDER -> restoreOrder(Objects.requireNonNull(restoreOrder), output, report);

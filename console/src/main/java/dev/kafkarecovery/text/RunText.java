@@ -139,4 +139,9 @@ public final class RunText {
   public static String onlyByWaiting(TopicPartition id) {
     return id + ": stays offline unless its broker returns during the wait";
   }
+
+  /** The first words of a command that changes something. */
+  public static String cluster(String name, String id) {
+    return "Cluster: " + (name.isEmpty() ? id : "%s (%s)".formatted(name, id));
+  }
 }

@@ -81,10 +81,13 @@ final class ArgumentsTest {
   @Test
   void without_an_address_the_option_is_named() {
     rig.variables.put("BARE", "");
-    assertThat(rig.recovery("--show-replica-info"))
-        .isEqualTo(
-            new Rig.Run(
-                2, "", "--bootstrap-server is required: host:port of one or more brokers\n"));
+    Rig.Run run = rig.recovery("--show-replica-info");
+    assertThat(run.status()).isEqualTo(2);
+    assertThat(run.out()).isEmpty();
+    assertThat(run.err())
+        .startsWith("--bootstrap-server is required")
+        .contains("--kubernetes")
+        .hasLineCount(1);
   }
 
   @ParameterizedTest

@@ -66,6 +66,7 @@ final class ParityTest {
         question
             .err()
             .lines()
+            .dropWhile(line -> line.startsWith("Cluster: "))
             .takeWhile(line -> !line.contains("To continue"))
             .filter(
                 line ->

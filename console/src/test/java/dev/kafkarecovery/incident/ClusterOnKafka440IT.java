@@ -58,6 +58,36 @@ final class ClusterOnKafka440IT extends ClusterContract {
   }
 
   @Test
+  @Order(-1)
+  void a_namespace_leads_to_the_same_logs_and_to_what_kubernetes_knows() throws Exception {
+    StandInKubectl kubectl = new StandInKubectl(Files.createDirectory(folder.resolve("kubectl")));
+    List<String> path = kubectl.install(lab, Set.of(3, 4));
+    JsonNode direct = run(RECOVERY, "--show-replica-info", "--output=json").json();
+
+    Tool.Run seen =
+        Tool.start(
+                folder,
+                path,
+                RECOVERY,
+                "--kubernetes=kafka",
+                "--show-replica-info",
+                "--output=json")
+            .await();
+    Tool.Run checked =
+        Tool.start(folder, path, "kafka-repair", "check", "--kubernetes=kafka").await();
+
+    assertThat(seen.json().findValues("logEndOffset"))
+        .as(seen.err())
+        .isNotEmpty()
+        .isEqualTo(direct.findValues("logEndOffset"));
+    assertThat(new PrintedRemedy(folder, List.of(), checked.out()).causes())
+        .as(checked.out())
+        .containsOnly("oom-killed");
+    assertThat(kubectl.forwards()).isNotEmpty();
+    soon(() -> assertThat(kubectl.forwards()).noneMatch(pid -> ProcessHandle.of(pid).isPresent()));
+  }
+
+  @Test
   @Order(10)
   void order_that_a_run_left_after_kill_9_is_put_back() throws Exception {
     Map<TopicPartition, TopicPartitionInfo> before = described();

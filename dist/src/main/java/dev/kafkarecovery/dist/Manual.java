@@ -1,5 +1,6 @@
 package dev.kafkarecovery.dist;
 
+import dev.kafkarecovery.cli.ClustersCommand;
 import dev.kafkarecovery.cli.Commands;
 import dev.kafkarecovery.cli.ConsoleCommand;
 import dev.kafkarecovery.cli.ElectLeadersCommand;
@@ -29,7 +30,22 @@ public final class Manual {
           ElectLeadersCommand.class,
           SalvageCommand.class,
           RepairCommand.class,
-          ConsoleCommand.class);
+          ConsoleCommand.class,
+          ClustersCommand.class);
+
+  /** Completes the names of configured clusters, and leaves the rest to picocli's function. */
+  private static final String CLUSTER_NAMES =
+      """
+
+      _names_%1$s() {
+        case ${COMP_WORDS[COMP_CWORD-1]} in
+          --cluster | --use)
+            COMPREPLY=($(compgen -W "$(kafka-recovery-clusters --names 2>/dev/null | grep -x '[[:alnum:]_.-]*')" -- "${COMP_WORDS[COMP_CWORD]}")) ;;
+          *) _complete_%1$s ;;
+        esac
+      }
+      complete -F _names_%1$s -o default %1$s %1$s.sh
+      """;
 
   private Manual() {}
 
@@ -55,6 +71,7 @@ public final class Manual {
         }
       }
       completion.append(AutoComplete.bash(name, command));
+      completion.append(CLUSTER_NAMES.formatted(name));
     }
     Files.writeString(folder.resolve("completion.bash"), completion);
   }

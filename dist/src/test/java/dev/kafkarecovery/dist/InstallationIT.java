@@ -108,7 +108,8 @@ final class InstallationIT {
         "kafka-elect-leaders.sh",
         "kafka-salvage",
         "kafka-repair",
-        "kafka-recovery-console"
+        "kafka-recovery-console",
+        "kafka-recovery-clusters"
       })
   void each_tool_tells_its_version_and_has_each_option_in_its_man_page_and_completion(String tool)
       throws Exception {
@@ -135,6 +136,25 @@ final class InstallationIT {
               assertThat(page).contains(option.replace("-", "\\-"));
               assertThat(completion).contains("'" + option + "'");
             });
+  }
+
+  @Test
+  void the_names_of_clusters_are_completed() throws Exception {
+    Path settings = Files.createDirectories(folder.resolve("tmp/config/kafka-recovery-console"));
+    Files.writeString(
+        settings.resolve("config.properties"),
+        "cluster.prod.kubernetes=kafka\ncluster.test.bootstrap-server=b:9092\n");
+    String script =
+        """
+        export XDG_CONFIG_HOME=$1 PATH=$0/bin:$PATH
+        source "$0/completion.bash"
+        COMP_WORDS=(kafka-repair check --cluster pr) COMP_CWORD=3
+        $(complete -p kafka-repair | cut -d' ' -f5)
+        echo "${COMPREPLY[@]}"
+        """;
+
+    assertThat(run("bash", "-c", script, home.toString(), settings.getParent().toString()))
+        .isEqualTo(new Run(0, "prod\n", ""));
   }
 
   @Test

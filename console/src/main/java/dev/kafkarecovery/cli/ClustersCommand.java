@@ -1,0 +1,97 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.files.SettingsWriter;
+import dev.kafkarecovery.text.Sanitizer;
+import java.util.Map;
+import java.util.concurrent.Callable;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
+
+/** bin/kafka-recovery-clusters: lists the configured clusters, and chooses the current one. */
+@Command(
+    name = "kafka-recovery-clusters",
+    description = "Lists the configured clusters, or chooses the one for commands that name none.",
+    mixinStandardHelpOptions = true,
+    footer = {
+      "",
+      "KAFKA_RECOVERY_CLUSTER goes before that choice. See docs/setup/settings.md.",
+      "",
+      Commands.EXIT_STATUS,
+      ""
+    },
+    versionProvider = Commands.Version.class,
+    customSynopsis = "${bin}kafka-recovery-clusters [--use <name> | --unset | --names]",
+    sortOptions = false)
+public final class ClustersCommand implements Callable<Integer> {
+  @Spec private @Nullable CommandSpec command;
+
+  @Option(names = "--use", paramLabel = "<name>", description = "Make this the current cluster.")
+  private @Nullable String use;
+
+  @Option(names = "--unset", description = "Have no current cluster.")
+  private boolean unset;
+
+  @Option(names = "--names", description = "Print only the names, for completion.")
+  private boolean names;
+
+  private final Environment environment;
+
+  public ClustersCommand(Environment environment) {
+    this.environment = environment;
+  }
+
+  public static void main(String[] arguments) {
+    Commands.main(ClustersCommand::new, arguments, () -> {});
+  }
+
+  @Override
+  public Integer call() {
+    ConfigFile config = ConfigFile.of(command);
+    Output output = new Output(environment, Output.Format.table);
+    Map<String, String> places = config.places();
+    if (use != null && unset) {
+      throw new UsageException("specify either --use or --unset");
+    }
+    if (use != null && !places.containsKey(use)) {
+      throw new UsageException(
+          "--use: %s has no cluster %s with an address; it has %s"
+              .formatted(
+                  config.file(),
+                  use,
+                  places.isEmpty() ? "none" : String.join(", ", places.keySet())));
+    }
+    if (use != null || unset) {
+      SettingsWriter.set(config.file(), ConfigFile.CURRENT, use == null ? "" : use);
+      output.line(
+          use == null
+              ? "There is no current cluster."
+              : "The current cluster is %s.".formatted(use));
+      if (config.currentByVariable()) {
+        output.error(
+            "In this shell it is %s, because %s is set."
+                .formatted(config.current(), ConfigFile.VARIABLE));
+      }
+    } else if (names) {
+      places.keySet().forEach(output::line);
+    } else if (places.isEmpty()) {
+      output.line(
+          "%s has no cluster. Add a line such as cluster.prod.bootstrap-server=b1:9092 or cluster.prod.kubernetes=kafka with cluster.prod.kube-context=NAME. The contexts of your kubeconfig are not listed here."
+              .formatted(config.file()));
+    } else {
+      int width = places.keySet().stream().mapToInt(String::length).max().orElse(0);
+      places.forEach(
+          (name, place) ->
+              output.line(
+                  "%s %s%s  %s"
+                      .formatted(
+                          name.equals(config.current()) ? "*" : " ",
+                          name,
+                          " ".repeat(width - name.length()),
+                          Sanitizer.withoutCredentials(place))));
+    }
+    return ExitStatus.FINE;
+  }
+}

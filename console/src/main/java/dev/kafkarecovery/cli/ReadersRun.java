@@ -1,0 +1,106 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.debug.DebugLog;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.kubernetes.KubernetesCluster;
+import dev.kafkarecovery.kubernetes.ReaderWorkflow;
+import dev.kafkarecovery.text.AdviceLine;
+import dev.kafkarecovery.text.Program;
+import dev.kafkarecovery.text.ReaderText;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+/**
+ * {@code kafka-repair readers}: adds readers to the pods whose Kafka does not run, or ends them.
+ */
+final class ReadersRun {
+  @Mixin private final ConnectionOptions connection = new ConnectionOptions();
+
+  @Option(names = "--stop", description = "End all readers of this cluster.")
+  private boolean stop;
+
+  @Option(
+      names = "--journal",
+      paramLabel = "<file>",
+      description = "Journal the changes in this file.")
+  private @Nullable Path journal;
+
+  @Mixin private final ChangeOptions change = new ChangeOptions();
+
+  /** Gives the exit status. */
+  int call(Environment environment) throws InterruptedException {
+    KubernetesCluster cluster =
+        connection
+            .kubernetes()
+            .orElseThrow(() -> new UsageException("readers needs --kubernetes NAMESPACE"));
+    Output output = new Output(environment, Output.Format.table);
+    Contexts contexts = change.contexts(environment, journal);
+    Optional<String> readOnly = contexts.readOnly().apply(clusterId(environment));
+    if (readOnly.isEmpty()) {
+      change.checkMayChange(environment, "changing pods");
+    }
+    ReaderWorkflow workflow =
+        new ReaderWorkflow(
+            cluster,
+            stop ? ReaderWorkflow.Action.STOP : ReaderWorkflow.Action.ADD,
+            contexts.journals(),
+            readOnly);
+    output.line(
+        "Cluster: %s, context %s"
+            .formatted(cluster.place(), cluster.context().isEmpty() ? "none" : cluster.context()));
+    output.verbatim(
+        AdviceLine.plain(
+            ReaderText.review(
+                workflow, /* withCommands= */ readOnly.isPresent() || change.dryRun())));
+    if (readOnly.isPresent() && !change.dryRun() && !workflow.pods().isEmpty()) {
+      output.error(readOnly.get() + " Nothing was changed: run these commands yourself.");
+      return ExitStatus.FAILED;
+    }
+    OperationRunner runner = change.runner(environment, output);
+    if (!workflow.pods().isEmpty()) {
+      var unused = runner.run(workflow, new Presenter(workflow, output));
+    }
+    if (!stop && !change.dryRun()) {
+      output.line("Next: " + Program.REPAIR.command("check " + connection.asTyped(journal)));
+    }
+    return runner.status();
+  }
+
+  /**
+   * Only for a cluster that is read-only by its ID. Empty if there is none, or no broker answers.
+   */
+  private String clusterId(Environment environment) throws InterruptedException {
+    if (ConfigFile.withoutCluster(environment.variables()).byCluster("read-only").isEmpty()) {
+      return "";
+    }
+    try (Cluster cluster = connection.open(environment, new BrokerDisks(List.of()))) {
+      return cluster.clusterId(DownBrokers.FIRST_READING);
+    } catch (ClusterException e) {
+      DebugLog.failure("asking for the cluster ID", e);
+      return "";
+    }
+  }
+
+  private record Presenter(ReaderWorkflow workflow, Output output)
+      implements OperationRunner.Presenter<Void, ReaderWorkflow.Readers> {
+    @Override
+    public String action() {
+      return ReaderText.action(workflow);
+    }
+
+    @Override
+    public void predicted(ReaderWorkflow.Readers outcome) {}
+
+    @Override
+    public void applied(ReaderWorkflow.Readers outcome) {
+      output.line("");
+      outcome.results().forEach(one -> output.line(ReaderText.result(workflow.action(), one)));
+    }
+  }
+}
