@@ -5,6 +5,7 @@ import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.SnapshotFile;
 import dev.kafkarecovery.kafka.KafkaCluster;
+import dev.kafkarecovery.kubernetes.ReaderWorkflow;
 import dev.kafkarecovery.screen.ConsoleProgram;
 import dev.kafkarecovery.screen.ConsoleSettings;
 import dev.kafkarecovery.terminal.Theme;
@@ -164,32 +165,50 @@ public final class ConsoleCommand implements Callable<Integer> {
             ? Optional.empty()
             : Optional.of(connection.open(environment, disks));
     try {
-      return program.run(
-          new ConsoleProgram.Setup(
-              cluster,
-              saved,
-              saved.isPresent() ? "" + snapshotFile : connection.address(),
-              () -> connection.asTyped(journal),
-              connection.clusterName(),
-              refusal,
-              lostBrokers.ids(),
-              disks,
-              connection.errorLog(disks),
-              contexts::open,
-              saved.isPresent()
-                  ? listener -> Optional.empty()
-                  : new ConfiguredSources(connection, ConfigFile.of(command), environment, disks),
-              saved.isPresent()
-                  ? Optional.empty()
-                  : Optional.of(
-                      (choices, warning) ->
-                          QuorumRun.advise(
-                              environment, connection, disks, contexts, choices, warning)),
-              Traits.detect(environment.variables(), ascii),
-              colours,
-              settings,
-              environment.clock(),
-              new SignalJob()));
+      int status =
+          program.run(
+              new ConsoleProgram.Setup(
+                  cluster,
+                  saved,
+                  saved.isPresent() ? "" + snapshotFile : connection.address(),
+                  () -> connection.asTyped(journal),
+                  connection.clusterName(),
+                  refusal,
+                  lostBrokers.ids(),
+                  disks,
+                  connection.errorLog(disks),
+                  contexts::open,
+                  saved.isPresent()
+                      ? listener -> Optional.empty()
+                      : new ConfiguredSources(
+                          connection, ConfigFile.of(command), environment, disks),
+                  saved.isPresent()
+                      ? Optional.empty()
+                      : Optional.of(
+                          (choices, warning) ->
+                              QuorumRun.advise(
+                                  environment, connection, disks, contexts, choices, warning)),
+                  saved.isPresent()
+                      ? Optional.empty()
+                      : connection
+                          .kubernetes()
+                          .map(
+                              pods ->
+                                  why ->
+                                      new ReaderWorkflow(
+                                          pods,
+                                          ReaderWorkflow.Action.ADD,
+                                          contexts.journals(),
+                                          why)),
+                  Traits.detect(environment.variables(), ascii),
+                  colours,
+                  settings,
+                  environment.clock(),
+                  new SignalJob()));
+      if (saved.isEmpty()) {
+        new Output(environment, Output.Format.table).verbatim(connection.leftOnKubernetes());
+      }
+      return status;
     } finally {
       cluster.ifPresent(Cluster::close);
     }

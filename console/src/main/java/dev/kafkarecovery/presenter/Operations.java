@@ -64,7 +64,8 @@ public final class Operations {
    * @param proposer takes whether it should give up; what it returns is called on the thread of the
    *     screens
    */
-  void review(String waitingFor, Function<BooleanSupplier, Jobs.Task<Supplier<Screen>>> proposer) {
+  public void review(
+      String waitingFor, Function<BooleanSupplier, Jobs.Task<Supplier<Screen>>> proposer) {
     App app = desk.app();
     AtomicBoolean cancelled = new AtomicBoolean();
     Screen waiting =
@@ -103,7 +104,7 @@ public final class Operations {
   }
 
   /** Runs the operation of a step, and tells how it ended in the events and above the footer. */
-  <P, R extends Outcome> Run<P> startStep(
+  public <P, R extends Outcome> Run<P> startStep(
       String key,
       Operation<P, R> operation,
       Function<R, List<String>> summary,
@@ -144,9 +145,12 @@ public final class Operations {
     Run<P> run = new Run<>(operation);
     running.add(run);
     failures.remove(key);
-    any = true;
-    Jobs.Task<?> check = checks.afterChange();
-    Runnable report = reports.afterChange();
+
+    // A pod can be changed before any broker has answered.
+    boolean connected = desk.connection().live().isPresent();
+    any |= connected;
+    Jobs.Task<?> check = connected ? checks.afterChange() : () -> "";
+    Runnable report = connected ? reports.afterChange() : () -> {};
     Runnable end =
         () -> {
           Ending ending = run.ending().orElseThrow();

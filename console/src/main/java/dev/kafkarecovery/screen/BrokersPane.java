@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.presenter.Incident;
@@ -12,6 +13,7 @@ import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.MemoryText;
+import dev.kafkarecovery.text.PodText;
 import dev.kafkarecovery.text.RecoveryText;
 import dev.kafkarecovery.text.VerdictText;
 import dev.kafkarecovery.text.Words;
@@ -91,8 +93,12 @@ final class BrokersPane {
     return absent.isEmpty() ? 0 : Math.min(most, absent.size()) + 2;
   }
 
-  private String hint(Broker broker) {
-    boolean fix = incident.advice(broker.id()).flatMap(StartAdvice::remedy).isPresent();
+  private int roomForCause(int broker, int width) {
+    return width - ID_WIDTH - STATE_WIDTH - hint(broker).length() - 3;
+  }
+
+  private String hint(int broker) {
+    boolean fix = incident.advice(broker).flatMap(StartAdvice::remedy).isPresent();
     return (focused ? "enter" : "f") + (fix ? " shows the fix" : " shows advice");
   }
 
@@ -165,12 +171,31 @@ final class BrokersPane {
       }
     }
     for (BrokerRecovery one : known) {
+      Optional<NodePod> pod = one.start().pod().filter(any -> !any.runs());
+      if (pod.isPresent()) {
+        boolean causeIsCut = Text.width(one.start().why()) > roomForCause(one.broker(), width);
+        return Optional.of(
+            Text.cutWords(
+                one.broker()
+                    + ": "
+                    + (causeIsCut
+                        ? withoutFolders(one.start().why(), width - 8)
+                        : PodText.summary(pod.get())),
+                width - 2));
+      }
+    }
+    for (BrokerRecovery one : known) {
       if (!one.start().notes().isEmpty()) {
         String note = one.start().notes().get(0);
         return Optional.of(shorten(one.broker() + ": " + note, room) + " (f: details)");
       }
     }
     return Optional.empty();
+  }
+
+  /** A file's name says more than the way to it. */
+  private static String withoutFolders(String text, int columns) {
+    return Text.width(text) <= columns ? text : text.replaceAll("/\\S+/", "…/");
   }
 
   /** Leaves out the advice after a colon, or the later sentences, rather than half of them. */
@@ -210,14 +235,15 @@ final class BrokersPane {
     if (recovery.filter(BrokerRecovery::willNotStart).isPresent() && !coming && !lost) {
       String why = recovery.get().start().why();
       String right =
-          Text.width(why) + Text.width(outlook) + hint(broker).length() + 6 <= canvas.width() - x
+          Text.width(why) + Text.width(outlook) + hint(broker.id()).length() + 6
+                  <= canvas.width() - x
               ? outlook
               : "";
-      int room = canvas.width() - x - Text.width(right) - hint(broker).length() - 3;
+      int room = roomForCause(broker.id(), canvas.width()) - Text.width(right);
       canvas.put(
           canvas.put(x, y, Text.cutMiddle(why, Math.max(1, room)), Role.LOSS) + 2,
           y,
-          hint(broker),
+          hint(broker.id()),
           Role.NOTICE);
       canvas.putRight(canvas.width(), y, right, Role.TEXT);
       return;

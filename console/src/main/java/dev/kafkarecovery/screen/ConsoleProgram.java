@@ -57,6 +57,7 @@ public final class ConsoleProgram {
    * @param contexts opens the context of a cluster with this ID
    * @param progress begins to ask brokers about their log recovery, if anybody is named to ask
    * @param quorum empty for a saved snapshot
+   * @param readers empty unless the cluster is on Kubernetes
    */
   public record Setup(
       Optional<Cluster> cluster,
@@ -71,6 +72,7 @@ public final class ConsoleProgram {
       BiFunction<Cluster, String, RecoveryContext> contexts,
       ProgressSources progress,
       Optional<QuorumSteps.Guide> quorum,
+      Optional<ReaderStep.Proposer> readers,
       Traits traits,
       Theme theme,
       ConsoleSettings settings,
@@ -244,6 +246,7 @@ public final class ConsoleProgram {
                   .forEach(line -> shell.println(Sanitizer.printable(line, ascii))));
     }
     session.progress().close();
+    session.readers().cleanUp();
   }
 
   private static void await(CountDownLatch latch) {

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.plan.BrokerOutlook;
@@ -15,6 +17,7 @@ import dev.kafkarecovery.text.ConnectionText;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.OutageText;
+import dev.kafkarecovery.text.PodText;
 import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.ShellWord;
@@ -63,24 +66,37 @@ record DownBrokersPane(App app, Session session) {
     @Override
     public List<Binding> bindings() {
       List<Binding> bindings = new ArrayList<>(reading());
+      bindings.addAll(session.readers().bindings());
       List<StartAdvice> fixes =
-          text().advice().values().stream().filter(one -> one.remedy().isPresent()).toList();
-      bindings.addAll(
-          fixes.isEmpty()
-              ? Copying.bindings(app, "this text", () -> paragraphs(lines()))
-              : copyKeys(fixes.get(copied % fixes.size())));
+          text().advice().values().stream().filter(one -> !script(one).isEmpty()).toList();
+      List<String> resume =
+          PodText.resume(session.pausedInVain()).stream()
+              .filter(DownBrokersPane::hasCommand)
+              .map(AdviceLine::text)
+              .toList();
+      if (!fixes.isEmpty()) {
+        StartAdvice one = fixes.get(copied % fixes.size());
+        String what =
+            (one.remedy().isPresent() ? "the fix for broker " : "the commands for broker ")
+                + one.node();
+        bindings.addAll(
+            copyKeys(
+                what, script(one), start(one).pod().isPresent() ? "with kubectl" : "on its host"));
+      } else if (!resume.isEmpty()) {
+        bindings.addAll(copyKeys("the command", resume, "with kubectl"));
+      } else {
+        bindings.addAll(Copying.bindings(app, "this text", () -> paragraphs(lines())));
+      }
       return bindings;
     }
 
     /** Both keys give one broker's script and nothing else, and then go on to the next broker. */
-    private List<Binding> copyKeys(StartAdvice advice) {
-      String fix = "the fix for broker " + advice.node();
-      List<String> script = RemedyScript.lines(advice.remedy().orElseThrow());
+    private List<Binding> copyKeys(String fix, List<String> script, String where) {
       return List.of(
           Binding.of(
               'y',
               "copy " + fix,
-              "copy %s, to paste into a shell on its host".formatted(fix),
+              "copy %s, to paste into a shell %s".formatted(fix, where),
               () -> {
                 Copying.copy(app, script, DecisionText.capital(fix));
                 copied++;
@@ -94,6 +110,20 @@ record DownBrokersPane(App app, Session session) {
                 copied++;
               }));
     }
+  }
+
+  private BrokerStart start(StartAdvice advice) {
+    return Optional.ofNullable(session.incident().recovery().get(advice.node()))
+        .map(BrokerRecovery::start)
+        .orElse(BrokerStart.NONE);
+  }
+
+  /** Its remedy, or else the commands that hold or start its pod; may be empty. */
+  private List<String> script(StartAdvice advice) {
+    return advice
+        .remedy()
+        .map(RemedyScript::lines)
+        .orElseGet(() -> PodText.commands(advice, start(advice)));
   }
 
   private StartText text() {
@@ -170,6 +200,7 @@ record DownBrokersPane(App app, Session session) {
     text.order(BrokerOutlook.of(incident.decisions()))
         .ifPresent(order -> lines.add(AdviceLine.of(order)));
     lines.addAll(text.all());
+    lines.addAll(PodText.resume(session.pausedInVain()));
     return lines.isEmpty()
         ? List.of(AdviceLine.of("Nothing is known about a broker that is down."))
         : lines;
@@ -181,6 +212,9 @@ record DownBrokersPane(App app, Session session) {
     OutageText outage = new OutageText(stopped, text().recovery(), text().advice());
     int width = canvas.width() - 2;
     List<TextScreen.Line> above = connection(width);
+    PodText.firstStep(text())
+        .map(step -> "First: " + step)
+        .ifPresent(first -> add(above, first, Role.STRONG, width));
     outage.next().ifPresent(next -> add(above, next, Role.STRONG, width));
     List<TextScreen.Line> below = new ArrayList<>();
     List<String> problems = stopped.problems();

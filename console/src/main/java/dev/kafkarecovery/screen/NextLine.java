@@ -9,9 +9,11 @@ import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.NextText;
+import dev.kafkarecovery.text.PodText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * The line above the table, with the best step for the whole incident. The groups come in the order
@@ -30,7 +32,9 @@ record NextLine(
 
   /** Gives the lines that it used. */
   int draw(Canvas canvas, Session session) {
-    return draw(canvas, session.quorum().unfinished() ? List.of(NextText.REBUILDING) : steps());
+    return draw(
+        canvas,
+        session.quorum().unfinished() ? List.of(NextText.REBUILDING) : afterPods(steps(), session));
   }
 
   /** The same once no partition is offline. */
@@ -43,7 +47,19 @@ record NextLine(
       StepRow step = table.nextRepair().get();
       steps.add(words(step, session.repairs().toBringBack(step), keys(table.atNextRepair())));
     }
-    return draw(canvas, steps);
+    return draw(canvas, session.quorum().unfinished() ? steps : afterPods(steps, session));
+  }
+
+  /** The incident's own step is always shown too, since a Role may forbid the step for a pod. */
+  private static List<String> afterPods(List<String> steps, Session session) {
+    if (steps.isEmpty() && !session.pausedInVain().isEmpty()) {
+      return List.of(PodText.RESUME);
+    }
+    Optional<String> first = PodText.firstStep(session.incident().starts(""));
+    if (first.isEmpty()) {
+      return steps;
+    }
+    return List.of(first.get() + (steps.isEmpty() ? "" : " Then " + steps.get(0)));
   }
 
   private static String words(StepRow step, Map<Integer, StartAdvice.Step> stopped, String keys) {

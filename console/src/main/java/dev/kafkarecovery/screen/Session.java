@@ -2,6 +2,8 @@ package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.disk.Pods;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.presenter.Checks;
@@ -59,6 +61,7 @@ final class Session {
   private final OrderStep orders;
   private final ProgressMonitor progress;
   private final QuorumSteps quorum;
+  private final ReaderStep readers;
   private Optional<ClusterException> trouble = Optional.empty();
   private Optional<Screen> leaving = Optional.empty();
 
@@ -91,6 +94,7 @@ final class Session {
     orders = new OrderStep(desk, operations);
     progress = new ProgressMonitor(app, incident, setup.progress(), jobs);
     quorum = new QuorumSteps(app, this, setup.quorum());
+    readers = new ReaderStep(desk, operations, setup.readers());
     setup.lostBrokers().forEach(incident.choices()::toggleLost);
     app.ownedBy(new App.Owner(() -> leave(130), operations::running, connection::readOnly));
   }
@@ -99,6 +103,11 @@ final class Session {
     String sentence = DecisionText.capital(RunText.cause(failure));
     incident.event(sentence);
     app.say(sentence);
+  }
+
+  /** See {@link Pods#pausedInVain}. */
+  List<NodePod> pausedInVain() {
+    return setup.disks().pods().map(Pods::pausedInVain).orElse(List.of());
   }
 
   Incident incident() {
@@ -142,6 +151,10 @@ final class Session {
 
   QuorumSteps quorum() {
     return quorum;
+  }
+
+  ReaderStep readers() {
+    return readers;
   }
 
   ProgressMonitor progress() {

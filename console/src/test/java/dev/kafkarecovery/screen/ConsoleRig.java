@@ -165,6 +165,7 @@ class ConsoleRig implements Display {
               }
             },
             Optional.of((choices, warning) -> quorumGuide.advise(choices, warning)),
+            Optional.empty(),
             new Traits(Depth.TRUE_COLOUR, ascii),
             new Theme(Map.of(), Map.of()),
             new ConsoleSettings(

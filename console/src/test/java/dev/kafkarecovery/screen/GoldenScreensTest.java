@@ -131,6 +131,7 @@ class GoldenScreensTest {
       }
       emptyFolder();
     }
+    places.get("Main screen").put(Key.of('R'), ReaderStep.HELP);
     ReviewKey.byReview()
         .forEach(
             (review, keys) ->
