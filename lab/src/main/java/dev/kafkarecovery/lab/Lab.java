@@ -423,7 +423,8 @@ public final class Lab implements AutoCloseable {
 
   /** Tells whether any node's process runs. */
   public boolean isRunning() {
-    return LabFile.load(dir).nodes().stream().anyMatch(node -> node.find().isPresent());
+    return LabFile.load(dir).nodes().stream()
+        .anyMatch(node -> node.find().or(node::findKubernetes).isPresent());
   }
 
   /** Runs one of Kafka's own tools of the brokers' release, by its main class, and waits for it. */

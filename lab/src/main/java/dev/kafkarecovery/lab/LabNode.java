@@ -80,6 +80,11 @@ record LabNode(int id, Map<String, String> lines) {
     return find(brakeOf(id));
   }
 
+  /** The process that holds the lab's Kubernetes. */
+  Optional<ProcessHandle> findKubernetes() {
+    return find(KubernetesNode.NAME);
+  }
+
   /** A later process with the same pid is told by the time of its start. */
   private Optional<ProcessHandle> find(String name) {
     String pid = lines.getOrDefault(name + ".pid", "");

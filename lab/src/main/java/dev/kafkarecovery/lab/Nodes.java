@@ -221,6 +221,7 @@ final class Nodes {
         // Brakes first, or they could signal a stranger that got a broker's pid.
         nodes.forEach(node -> node.findBrake().ifPresent(left::add));
         nodes.forEach(node -> node.find().ifPresent(left::add));
+        nodes.get(0).findKubernetes().ifPresent(left::add);
       }
     }
     left.forEach(ProcessHandle::destroyForcibly);

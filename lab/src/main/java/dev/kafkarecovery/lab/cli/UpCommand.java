@@ -1,14 +1,17 @@
 package dev.kafkarecovery.lab.cli;
 
+import dev.kafkarecovery.lab.KubernetesLab;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabException;
 import dev.kafkarecovery.lab.LabSpec;
+import dev.kafkarecovery.lab.PodModel;
 import dev.kafkarecovery.lab.SecuredAccess;
 import dev.kafkarecovery.lab.SshAccess;
 import dev.kafkarecovery.lab.incident.Scenario;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
@@ -31,6 +34,13 @@ final class UpCommand implements Callable<Integer> {
           "How many brokers. Default: 4, which the incidents need at least; lost-quorum has 3.")
   private @Nullable Integer wantedBrokers;
 
+  @Option(
+      names = "--kubernetes",
+      paramLabel = "strimzi|bitnami|confluent",
+      description =
+          "Move the incident into pods like that project's, on a real Kubernetes. Needs root.")
+  private @Nullable String pods;
+
   @Override
   public Integer call() {
     Scenario scenario = options.scenario();
@@ -45,11 +55,23 @@ final class UpCommand implements Callable<Integer> {
     }
     LabSpec one = options.spec().withDir(where.dir());
     LabSpec spec = LabOptions.argument("--brokers", () -> one.withBrokers(brokers));
+    Optional<PodModel> model = model(spec, quorum);
     try (LabLock lock = LabLock.take(where.dir());
         LabSession session = new LabSession(RecoveryLab::say, lock::close)) {
       clearLeftovers(lock.dir());
       try {
         Lab lab = session.start(spec, scenario, options.fresh());
+        if (model.isPresent()) {
+          boolean thirdStarts =
+              scenario.name().equals("will-not-start") || scenario.name().equals("slow-recovery");
+          KubernetesLab moved =
+              KubernetesLab.of(
+                  lab, model.get(), thirdStarts ? Set.of(3) : Set.of(), RecoveryLab::say);
+          session.keepLab();
+          System.out.println("run=" + moved.run());
+          System.out.println("namespace=" + KubernetesLab.NAMESPACE);
+          return 0;
+        }
         Optional<SshAccess> ssh = options.ssh() ? Optional.of(lab.ssh()) : Optional.empty();
         session.keepLab();
         System.out.println("bootstrap.servers=" + lab.bootstrapServers());
@@ -69,6 +91,23 @@ final class UpCommand implements Callable<Integer> {
         return session.statusOf(e);
       }
     }
+  }
+
+  private Optional<PodModel> model(LabSpec spec, boolean combined) {
+    if (pods == null) {
+      return Optional.empty();
+    }
+    if (combined) {
+      throw new LabException.Usage(
+          "--kubernetes: the pods need a dedicated controller, which lost-quorum lacks.");
+    }
+    KubernetesLab.check(spec);
+    for (PodModel model : PodModel.values()) {
+      if (model.name().equalsIgnoreCase(pods)) {
+        return Optional.of(model);
+      }
+    }
+    throw new LabException.Usage("--kubernetes: choose strimzi, bitnami or confluent.");
   }
 
   private static void print(SecuredAccess access) {
