@@ -2,6 +2,7 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.lab.Folders;
 import dev.kafkarecovery.lab.KubernetesLab;
 import dev.kafkarecovery.lab.Lab;
@@ -211,7 +212,7 @@ final class KubernetesIT {
       unused = operator.succeed(next(operator, "kafka-repair readers") + " --yes");
       String collect = next(operator, "kafka-salvage collect") + " --yes";
       unused = operator.succeed(collect);
-      unused = operator.succeed(collect.replace(" collect ", " produce "));
+      unused = operator.succeed(collect.replace(" collect ", " produce --into-source-topic "));
 
       assertThat(operator.records()).containsAllEntriesOf(written);
     }
@@ -248,11 +249,9 @@ final class KubernetesIT {
       Folders.delete(volume.resolve("metadata"));
       unused = operator.succeed(next(operator, "kafka-repair readers") + " --yes");
 
-      assertThat(
-              operator
-                  .shell("bin/kafka-repair check --output json" + PodOperator.OPTION)
-                  .json()
-                  .findValuesAsText("verdict"))
+      String checked =
+          operator.shell("bin/kafka-repair check --output json" + PodOperator.OPTION).out();
+      assertThat(new ObjectMapper().readTree(checked).findValuesAsText("verdict"))
           .containsExactly("KEEP_DOWN");
       Tool.Run elected =
           operator.shell(
@@ -308,7 +307,7 @@ final class KubernetesIT {
       lab.killBroker(BROKEN);
       PodOperator operator = move(lab, PodModel.CONFLUENT);
       KubernetesLab pods = operator.pods();
-      operator.console(shell).await("pod is held");
+      operator.console(shell).await("is held");
       var unused =
           pods.kubectl(
               "set", "image", "pod/" + pods.model().pod(BROKEN), "kafka=lab.invalid/kafka:1");
