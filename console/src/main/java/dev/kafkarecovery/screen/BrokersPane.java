@@ -171,7 +171,7 @@ final class BrokersPane {
       }
     }
     for (BrokerRecovery one : known) {
-      Optional<NodePod> pod = one.start().pod().filter(any -> !any.runs());
+      Optional<NodePod> pod = one.start().pod().filter(any -> !any.runs() || one.willNotStart());
       if (pod.isPresent()) {
         boolean causeIsCut = Text.width(one.start().why()) > roomForCause(one.broker(), width);
         return Optional.of(
