@@ -34,6 +34,9 @@ record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
   private static final Set<String> ORDINARY =
       Set.of("", "CrashLoopBackOff", "ContainerCreating", "PodInitializing");
 
+  /** The exit statuses after SIGKILL and SIGTERM. */
+  private static final Set<Integer> SIGNALLED = Set.of(137, 143);
+
   /** An event counts for a run that ended within this time after it. */
   private static final Duration GRACE = Duration.ofMinutes(3);
 
@@ -132,7 +135,10 @@ record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
           at.isAfter(began.get())
               && !at.isAfter(ended.get())
               && at.plus(GRACE).isAfter(ended.get());
-      if (inLastRun
+      // The kubelet drops a pod's events after some restarts, so the last kill may have none.
+      boolean repeats =
+          event.path("count").asInt() > 1 && SIGNALLED.contains(lastEnd().path("exitCode").asInt());
+      if ((inLastRun || repeats)
           && event.path("reason").asText().equals("Killing")
           && event.path("message").asText().contains("probe")) {
         return cut(event.path("message").asText());

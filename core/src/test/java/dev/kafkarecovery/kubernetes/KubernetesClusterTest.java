@@ -158,14 +158,16 @@ final class KubernetesClusterTest {
 
   @ParameterizedTest
   @CsvSource({
-    "Killing, 2026-03-02T04:10:20Z, true",
-    "Unhealthy, 2026-03-02T04:10:20Z, false",
-    "Killing, 2026-03-02T04:08:20Z, false"
+    "Killing, 2026-03-02T04:10:20Z, 1, true",
+    "Unhealthy, 2026-03-02T04:10:20Z, 9, false",
+    "Killing, 2026-03-02T04:08:20Z, 1, false",
+    "Killing, 2026-03-02T04:08:20Z, 3, true"
   })
-  void a_probe_counts_only_if_it_ended_the_last_run(String reason, String at, boolean counts) {
+  void a_probe_counts_if_it_ended_the_last_run_or_several(
+      String reason, String at, int times, boolean counts) {
     String event =
-        "{'reason':'%s','lastTimestamp':'%s','message':'failed liveness probe'}"
-            .formatted(reason, at);
+        "{'reason':'%s','lastTimestamp':'%s','count':%d,'message':'failed liveness probe'}"
+            .formatted(reason, at, times);
     assertThat(status(ENDED.formatted("Error"), event).history().probe().isEmpty())
         .isNotEqualTo(counts);
   }
