@@ -222,7 +222,11 @@ public final class PodText {
     return lines;
   }
 
+  /** Nothing for a pod that is ready: it probably serves, and only this tool gets no answer. */
   private static List<AdviceLine> holdIf(NodePod pod, String condition) {
+    if (pod.state() == NodePod.State.READY) {
+      return List.of();
+    }
     List<AdviceLine> lines =
         new ArrayList<>(List.of(AdviceLine.detail(condition + ", hold it now (without the #):")));
     hold(pod).forEach(line -> lines.add(command("# " + line.text())));

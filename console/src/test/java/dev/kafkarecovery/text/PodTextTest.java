@@ -106,4 +106,17 @@ final class PodTextTest {
         .hasSize(commands)
         .allMatch(line -> line.contains(NodePod.HELD));
   }
+
+  @ParameterizedTest
+  @CsvSource({"READY, 0", "RESTARTING, 1"})
+  void no_hold_is_offered_for_a_ready_pod_that_only_does_not_answer(
+      NodePod.State state, int commands) {
+    Map<Integer, BrokerRecovery> recovery = down(pod(state, ""), Optional.empty());
+    Map<Integer, StartAdvice> advice =
+        StartAdvice.of(Optional.empty(), recovery, UnsavedRecords.NONE);
+
+    assertThat(new StartText(recovery, advice, UnsavedRecords.NONE, "").all())
+        .filteredOn(line -> line.text().contains(NodePod.HELD))
+        .hasSize(commands);
+  }
 }

@@ -114,7 +114,7 @@ sealed interface Distribution {
 
     @Override
     public String logins() {
-      return "by default SASL_PLAINTEXT, PLAIN and user1, with client-passwords in the release's Secret *-user-passwords";
+      return "the release's Secret *-user-passwords: by default SASL_PLAINTEXT and PLAIN, as user1 with its client-passwords";
     }
   }
 
