@@ -286,7 +286,7 @@ final class WillNotStartIT {
   /** Kafka fails once, and then recovers the log. The metadata log it always recovers. */
   private void tornAfterCleanStop() throws Exception {
     broker.sh(ONLY + TORN_ENDS);
-    assertThat(byLog("unknown").text()).contains("CorruptRecordException", "/only-");
+    assertThat(byLog("damaged-log").text()).contains("CorruptRecordException", "/only-");
   }
 
   /** The last case: the controller keeps its fault. */
