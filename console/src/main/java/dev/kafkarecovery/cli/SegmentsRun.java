@@ -43,7 +43,7 @@ final class SegmentsRun {
           Contexts.of(environment, journal, Optional.empty()).neverReadOnly().connect(cluster);
       if (connection
               .hosts()
-              .select(new ConfigFile(environment.variables()), context.log().clusterId())
+              .select(ConfigFile.withoutCluster(environment.variables()), context.log().clusterId())
           || connection.reachesDisks()) {
         // It finds the disks behind the shells.
         var unused = cluster.snapshot(Targets.ALL_OFFLINE, DiskComparison.LOOK);

@@ -64,4 +64,14 @@ final class CurrentClusterTest {
     assertThat(rig.run(ClustersCommand::new, "--use=AbC123").status()).isEqualTo(2);
     assertThat(rig.recovery("--show-replica-info").status()).isEqualTo(2);
   }
+
+  @Test
+  void a_current_cluster_that_is_gone_does_not_stop_a_command_with_an_address() {
+    rig.variables.remove("BARE");
+    Rig.Run without = rig.run(SalvageCommand::new, "segments");
+    rig.variables.put(ConfigFile.VARIABLE, "gone");
+
+    assertThat(without.status()).as(without.err()).isNotEqualTo(ExitStatus.USAGE);
+    assertThat(rig.run(SalvageCommand::new, "segments")).isEqualTo(without);
+  }
 }
