@@ -68,12 +68,10 @@ record DownBrokersPane(App app, Session session) {
       List<Binding> bindings = new ArrayList<>(reading());
       bindings.addAll(session.readers().bindings());
       List<StartAdvice> fixes =
-          text().advice().values().stream().filter(one -> !script(one).isEmpty()).toList();
-      List<String> resume =
-          PodText.resume(session.pausedInVain()).stream()
-              .filter(DownBrokersPane::hasCommand)
-              .map(AdviceLine::text)
+          text().advice().values().stream()
+              .filter(one -> one.remedy().isPresent() || !script(one).isEmpty())
               .toList();
+      List<String> resume = AdviceLine.commands(PodText.resume(session.pausedInVain()));
       if (!fixes.isEmpty()) {
         StartAdvice one = fixes.get(copied % fixes.size());
         String what =

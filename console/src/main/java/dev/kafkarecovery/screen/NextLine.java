@@ -40,14 +40,15 @@ record NextLine(
   /** The same once no partition is offline. */
   static int draw(Canvas canvas, RecoveryTable table, Session session) {
 
-    List<String> steps = new ArrayList<>();
     if (session.quorum().unfinished()) {
-      steps.add(NextText.REBUILDING);
-    } else if (table.nextRepair().isPresent()) {
+      return draw(canvas, List.of(NextText.REBUILDING));
+    }
+    List<String> steps = new ArrayList<>();
+    if (table.nextRepair().isPresent()) {
       StepRow step = table.nextRepair().get();
       steps.add(words(step, session.repairs().toBringBack(step), keys(table.atNextRepair())));
     }
-    return draw(canvas, session.quorum().unfinished() ? steps : afterPods(steps, session));
+    return draw(canvas, afterPods(steps, session));
   }
 
   /** The incident's own step is always shown too, since a Role may forbid the step for a pod. */

@@ -34,6 +34,20 @@ public record AdviceLine(Kind kind, String text) {
     return new AdviceLine(Kind.DETAIL, text);
   }
 
+  static AdviceLine command(String text) {
+    return new AdviceLine(Kind.COMMAND, text);
+  }
+
+  /** Whether it is a command that is not commented out. */
+  boolean toRun() {
+    return kind == Kind.COMMAND && !text.startsWith("#");
+  }
+
+  /** The commands among these that are to be run now. */
+  public static List<String> commands(List<AdviceLine> lines) {
+    return lines.stream().filter(AdviceLine::toRun).map(AdviceLine::text).toList();
+  }
+
   /** As the tools print them. */
   public static List<String> plain(List<AdviceLine> lines) {
     return lines.stream().map(line -> line.kind.indent + line.text).toList();

@@ -13,13 +13,15 @@ record PodCommands(NodePod pod) {
 
   /** A whole command line. */
   String kubectl(List<String> arguments) {
-    return Stream.concat(pod.kubectl().stream(), arguments.stream())
-        .map(Words::option)
-        .collect(Collectors.joining(" "));
+    return line(Stream.concat(pod.kubectl().stream(), arguments.stream()).toList());
   }
 
   private static String k(List<String> arguments) {
-    return arguments.stream().map(Words::option).collect(Collectors.joining(" ", "k ", ""));
+    return "k " + line(arguments);
+  }
+
+  private static String line(List<String> words) {
+    return words.stream().map(Words::option).collect(Collectors.joining(" "));
   }
 
   private Optional<List<String>> pausing() {
@@ -79,8 +81,7 @@ record PodCommands(NodePod pod) {
   }
 
   private String adding(boolean asRoot, String program, String name, String script) {
-    String arguments =
-        pod.debug("NAME").stream().map(Words::option).collect(Collectors.joining(" "));
+    String arguments = line(pod.debug("NAME"));
     return "printf %%s %s | %s %s -- sh -c %s"
         .formatted(
             Words.shell(asRoot ? pod.helper().asRoot() : pod.helper().writable()),

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.text;
 
+import static dev.kafkarecovery.text.AdviceLine.command;
+
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
@@ -199,10 +201,7 @@ public final class PodText {
       lines.add(
           AdviceLine.detail(safe ? "To start it:" : "If you decide to start it all the same:"));
       for (AdviceLine line : start(pod)) {
-        lines.add(
-            safe || line.kind() != AdviceLine.Kind.COMMAND || line.text().startsWith("#")
-                ? line
-                : command("# " + line.text()));
+        lines.add(safe || !line.toRun() ? line : command("# " + line.text()));
       }
     }
     return lines;
@@ -244,15 +243,14 @@ public final class PodText {
 
   /** The commands of {@link #afterVerdict} that are to be run now; may be empty. */
   public static List<String> commands(StartAdvice advice, BrokerStart start) {
-    return start.pod().stream()
-        .flatMap(pod -> afterVerdict(advice, start, pod, "").stream())
-        .filter(line -> line.kind() == AdviceLine.Kind.COMMAND && !line.text().startsWith("#"))
-        .map(AdviceLine::text)
-        .toList();
+    return start
+        .pod()
+        .map(pod -> AdviceLine.commands(afterVerdict(advice, start, pod, "")))
+        .orElse(List.of());
   }
 
   static List<AdviceLine> hold(NodePod pod) {
-    return new PodCommands(pod).hold().stream().map(PodText::command).toList();
+    return new PodCommands(pod).hold().stream().map(AdviceLine::command).toList();
   }
 
   /** Releases a held pod, and resumes the operator after the last one. */
@@ -298,9 +296,5 @@ public final class PodText {
       lines.add(command(new PodCommands(pod).resume().orElseThrow()));
     }
     return lines;
-  }
-
-  private static AdviceLine command(String text) {
-    return new AdviceLine(AdviceLine.Kind.COMMAND, text);
   }
 }

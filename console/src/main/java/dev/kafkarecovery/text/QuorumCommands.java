@@ -1,6 +1,6 @@
 package dev.kafkarecovery.text;
 
-import static dev.kafkarecovery.text.QuorumStepText.command;
+import static dev.kafkarecovery.text.AdviceLine.command;
 import static dev.kafkarecovery.text.QuorumStepText.said;
 
 import dev.kafkarecovery.cluster.Broker;

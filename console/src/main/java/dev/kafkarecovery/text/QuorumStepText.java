@@ -1,5 +1,7 @@
 package dev.kafkarecovery.text;
 
+import static dev.kafkarecovery.text.AdviceLine.command;
+
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.FileOperation;
 import dev.kafkarecovery.cluster.NodePod;
@@ -69,10 +71,7 @@ public final class QuorumStepText {
     if (advice.remedy().isPresent()) {
       return RemedyScript.lines(advice.remedy().get());
     }
-    return step().stream()
-        .filter(line -> line.kind() == AdviceLine.Kind.COMMAND && !line.text().startsWith("#"))
-        .map(AdviceLine::text)
-        .toList();
+    return AdviceLine.commands(step());
   }
 
   private List<AdviceLine> step() {
@@ -453,10 +452,6 @@ public final class QuorumStepText {
 
   static List<AdviceLine> said(String step, String detail) {
     return List.of(AdviceLine.of(step), AdviceLine.detail(detail));
-  }
-
-  static AdviceLine command(String text) {
-    return new AdviceLine(AdviceLine.Kind.COMMAND, text);
   }
 
   private static AdviceLine next(String text) {

@@ -45,7 +45,7 @@ public final class ReaderText {
     if (withCommands) {
       lines.add(AdviceLine.of(""));
       lines.add(AdviceLine.of("As commands:"));
-      commands(workflow).forEach(line -> lines.add(new AdviceLine(AdviceLine.Kind.COMMAND, line)));
+      commands(workflow).forEach(line -> lines.add(AdviceLine.command(line)));
     }
     return lines;
   }

@@ -3,7 +3,6 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Observed.Reason;
-import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -46,8 +45,7 @@ public final class RecoveryText {
     boolean runs =
         recovery
             .filter(known -> known.state() == BrokerRecovery.State.UNKNOWN)
-            .flatMap(known -> known.start().verdict())
-            .filter(verdict -> verdict.has(StartRisk.Kind.RUNNING))
+            .filter(known -> known.start().running())
             .isPresent();
     if (runs) {
       return "process runs";

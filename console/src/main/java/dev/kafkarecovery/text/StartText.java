@@ -223,12 +223,10 @@ public record StartText(
   /** Where to run a remedy, its script, and its undo. */
   static void script(Remedy remedy, List<AdviceLine> lines) {
     lines.add(AdviceLine.detail(place(remedy) + ":"));
-    RemedyScript.lines(remedy)
-        .forEach(command -> lines.add(new AdviceLine(AdviceLine.Kind.COMMAND, command)));
+    RemedyScript.lines(remedy).forEach(command -> lines.add(AdviceLine.command(command)));
 
     lines.add(AdviceLine.detail("To undo, before it has started again:"));
-    RemedyScript.undo(remedy)
-        .forEach(command -> lines.add(new AdviceLine(AdviceLine.Kind.COMMAND, "# " + command)));
+    RemedyScript.undo(remedy).forEach(command -> lines.add(AdviceLine.command("# " + command)));
   }
 
   /** Such as {@code On kafka-3.example.net, as user kafka}. */

@@ -60,6 +60,11 @@ public record BrokerStart(
         faults, loadedEnds, notes, diskChecked, pending, verdict, there, Optional.of(place));
   }
 
+  /** Whether its verdict says that a process runs on its disk. */
+  public boolean running() {
+    return verdict.filter(one -> one.has(StartRisk.Kind.RUNNING)).isPresent();
+  }
+
   /** The first fault and how many more there are; empty if there is none. */
   public String why() {
     return faults.isEmpty()

@@ -1,7 +1,9 @@
 package dev.kafkarecovery.cluster;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
@@ -35,6 +37,17 @@ public record StartVerdict(
 
   public static StartVerdict of(StartRisk.Kind kind, String detail) {
     return new StartVerdict(List.of(StartRisk.of(kind, detail)), List.of(), Set.of());
+  }
+
+  /** What {@link #offline} would be for a verdict on this node now. */
+  public static Set<TopicPartition> offlineOn(int node, Collection<PartitionState> partitions) {
+    Set<TopicPartition> ids = new HashSet<>();
+    for (PartitionState partition : partitions) {
+      if (partition.offline() && partition.replica(node).isPresent()) {
+        ids.add(partition.id());
+      }
+    }
+    return ids;
   }
 
   public Kind kind() {

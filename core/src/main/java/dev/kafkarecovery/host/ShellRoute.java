@@ -20,10 +20,7 @@ final class ShellRoute implements Route {
   @Override
   public Connection connect(String host, int port) {
     logInAhead();
-    return connect(shells.take(), host, port);
-  }
-
-  static Connection connect(Shell shell, String host, int port) {
+    Shell shell = shells.take();
     shell.connect(host, port);
     return new Connection() {
       @Override

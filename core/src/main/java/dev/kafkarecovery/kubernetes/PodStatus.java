@@ -61,12 +61,16 @@ record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
   }
 
   private boolean is(String type, String status) {
+    return condition(type).path("status").asText().equals(status);
+  }
+
+  private JsonNode condition(String type) {
     for (JsonNode condition : pod.json().at("/status/conditions")) {
       if (condition.path("type").asText().equals(type)) {
-        return condition.path("status").asText().equals(status);
+        return condition;
       }
     }
-    return false;
+    return MissingNode.getInstance();
   }
 
   NodePod.State state() {
@@ -148,11 +152,8 @@ record PodStatus(PodSpec pod, List<JsonNode> events, Instant now) {
   }
 
   private String obstacle() {
-    for (JsonNode condition : pod.json().at("/status/conditions")) {
-      if (condition.path("type").asText().equals("PodScheduled")
-          && condition.path("status").asText().equals("False")) {
-        return condition.path("message").asText();
-      }
+    if (is("PodScheduled", "False")) {
+      return condition("PodScheduled").path("message").asText();
     }
     for (JsonNode init : pod.json().at("/status/initContainerStatuses")) {
       if (init.at("/state/terminated/exitCode").asInt() != 0

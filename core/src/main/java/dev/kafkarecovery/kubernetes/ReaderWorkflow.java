@@ -143,19 +143,7 @@ public final class ReaderWorkflow implements Operation<Void, ReaderWorkflow.Read
 
   /** Gives the refusal, if there is one. */
   private String send(FileJournal journal, NodePod pod) {
-    journal.write(
-        "reader-sent",
-        Map.of(
-            "pod",
-            pod.name(),
-            "action",
-            action,
-            "place",
-            cluster.place(),
-            "context",
-            cluster.context(),
-            "container",
-            action == Action.ADD ? name : pod.reader()));
+    journalSent(journal, pod, action, action == Action.ADD ? name : pod.reader());
     try {
       var unused =
           cluster
@@ -168,6 +156,22 @@ public final class ReaderWorkflow implements Operation<Void, ReaderWorkflow.Read
           action == Action.STOP && String.valueOf(e.getMessage()).endsWith("failed: ");
       return endedWithIt ? "" : String.valueOf(e.getMessage());
     }
+  }
+
+  private void journalSent(FileJournal journal, NodePod pod, Action sent, String container) {
+    journal.write(
+        "reader-sent",
+        Map.of(
+            "pod",
+            pod.name(),
+            "action",
+            sent,
+            "place",
+            cluster.place(),
+            "context",
+            cluster.context(),
+            "container",
+            container));
   }
 
   private boolean settled(Map<NodePod, String> refusals) {
@@ -198,19 +202,7 @@ public final class ReaderWorkflow implements Operation<Void, ReaderWorkflow.Read
     }
     try (FileJournal journal = journals.get()) {
       for (NodePod pod : own) {
-        journal.write(
-            "reader-sent",
-            Map.of(
-                "pod",
-                pod.name(),
-                "action",
-                Action.STOP,
-                "place",
-                cluster.place(),
-                "context",
-                cluster.context(),
-                "container",
-                name));
+        journalSent(journal, pod, Action.STOP, name);
         try {
           var unused = cluster.kubectl().run("", stopping(pod.name(), name));
         } catch (HostException e) {

@@ -11,7 +11,6 @@ import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.Collection;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -77,7 +76,7 @@ public record StartAdvice(
   private static StartAdvice of(
       int node, Optional<ClusterSnapshot> snapshot, BrokerStart start, UnsavedRecords unsaved) {
     StartVerdict verdict;
-    boolean running = start.verdict().filter(one -> one.has(StartRisk.Kind.RUNNING)).isPresent();
+    boolean running = start.running();
     if (start.verdict().isPresent() && !running) {
       verdict = unsaved.apply(node, start.verdict().get());
     } else {
@@ -155,12 +154,7 @@ public record StartAdvice(
    * @param offline all partitions of the cluster that have no leader now
    */
   public StartAdvice asOf(Collection<PartitionState> offline) {
-    Set<TopicPartition> now = new HashSet<>();
-    for (PartitionState partition : offline) {
-      if (partition.offline() && partition.replica(node).isPresent()) {
-        now.add(partition.id());
-      }
-    }
+    Set<TopicPartition> now = StartVerdict.offlineOn(node, offline);
     if (now.equals(verdict.offline()) || verdict.has(StartRisk.Kind.NO_CLUSTER)) {
       return this;
     }

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.NodeDisk;
@@ -56,12 +57,7 @@ final class ClusterLookup {
       throws InterruptedException {
     try {
       ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, LIMIT);
-      Set<TopicPartition> ids = new HashSet<>();
-      for (PartitionState partition : snapshot.partitions()) {
-        if (partition.offline() && partition.replica(node).isPresent()) {
-          ids.add(partition.id());
-        }
-      }
+      Set<TopicPartition> ids = StartVerdict.offlineOn(node, snapshot.partitions());
       return ids.isEmpty() && snapshot.mayHidePartitions() ? Optional.empty() : Optional.of(ids);
     } catch (ClusterException e) {
       return Optional.empty();

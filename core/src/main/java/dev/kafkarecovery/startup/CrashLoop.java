@@ -2,7 +2,6 @@ package dev.kafkarecovery.startup;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.NodePod;
-import dev.kafkarecovery.cluster.StartRisk;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.LongSupplier;
@@ -29,7 +28,7 @@ final class CrashLoop {
   BrokerRecovery steady(BrokerRecovery reading, NodePod pod) {
     if (pod.state() == NodePod.State.RESTARTING) {
       lastSeenDown = nanoTime.getAsLong();
-      boolean incomplete = reading.start().pending() || isRunning(reading);
+      boolean incomplete = reading.start().pending() || reading.start().running();
       if (!incomplete || betweenStarts.isEmpty()) {
         betweenStarts = Optional.of(reading).filter(BrokerRecovery::willNotStart);
       }
@@ -45,9 +44,5 @@ final class CrashLoop {
       betweenStarts = Optional.empty();
     }
     return betweenStarts.orElse(reading);
-  }
-
-  private static boolean isRunning(BrokerRecovery reading) {
-    return reading.start().verdict().filter(one -> one.has(StartRisk.Kind.RUNNING)).isPresent();
   }
 }

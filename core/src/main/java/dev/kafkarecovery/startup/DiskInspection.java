@@ -24,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /** Reads one node's disk again and again, and diagnoses it. Its methods block. */
@@ -111,7 +112,7 @@ final class DiskInspection {
   /** For a pod whose claims were searched, and have no log directory of its node. */
   Diagnosis diagnoseEmptyClaims(FromLog log) throws InterruptedException {
     Optional<Set<TopicPartition>> offline = Optional.empty();
-    Optional<Cluster> cluster = open(new BrokerDisks(List.of()));
+    Optional<Cluster> cluster = open(() -> new BrokerDisks(List.of()));
     try {
       if (cluster.isPresent()) {
         offline = ClusterLookup.offlineOn(cluster.get(), node);
@@ -136,7 +137,7 @@ final class DiskInspection {
 
   /** Compares the disk with the cluster, and rehearses the remedies. */
   Diagnosis diagnose(NodeDisk disk, FromLog log) throws IOException, InterruptedException {
-    Optional<Cluster> cluster = open(disks.with(disk));
+    Optional<Cluster> cluster = open(() -> disks.with(disk));
     try {
       Optional<ClusterView> view =
           cluster.isPresent() ? ClusterLookup.of(cluster.get(), disk) : Optional.empty();
@@ -172,9 +173,9 @@ final class DiskInspection {
   }
 
   /** Asking a cluster that has never answered would only delay what the disk shows. */
-  private Optional<Cluster> open(BrokerDisks view) {
+  private Optional<Cluster> open(Supplier<BrokerDisks> view) {
     try {
-      return disks.clusterId().isEmpty() ? Optional.empty() : clusters.open(view);
+      return disks.clusterId().isEmpty() ? Optional.empty() : clusters.open(view.get());
     } catch (ClusterException e) {
       return Optional.empty();
     }

@@ -87,10 +87,9 @@ public final class StartInspector implements Inspector {
                 start.notes(),
                 start.diskChecked(),
                 start.pending(),
-                start
-                    .verdict()
-                    .filter(one -> one.has(StartRisk.Kind.RUNNING))
-                    .or(() -> Optional.of(StartVerdict.of(StartRisk.Kind.RUNNING, ""))),
+                start.running()
+                    ? start.verdict()
+                    : Optional.of(StartVerdict.of(StartRisk.Kind.RUNNING, "")),
                 Optional.empty()));
   }
 

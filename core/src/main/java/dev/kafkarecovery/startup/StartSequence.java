@@ -3,7 +3,6 @@ package dev.kafkarecovery.startup;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerRecovery.State;
-import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.startup.causes.Causes;
 import java.time.Duration;
@@ -80,8 +79,7 @@ public record StartSequence(
     if (broker.comingBack() || broker.state() == State.SERVING) {
       return true;
     }
-    boolean holdsLock =
-        broker.start().verdict().filter(one -> one.has(StartRisk.Kind.RUNNING)).isPresent();
+    boolean holdsLock = broker.start().running();
     return holdsLock && !broker.willNotStart() && broker.state() != State.SHUTTING_DOWN;
   }
 

@@ -13,7 +13,7 @@ public final class PodCauses {
   public static final Cause PROBE =
       new Cause("probe", "a failed probe ends it")
           .advice(
-              "If it was loading its logs, give the liveness or startup probe more time in the cluster's resource or chart: each start repeats the recovery.")
+              "If it was loading its logs, give the liveness or startup probe more time in the cluster's resource or chart: each start repeats the recovery. That replaces the pod, which ends a hold, so do it only once its start is safe.")
           .warning(Warnings.KEEP_LOGS);
 
   public static final Cause POD_WAITING =
