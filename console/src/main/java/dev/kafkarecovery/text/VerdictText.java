@@ -297,6 +297,12 @@ public final class VerdictText {
       case NO_CLUSTER ->
           "%s, so its logs were not compared with the leaders'. A start truncates records that an unclean election left only on its disk. If the cluster needs this broker to come back, copy its disk first if there may have been one."
               .formatted(risk.detail());
+      case REPLICAS_UNREAD ->
+          "the logs of %s on %s were not read, and may have records that the next leader lacks. Keep %s down until its own verdict. To rule this out, add its disk, or declare it lost."
+              .formatted(partitions, brokers, brokers);
+      case UNUSUAL_LOG ->
+          "its logs of %s are unusual (%s), so records may be missing from them."
+              .formatted(partitions, risk.detail());
       case OTHERS_ARE_NEWER ->
           "%s has newer records of %s. To keep them in the topic, bring that broker back first, and run this again before you start this one. If each is ahead somewhere, salvage both and start either."
               .formatted(brokers, partitions);

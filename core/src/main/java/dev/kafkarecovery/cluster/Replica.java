@@ -1,5 +1,7 @@
 package dev.kafkarecovery.cluster;
 
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -35,8 +37,14 @@ public record Replica(
    * The log directory of a replica and the size of its local segments.
    *
    * @param notLoadable why its stopped broker would not load this log, although it can be read
+   * @param flaws present if the log is on a disk and not plain
    */
-  public record Storage(String logDir, long sizeBytes, Optional<String> notLoadable) {
+  public record Storage(
+      String logDir, long sizeBytes, Optional<String> notLoadable, Optional<List<LogFlaw>> flaws) {
+    public Storage(String logDir, long sizeBytes, Optional<String> notLoadable) {
+      this(logDir, sizeBytes, notLoadable, Optional.empty());
+    }
+
     public Storage(String logDir, long sizeBytes) {
       this(logDir, sizeBytes, Optional.empty());
     }
@@ -96,6 +104,22 @@ public record Replica(
 
   public Replica withStorage(Optional<Storage> newStorage) {
     return new Replica(broker, state, log, newStorage, restriction, lastSeen);
+  }
+
+  /** Empty for a plain log, and for one that was not read from a disk. */
+  public List<LogFlaw> flaws() {
+    return storage.flatMap(Storage::flaws).orElse(List.of());
+  }
+
+  /** For a replica that was read from a disk. */
+  public Replica withFlaw(LogFlaw flaw) {
+    Storage place = storage.orElseThrow();
+    List<LogFlaw> all = new ArrayList<>(flaws());
+    all.add(flaw);
+    return withStorage(
+        Optional.of(
+            new Storage(
+                place.logDir, place.sizeBytes, place.notLoadable, Optional.of(List.copyOf(all)))));
   }
 
   public Replica withRestriction(Optional<Restriction> newRestriction) {

@@ -60,6 +60,10 @@ public record StartRisk(
     REPAIR_NOT_VISIBLE(StartVerdict.Kind.UNKNOWN),
     /** No broker answers, or no controller does. */
     NO_CLUSTER(StartVerdict.Kind.UNKNOWN),
+    /** Stopped replicas of its offline partitions were neither read nor declared lost. */
+    REPLICAS_UNREAD(StartVerdict.Kind.UNKNOWN),
+    /** Logs of it are not plain. */
+    UNUSUAL_LOG(StartVerdict.Kind.UNKNOWN),
     /** Another stopped broker has newer records, and had better be started first. */
     OTHERS_ARE_NEWER(StartVerdict.Kind.SAFE),
 

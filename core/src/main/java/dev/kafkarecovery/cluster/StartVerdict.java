@@ -60,6 +60,23 @@ public record StartVerdict(
     return worst;
   }
 
+  /**
+   * Whether the start is the next step: it is safe, or all that can be read is saved and only a
+   * risk is left that waiting does not remove.
+   */
+  public boolean startable() {
+    return without(StartRisk.Kind.REPLICAS_UNREAD).without(StartRisk.Kind.UNUSUAL_LOG).kind()
+        == Kind.SAFE;
+  }
+
+  /** The replicas of brokers that were declared lost need not be read. */
+  public StartVerdict withLost(Set<Integer> lost) {
+    List<StartRisk> left = new ArrayList<>(risks);
+    left.removeIf(
+        risk -> risk.kind() == StartRisk.Kind.REPLICAS_UNREAD && lost.containsAll(risk.brokers()));
+    return new StartVerdict(left, unsaved, offline);
+  }
+
   public boolean has(StartRisk.Kind kind) {
     return risks.stream().anyMatch(risk -> risk.kind() == kind);
   }

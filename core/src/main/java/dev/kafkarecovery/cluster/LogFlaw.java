@@ -1,0 +1,36 @@
+package dev.kafkarecovery.cluster;
+
+/**
+ * What keeps a log on a disk from being plain (docs/reference/disks.md#plain-logs).
+ *
+ * @param from the first offset that its broker may not serve after a start
+ * @param to the offset behind the last of them
+ * @param description a clause that names the file
+ */
+public record LogFlaw(Kind kind, long from, long to, String description) {
+  public enum Kind {
+    /** Offsets are missing between two segments, and the cleaner has not recorded removing them. */
+    GAP,
+    /** Segments are gone. Kafka keeps those that follow. */
+    HOLE,
+    /** Kafka may truncate the log here. */
+    DAMAGE,
+    /** Kafka may load another folder in place of this one, or none. */
+    FOLDER
+  }
+
+  /** One after which no record is trusted. */
+  public static LogFlaw from(long offset, Kind kind, String description) {
+    return new LogFlaw(kind, offset, Long.MAX_VALUE, description);
+  }
+
+  /** Whether a start may remove records that can still be read from this log. */
+  public boolean endangersOwnRecords() {
+    return kind == Kind.DAMAGE || kind == Kind.FOLDER;
+  }
+
+  /** Whether a log has any of these offsets. */
+  public boolean overlaps(ReplicaLog log) {
+    return Math.max(from, log.startOffset()) < Math.min(to, log.endOffset());
+  }
+}

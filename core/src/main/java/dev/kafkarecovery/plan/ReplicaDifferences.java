@@ -1,0 +1,106 @@
+package dev.kafkarecovery.plan;
+
+import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.LogFlaw;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/**
+ * The records that some replicas of a partition have and others lack. Once they are saved, it does
+ * not matter which of those replicas Kafka elects.
+ *
+ * @param tails of the replicas that can be read
+ * @param unread the brokers of the others, unless they are known to have no log
+ */
+public record ReplicaDifferences(List<LogTail> tails, List<Integer> unread) {
+  /** Whether retention would have deleted a log that ends before another replica's begins. */
+  interface Expiry {
+    Expiry NEVER = (log, later) -> false;
+
+    boolean expired(ReplicaLog log, Replica later);
+  }
+
+  /** Takes the partition as leaderless, and no record as expired. */
+  public static ReplicaDifferences of(PartitionState partition) {
+    return of(partition, Expiry.NEVER);
+  }
+
+  static ReplicaDifferences of(PartitionState partition, Expiry expiry) {
+    List<Replica> read = new ArrayList<>();
+    List<Integer> unread = new ArrayList<>();
+    boolean allPlain = true;
+    for (Replica replica : partition.replicas()) {
+      if ((replica.readable() && replica.log().isKnown())
+          || replica.log().isUnknown(Reason.NO_REPLICA)) {
+        read.add(replica);
+        allPlain &= replica.flaws().isEmpty();
+      } else {
+        unread.add(replica.broker());
+      }
+    }
+    List<LogTail> tails = new ArrayList<>();
+    for (Replica replica : read) {
+      Optional<ReplicaLog> log = replica.log().asOptional();
+      if (log.isEmpty()) {
+        continue;
+      }
+      long from = log.get().endOffset();
+      for (Replica leader : read) {
+        from = Math.min(from, firstLacking(leader, replica, expiry));
+      }
+      if (from < log.get().endOffset()) {
+        // The epochs of a leader with a hole would not show what it lacks.
+        OptionalInt epoch = allPlain ? OptionalInt.of(log.get().lastEpoch()) : OptionalInt.empty();
+        tails.add(LogTail.of(partition, replica, from, epoch));
+      }
+    }
+    return new ReplicaDifferences(tails, unread);
+  }
+
+  /**
+   * The first offset of a replica's log that a leader is not shown to have; its end if there is
+   * none. The two may be the same replica.
+   */
+  static long firstLacking(Replica leader, Replica replica, Expiry expiry) {
+    ReplicaLog log = replica.log().asOptional().orElseThrow();
+    Optional<ReplicaLog> led = leader.log().asOptional();
+    if (led.isEmpty()) {
+      return log.startOffset();
+    }
+    boolean itself = leader.broker() == replica.broker();
+    boolean expired = log.endOffset() <= led.get().startOffset() && expiry.expired(log, leader);
+    long first = itself || expired ? log.endOffset() : sharedEnd(led.get(), log);
+    for (LogFlaw flaw : leader.flaws()) {
+      if (flaw.overlaps(log) && (!itself || flaw.endangersOwnRecords())) {
+        first = Math.min(first, flaw.from());
+      }
+    }
+    return Math.max(first, log.startOffset());
+  }
+
+  /**
+   * Up to which offset a leader has the records of a log, or had them before it deleted its oldest.
+   * A broker answers for an epoch that it has forgotten with its log start, which proves nothing.
+   */
+  static long sharedEnd(ReplicaLog leader, ReplicaLog log) {
+    if (leader.epochs().isEmpty() || log.epochs().isEmpty()) {
+      long end = Math.min(leader.endOffset(), log.endOffset());
+      return end > leader.startOffset() ? end : log.startOffset();
+    }
+    for (EpochEnd led : leader.epochs()) {
+      for (EpochEnd own : log.epochs()) {
+        if (led.epoch() == own.epoch() && led.endOffset() > leader.startOffset()) {
+          return Math.min(led.endOffset(), own.endOffset());
+        }
+      }
+    }
+    return log.startOffset();
+  }
+}
