@@ -22,6 +22,10 @@ import java.util.Set;
 /** The words for the steps that applications need. */
 final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> {
   private static final int NAMES = 50;
+  private static final String EXPORT_CONNECTORS =
+      "export the connectors from each running worker, whose memory may hold the only copy (GET /connectors?expand=info, and /connectors/NAME/offsets if it answers)";
+  private static final String EXPORT_SCHEMAS =
+      "export the schemas with their IDs from each running instance, whose memory may hold the only copy (GET /schemas?deleted=true)";
   private static final String CORRECTION =
       " If a topic is no application's, restore it with --treat-as TOPIC=ordinary (in the console: ^g in the review).";
   private static final Optional<Dismissal> MARK =
@@ -144,11 +148,13 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
 
   private static String stop(Recognition topic) {
     return switch (topic.kind()) {
-      case CONNECT_CONFIGS, CONNECT_OFFSETS, CONNECT_STATUS -> "stop all Kafka Connect workers";
+      case CONNECT_CONFIGS, CONNECT_OFFSETS, CONNECT_STATUS ->
+          EXPORT_CONNECTORS + ", then stop all Kafka Connect workers";
       case STREAMS_CHANGELOG, STREAMS_REPARTITION ->
           "stop the Streams application " + topic.group().orElse("of " + topic.topic());
       case MIRROR_OFFSET_SYNCS, MIRROR_CHECKPOINTS, MIRROR_HEARTBEATS -> "stop MirrorMaker";
-      case SCHEMA_REGISTRY -> "stop the schema registry, and register no schema";
+      case SCHEMA_REGISTRY ->
+          EXPORT_SCHEMAS + ", then stop the schema registry, and register no schema";
       case SCHEMA_HISTORY -> "stop the Debezium connector of " + topic.topic();
       case ORDINARY -> "stop the producers of " + topic.topic();
     };
@@ -191,7 +197,8 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
     LostChanges changes = topic.changes();
     return switch (step) {
       case RESTART_WORKERS ->
-          "Stop all workers of that Connect cluster, and start them after the last restore. In a rolling restart, old and new workers can disagree and rebalance without end.";
+          "First %s. Stop all workers of that Connect cluster, and start them after the last restore. In a rolling restart, old and new workers can disagree and rebalance without end."
+              .formatted(EXPORT_CONNECTORS);
       case REPEAT_CONNECTOR_CHANGES ->
           changes.connectors().isEmpty()
               ? "Then compare GET /connectors?expand=info with what should run, and repeat the lost changes."
@@ -201,7 +208,8 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
       case RESTART_MIRROR ->
           "Restart MirrorMaker. Until it has written new checkpoints, a group that fails over may repeat more records than usual.";
       case RESTART_REGISTRY ->
-          "Restart all instances of the registry, so that they read the log again.";
+          "First %s. Restart all instances of the registry, so that they read the log again."
+              .formatted(EXPORT_SCHEMAS);
       case REGISTER_SCHEMAS_AGAIN ->
           (changes.schemaIds().isEmpty()
                   ? "The IDs of the lost schemas may be given to other schemas."
@@ -211,7 +219,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
                               changes.schemaIds().stream().map(String::valueOf).toList(), NAMES)))
               + " Records that carry them would be decoded wrongly. Before any new registration, import the lost schemas under their old IDs where those are free, and restart the clients, which cache IDs.";
       case RECOVER_SCHEMA_HISTORY ->
-          "The connector may decode changes with an old table definition. Have it rebuild the history by Debezium's procedure (snapshot.mode=recovery), or take a new snapshot if a table has changed since its position.";
+          "If a connector names this topic as its history, it may decode changes with an old table definition. Keep this topic and a copy of the connector's position. Have it rebuild the history in a new topic by Debezium's procedure (snapshot.mode=recovery), or take a new snapshot if a table has changed since its position.";
     };
   }
 
@@ -255,7 +263,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
             "The mirror between this cluster and %s copies %s. If this cluster is its source, its position may lie in the lost part of %s. After a restart it then skips new records below that position, or copies the partition again if the log is shorter."
                 .formatted(one.user().name(), one.user().topic(), from));
         lines.add(
-            "- Stop its MirrorSourceConnector, set each such position to the offset before the one above, and resume it. The target keeps the lost records, so it gets restored ones twice.");
+            "- Stop its MirrorSourceConnector, note its positions, set each such position to the offset before the one above, and resume it. The target keeps the lost records, so it gets restored ones twice.");
       } else if (one.possiblyResent()) {
         lines.add(
             "The source connector %s has probably sent its lost records again: the topic has equal ones for %s."
@@ -282,12 +290,10 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
     for (StreamsState one : finding.evidence()) {
       one.topics().forEach(topic -> lines.add(ApplicationText.guess(topic) + "."));
       String local =
-          "delete its local state (the folder %s in state.dir) on every instance"
+          "move its local state aside on every instance (the folder %s, out of state.dir)"
               .formatted(one.name());
       lines.add(
-          "- "
-              + one.name()
-              + ": "
+          "- If %s is a Streams application: ".formatted(one.name())
               + switch (one.advice()) {
                 case RESTORE_STATE ->
                     "keep it stopped, restore %s by name (in the console: ^w in the restore review), and check again. Without these records its state may lack results."
@@ -296,7 +302,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
                     "keep it stopped, and move its group past the restored records. Its state has their results, so it would count them twice.";
                 case START -> "its state fits its commits. Now %s, and start it.".formatted(local);
                 case REBUILD ->
-                    "its state may lack results or have some twice, and a restore is not known to correct that. Stop it, and %s. For exact results, also reset it with kafka-streams-application-reset.sh, if its input still reaches back far enough; it then writes all its output again."
+                    "its state may lack results or have some twice, and a restore is not known to correct that. Stop it, and %s: that may be the only copy of the lost results, and a start can wipe it. Its owners decide whether to compute the results again from its input. Do not reset it on this finding, which rests on names: a reset deletes the topics with such names."
                         .formatted(local);
               });
     }

@@ -177,7 +177,7 @@ public final class ProposalText {
       notices.add(
           new Notice(
               "Stop applications first",
-              "By their names, these are topics of Kafka Connect, Streams, a mirror or a schema store: %s. Stop their applications first: they write as soon as there is a leader, and older records cannot be put before their new ones."
+              "By their names, these are topics of Kafka Connect, Streams, a mirror or a schema store: %s. Export the connectors and schemas that Connect or a registry holds in memory, which may be the only copy. Then stop the applications: they write as soon as there is a leader, and older records cannot be put before their new ones."
                   .formatted(Words.few(topics)),
               interpreted));
     }

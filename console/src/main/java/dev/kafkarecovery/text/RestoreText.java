@@ -230,7 +230,7 @@ public final class RestoreText {
       case OVERWROTE_NEWER_VALUE ->
           "Write those newer values again, and pause the topic's producers before you continue.";
       case BROKE_ORDER ->
-          "Stop that application, and have its owners compare those records: it replays them in the wrong order.";
+          "Export what that application holds in memory, stop it, and have its owners compare those records: it replays them in the wrong order.";
       case LOG_CHANGED ->
           "Check for another restore of a copy of these records, or a new unclean election.";
       case DAMAGED_FILE -> "kafka-salvage list --verify names every damaged file.";

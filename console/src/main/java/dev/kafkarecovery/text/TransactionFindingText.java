@@ -158,7 +158,7 @@ final class TransactionFindingText implements FamilyText<TransactionCheck.Step> 
     String explanation =
         finding.step().action() == TransactionCheck.Step.RELOAD_COORDINATORS
             ? "Their coordinators have not delivered a marker, so initTransactions() times out. After a refusal, Kafka tries again only when the coordinator loads anew."
-            : "Their coordinators were set back to a producer epoch that the partitions refuse, so initTransactions() times out. Give these applications a new transactional.id, then abandon the old ones. Kafka Streams takes new ones if you delete kafka-streams-process-metadata in its state.dir.";
+            : "Their coordinators were set back to a producer epoch that the partitions refuse, so initTransactions() times out. Give these applications a new transactional.id, then abandon the old ones. Kafka Streams takes new ones if you move kafka-streams-process-metadata aside, out of its state.dir.";
     return new Description("producers cannot start", explanation, lines);
   }
 

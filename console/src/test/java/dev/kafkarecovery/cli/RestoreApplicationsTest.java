@@ -2,9 +2,13 @@ package dev.kafkarecovery.cli;
 
 import static dev.kafkarecovery.cli.RestoreRig.PAY;
 import static dev.kafkarecovery.cli.RestoreRig.plain;
+import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.repair.FindingSummary;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.screen.HeadlessConsole;
@@ -18,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The restore of a topic whose records show that an application interprets it. */
 final class RestoreApplicationsTest {
@@ -212,5 +217,42 @@ final class RestoreApplicationsTest {
   void an_offered_skip_is_part_of_the_verdict() {
     FindingSummary skip = new FindingSummary(GroupCheck.WILL_REPEAT.code(), 1, List.of("billing"));
     assertThat(FindingText.verdict(List.of(skip))).isNotEqualTo(FindingText.verdict(List.of()));
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {SCHEMA, CONFIG})
+  void memory_is_exported_before_its_application_stops(String record) {
+    incident.lose(plain(0, 10, record));
+    assertThat(details("APPLICATIONS_MUST_WAIT")).containsSubsequence("export", "GET /", "stop");
+
+    incident.produce();
+
+    assertThat(details("APPLICATION_TOPICS_TRUNCATED"))
+        .containsSubsequence("export", "GET /", "start");
+  }
+
+  @Test
+  void names_alone_lead_to_no_reset_and_no_deletion() {
+    FakeCluster cluster = incident.rig.cluster;
+    TopicPartition changelog = new TopicPartition("shop-orders-changelog", 0);
+    cluster.put(
+        partition("carts", 0).alive(1, "0:10").leader(1).isr(1),
+        partition(changelog.topic(), 0).alive(1, "0:100").dead(3).isr(3));
+    cluster.topicClient().create(changelog, cluster.state(changelog).topicId(), 100);
+    cluster.repairs().committed("shop", new TopicPartition("carts", 0), 10);
+    incident.rig.recover();
+
+    assertThat(details("STREAMS_STATE"))
+        .contains("aside", "only copy")
+        .doesNotContain("application-reset", "delete its");
+  }
+
+  private String details(String kind) {
+    for (JsonNode finding : repair("check", "--output=json").tree().get("findings")) {
+      if (finding.get("kind").asText().equals(kind)) {
+        return finding.get("details").toString();
+      }
+    }
+    throw new AssertionError(kind + " is not among " + findings());
   }
 }

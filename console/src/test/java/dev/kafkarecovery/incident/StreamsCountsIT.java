@@ -83,12 +83,12 @@ final class StreamsCountsIT {
     operator.elect(3);
     assertThat(operator.transcript()).contains("stop the Streams application " + NAME);
     operator.followCommands();
-    assertThat(operator.transcript()).doesNotContain("application-reset");
+    assertThat(operator.transcript()).doesNotContain("its state may lack results or");
 
-    start(operator.transcript().contains("delete its local state") ? "after" : "before");
+    start(operator.transcript().contains("move its local state aside") ? "after" : "before");
     click(1, 151);
     assertThat(totals()).isEqualTo(IntStream.rangeClosed(1, 151).boxed().toList());
-    assertThat(operator.check().out()).doesNotContain("application-reset");
+    assertThat(operator.check().out()).doesNotContain("its state may lack results or");
   }
 
   private boolean groupIsEmpty() {
