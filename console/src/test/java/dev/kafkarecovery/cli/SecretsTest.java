@@ -224,4 +224,13 @@ final class SecretsTest {
         .contains(key)
         .doesNotContain("zq7x");
   }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"пароль", "密码", "İzq7x", "!$%^*", "zq7x\\u0001"})
+  void value_is_hidden_whatever_its_characters(String value) {
+    for (String byteOrderMark : List.of("", "\uFEFF")) {
+      assertThat(client(byteOrderMark + "security.protocol=" + value, "--command-config").err())
+          .contains("Invalid value <security.protocol> for");
+    }
+  }
 }

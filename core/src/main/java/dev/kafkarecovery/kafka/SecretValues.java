@@ -29,12 +29,12 @@ public final class SecretValues {
       Pattern.compile(
           "(?i)true|false|(sasl_)?(ssl|plaintext)|tls(v1\\.\\d)?|plain|scram-sha-(256|512)|gssapi"
               + "|oauthbearer|aws_msk_iam|jks|pkcs12|pem|https?|file|kafka|required|username"
-              + "|password|[\\w.]+LoginModule|\\W*");
+              + "|password|[\\w.]+LoginModule|\\p{Punct}{0,2}");
   private static final Pattern NUMBER_OR_ADDRESSES =
       Pattern.compile("-?\\d{1,5}|(?:(?:\\w+://)?(?:[\\w.-]*+|\\[[\\w:.%]++]):\\d{1,5}[, ]*+)++");
 
   /** Kafka quotes elements of lists, options of JAAS and parts of URLs and variables as well. */
-  private static final Pattern DELIMITER = Pattern.compile("[\\s,;=:\"'{}?&@]+");
+  private static final Pattern DELIMITER = Pattern.compile("[\\s\\p{Cntrl},;=:\"'{}?&@]+");
 
   private static final Pattern COMMENT = Pattern.compile("(^|\\s)#");
   private static final int MAX_CAUSES = 20;
@@ -82,6 +82,8 @@ public final class SecretValues {
         (piece, label) -> {
           if (lower.contains(piece.toLowerCase(Locale.ROOT))) {
             found.put(piece.toLowerCase(Locale.ROOT), label);
+            // The lower case of a letter can be two characters, which no longer match it.
+            found.put(piece, label);
           }
         });
     if (found.isEmpty()) {
