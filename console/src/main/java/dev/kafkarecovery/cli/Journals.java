@@ -14,6 +14,7 @@ import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.IncidentLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -55,6 +56,13 @@ final class Journals {
       }
     }
     if (logs.isEmpty()) {
+      Set<String> unread = new LinkedHashSet<>(notices(new IncidentLog(store, "")));
+      ParsedJournals.clusters(store)
+          .forEach(id -> unread.addAll(notices(new IncidentLog(store, id))));
+      if (!unread.isEmpty()) {
+        throw new UsageException(
+            "it is unknown whether an incident is recorded. " + String.join(" ", unread));
+      }
       throw new UsageException(
           "no incident is recorded in %s: name a journal with --journal, or a cluster with --bootstrap-server"
               .formatted(store.chosen().orElse(store.folder())));

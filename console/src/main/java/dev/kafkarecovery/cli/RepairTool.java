@@ -192,9 +192,11 @@ final class RepairTool {
       Environment environment) {
     Output output = new Output(environment, format);
     if (report.isEmpty()) {
-      output.error(
-          "No incident of %s is in this user's journals. Name a journal with --journal."
-              .formatted(name()));
+      String finding =
+          log.history().unreadable().isEmpty()
+              ? "No incident of %s is in this user's journals."
+              : "It is unknown whether %s had an incident, because a journal could not be read.";
+      output.error(finding.formatted(name()) + " Name a journal with --journal.");
       return ExitStatus.FAILED;
     }
     if (topic != null) {

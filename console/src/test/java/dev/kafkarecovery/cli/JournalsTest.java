@@ -280,4 +280,16 @@ final class JournalsTest {
     Files.write(own, lines.subList(0, lines.size() - 2));
     assertThat(findings("--journal", "@own.jsonl")).contains("UNKNOWN");
   }
+
+  @Test
+  void unreadable_journal_is_not_taken_for_no_incident() throws IOException {
+    Files.write(state.resolve("journal.jsonl.gz"), new byte[] {0x1f, (byte) 0x8b, 8, 0, 0, 0});
+
+    for (String source : List.of("--from-journals", "--from-journals=other", "--read-only")) {
+      Rig.Run run = repair("report", source);
+
+      assertThat(run.status()).as(source).isNotZero();
+      assertThat(run.err()).contains("journal.jsonl.gz").doesNotContainIgnoringCase("no incident");
+    }
+  }
 }
