@@ -103,7 +103,7 @@ final class RecoveryRun {
         opened
             .cluster()
             .only(one -> targets.listed().map(ids -> ids.contains(one.id())).orElse(true));
-    StartText starts = starts(saved, opened.recovery(), UnsavedRecords.NONE);
+    StartText starts = starts(saved, opened.recovery(), opened.unsaved());
     report(saved, decide(saved, starts), starts).ifPresent(this::writePlan);
     return elections.finish();
   }
@@ -317,7 +317,9 @@ final class RecoveryRun {
       elections.warn(
           WarningText.sentences(plan(snapshot, decisions).elections(), snapshot, copied));
     }
-    request.files().saveSnapshot(new SnapshotFile.Saved(snapshot, recovery), output);
+    request
+        .files()
+        .saveSnapshot(new SnapshotFile.Saved(snapshot, recovery, starts.unsaved()), output);
     if (writesPlan) {
       RecoveryPlan plan = plan(snapshot, decisions);
       Predicate<PlannedElection> within =

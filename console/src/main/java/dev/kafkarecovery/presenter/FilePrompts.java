@@ -185,7 +185,8 @@ public final class FilePrompts {
         file -> {
           SnapshotFile.write(
               file,
-              new SnapshotFile.Saved(incident.snapshot().orElseThrow(), incident.recovery()),
+              new SnapshotFile.Saved(
+                  incident.snapshot().orElseThrow(), incident.recovery(), incident.unsaved()),
               /* overwrite= */ false);
           return written(file);
         });

@@ -220,7 +220,7 @@ public final class Incident {
   }
 
   /** Takes what the last check found out about the records on stopped brokers. */
-  void unsaved(UnsavedRecords checked) {
+  public void unsaved(UnsavedRecords checked) {
     unsaved = checked;
     decideAgain();
   }

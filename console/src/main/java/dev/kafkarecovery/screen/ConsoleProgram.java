@@ -185,6 +185,7 @@ public final class ConsoleProgram {
     }
     if (setup.snapshot().isPresent()) {
       session.incident().recovery(setup.snapshot().get().recovery());
+      session.incident().unsaved(setup.snapshot().get().unsaved());
       see(new Watcher.Look(setup.snapshot().get().cluster(), Map.of()), display);
     }
     setup

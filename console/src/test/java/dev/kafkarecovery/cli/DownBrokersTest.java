@@ -13,6 +13,7 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.SnapshotFile;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.Words;
 import java.io.IOException;
@@ -150,7 +151,9 @@ final class DownBrokersTest {
     SnapshotFile.write(
         saved,
         new SnapshotFile.Saved(
-            rig.fake.snapshot(Targets.ALL_OFFLINE, Duration.ZERO), Map.of(3, down)),
+            rig.fake.snapshot(Targets.ALL_OFFLINE, Duration.ZERO),
+            Map.of(3, down),
+            UnsavedRecords.NONE),
         /* overwrite= */ false);
 
     StartVerdict kept = SnapshotFile.open(saved).recovery().get(3).start().verdict().orElseThrow();
@@ -167,5 +170,24 @@ final class DownBrokersTest {
 
     assertThat(run.status()).isEqualTo(2);
     assertThat(run.err()).contains("3=FILE");
+  }
+
+  @Test
+  void a_snapshot_keeps_unsaved_records_that_only_the_journal_knows() {
+    rig.fake.put(partition("foo", 0).alive(1, "5:90").dead(3).leader(1).isr(1));
+    TopicPartition id = new TopicPartition("foo", 0);
+    rig.file(
+        "state/kafka-recovery-console/journal.jsonl",
+        """
+        {"at":"2026-11-29T12:00:00Z","event":"incident","clusterId":"fake-cluster","events":[{"type":"unsaved",\
+        "found":[{"id":{"topic":"foo","partition":0},"topicId":"%s","broker":3,"from":90,"to":120}],"saved":[]}]}
+        """
+            .formatted(rig.fake.state(id).topicId()));
+    assertThat(rig.recovery("--show-replica-info", "--save-snapshot=@seen.json").out())
+        .contains("Save first");
+    rig.variables.put("BARE", "");
+
+    assertThat(rig.recovery("--show-replica-info", "--snapshot=@seen.json").out())
+        .contains("Save first", "30 records");
   }
 }

@@ -10,15 +10,19 @@ import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.legacy.SnapshotV1;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
 
 /** What was seen of a cluster, to be looked at later. */
 public final class SnapshotFile {
@@ -27,7 +31,8 @@ public final class SnapshotFile {
   private record Document(
       @JsonProperty(required = true) int snapshotVersion,
       @JsonProperty(required = true) ClusterSnapshot cluster,
-      Optional<List<DownBroker>> downBrokers) {}
+      Optional<List<DownBroker>> downBrokers,
+      Optional<List<LogTail>> unsaved) {}
 
   /**
    * A {@link BrokerRecovery} without a safe verdict or a remedy, which hold only for the real disk.
@@ -44,9 +49,17 @@ public final class SnapshotFile {
       List<String> notes,
       List<StartRisk> keepDown,
       Optional<List<LogTail>> unsaved) {
-    static DownBroker of(BrokerRecovery one) {
-      List<StartRisk> keepDown =
-          one.start().verdict().map(verdict -> verdict.warnings().risks()).orElse(List.of());
+    /** Keeps all that speaks against a start, before the remedy or after it. */
+    static DownBroker of(BrokerRecovery one, @Nullable StartAdvice advice) {
+      Set<StartRisk> keepDown = new LinkedHashSet<>();
+      Set<LogTail> tails = new LinkedHashSet<>();
+      if (advice != null) {
+        for (StartVerdict verdict : List.of(advice.verdict(), advice.outcome())) {
+          keepDown.addAll(verdict.without(StartRisk.Kind.NOT_REPAIRED).risks());
+          tails.addAll(verdict.unsaved());
+        }
+      }
+      keepDown.removeIf(risk -> risk.kind().verdict().compareTo(StartVerdict.Kind.SAVE_FIRST) < 0);
       List<String> notes = new ArrayList<>(one.start().notes());
       if (one.start().diskChecked()) {
         notes.add(
@@ -62,8 +75,8 @@ public final class SnapshotFile {
           one.detail(),
           one.start().faults(),
           notes,
-          keepDown,
-          one.start().verdict().map(StartVerdict::unsaved).filter(all -> !all.isEmpty()));
+          List.copyOf(keepDown),
+          unlessEmpty(List.copyOf(tails)));
     }
 
     BrokerRecovery recovery() {
@@ -100,8 +113,11 @@ public final class SnapshotFile {
    * What a file holds.
    *
    * @param recovery the cause or progress of each broker that was down, as far as it was known
+   * @param unsaved what the journals said; a file keeps only the records that were still to be
+   *     saved
    */
-  public record Saved(ClusterSnapshot cluster, Map<Integer, BrokerRecovery> recovery) {}
+  public record Saved(
+      ClusterSnapshot cluster, Map<Integer, BrokerRecovery> recovery, UnsavedRecords unsaved) {}
 
   private SnapshotFile() {}
 
@@ -113,7 +129,7 @@ public final class SnapshotFile {
   public static Saved open(Path file) {
     JsonFile json = new JsonFile(file, FileKind.SNAPSHOT);
     if (json.version(VERSION, "snapshotVersion", "version").orElse(VERSION) == 1) {
-      return new Saved(json.read(SnapshotV1.class).convert(), Map.of());
+      return new Saved(json.read(SnapshotV1.class).convert(), Map.of(), UnsavedRecords.NONE);
     }
     Document document = json.read(Document.class);
     Map<Integer, BrokerRecovery> recovery = new TreeMap<>();
@@ -121,7 +137,11 @@ public final class SnapshotFile {
         .downBrokers()
         .orElse(List.of())
         .forEach(one -> recovery.put(one.broker(), one.recovery()));
-    return new Saved(document.cluster(), recovery);
+    List<LogTail> open = document.unsaved().orElse(List.of());
+    return new Saved(
+        document.cluster(),
+        recovery,
+        new UnsavedRecords(open, Set.of(), Set.of(), Optional.empty(), Set.of()));
   }
 
   /** The same for the cluster alone. */
@@ -135,14 +155,22 @@ public final class SnapshotFile {
    * @throws FileException if it cannot be written, or exists and must not be overwritten
    */
   public static void write(Path file, Saved saved, boolean overwrite) {
-    List<DownBroker> down = saved.recovery().values().stream().map(DownBroker::of).toList();
+    Map<Integer, StartAdvice> advice =
+        StartAdvice.of(Optional.of(saved.cluster()), saved.recovery(), saved.unsaved());
+    List<DownBroker> down = new ArrayList<>();
+    saved.recovery().forEach((broker, known) -> down.add(DownBroker.of(known, advice.get(broker))));
     Document document =
-        new Document(VERSION, saved.cluster(), Optional.of(down).filter(all -> !all.isEmpty()));
+        new Document(
+            VERSION, saved.cluster(), unlessEmpty(down), unlessEmpty(saved.unsaved().open()));
     TextFile.writeJson(file, FileKind.SNAPSHOT, document, /* indented= */ false, overwrite);
   }
 
   /** The same for a cluster alone. */
   public static void write(Path file, ClusterSnapshot snapshot, boolean overwrite) {
-    write(file, new Saved(snapshot, Map.of()), overwrite);
+    write(file, new Saved(snapshot, Map.of(), UnsavedRecords.NONE), overwrite);
+  }
+
+  private static <T> Optional<List<T>> unlessEmpty(List<T> list) {
+    return list.isEmpty() ? Optional.empty() : Optional.of(list);
   }
 }
