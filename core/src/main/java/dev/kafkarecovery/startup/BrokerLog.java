@@ -301,8 +301,14 @@ final class BrokerLog {
         stage(line);
         troubles.take(line).ifPresent(this::trouble);
         errors.take(line);
+        OrdinaryEvent.in(line).ifPresent(this::event);
       }
     }
+  }
+
+  private void event(OrdinaryEvent event) {
+    recognized = true;
+    run().events().add(event);
   }
 
   /** An empty partition.metadata shows only in the frames of a NullPointerException. */
@@ -315,9 +321,15 @@ final class BrokerLog {
             .sign(
                 StartSigns.shortPartitionMetadata(log.group(1), log.group()),
                 troubles.message(),
+                /* warning= */ false,
                 now());
       } else {
-        run().sign(StartSigns.shortPartitionMetadata("", ""), troubles.message(), now());
+        run()
+            .sign(
+                StartSigns.shortPartitionMetadata("", ""),
+                troubles.message(),
+                /* warning= */ false,
+                now());
       }
     }
   }
@@ -327,6 +339,9 @@ final class BrokerLog {
   }
 
   private boolean progress(LogLine line) {
+    if (!runs.isEmpty() && line.contains("Completed load of")) {
+      run().carryOn();
+    }
     if (line.contains("Completed load of") || line.contains("Error while loading logs in")) {
       line.find("Error while", UNLOADED)
           .filter(any -> unloaded.size() < 2)

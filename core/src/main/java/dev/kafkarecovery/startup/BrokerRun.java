@@ -11,6 +11,7 @@ import dev.kafkarecovery.startup.causes.LoggedFault;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -24,6 +25,9 @@ import java.util.stream.Stream;
 final class BrokerRun {
   /** An error that a broker has outlived for so long did not end it. */
   private static final double HEALED = 300;
+
+  /** The same for a warning. */
+  private static final double WARNING_HEALED = 60;
 
   /** Every start tries again for some seconds, until the controllers have a leader. */
   private static final double USUAL_RETRIES = 10;
@@ -75,12 +79,17 @@ final class BrokerRun {
     }
   }
 
-  private record Sighting(LoggedFault fault, long message, double first, double second) {}
+  /**
+   * @param warning it was only warned of, and is no reason to keep the node down
+   */
+  private record Sighting(
+      LoggedFault fault, long message, boolean warning, double first, double second) {}
 
   private final Map<String, Directory> directories = new LinkedHashMap<>();
   private final Map<TopicPartition, Long> ends = new HashMap<>();
   private final Map<TopicPartition, Long> segments = new HashMap<>();
   private final Map<String, Sighting> signs = new LinkedHashMap<>();
+  private final Set<OrdinaryEvent> events = EnumSet.noneOf(OrdinaryEvent.class);
   private Stage stage = Stage.LAUNCHED;
   private double began;
   private double loadingBegan;
@@ -110,13 +119,35 @@ final class BrokerRun {
     if (next.compareTo(stage) > 0) {
       loadingBegan = next == Stage.LOADING ? second : loadingBegan;
       stage = next;
+      carryOn();
       if (!dead) {
         signs.values().removeIf(one -> one.fault().weight() != Cause.Weight.LASTING);
       }
       if (next == Stage.STARTED) {
         errors.clear();
+        signs.values().removeIf(sighting -> !dead && !outlastsStart(sighting.fault().cause()));
       }
     }
+  }
+
+  /** A broker can finish its start with a failed log directory, or in the wrong quorum. */
+  private static boolean outlastsStart(Cause cause) {
+    return cause.probe().isPresent()
+        || Stream.of(
+                Trait.OF_DIRECTORY, Trait.BLAMES_FILE, Trait.BREAKS_READING, Trait.HARMFUL_START)
+            .anyMatch(cause::is);
+  }
+
+  /** It has gone on with its start, so nothing that it only warned of has stopped it. */
+  void carryOn() {
+    if (!dead) {
+      signs.values().removeIf(Sighting::warning);
+      errors.carryOn();
+    }
+  }
+
+  Set<OrdinaryEvent> events() {
+    return events;
   }
 
   /** Kafka has logged its first line. */
@@ -232,7 +263,7 @@ final class BrokerRun {
     return shutDown;
   }
 
-  void sign(LoggedFault fault, long message, double second) {
+  void sign(LoggedFault fault, long message, boolean warning, double second) {
     // What fails while a broker shuts down is not why it does.
     if (dead() && second - died > 5 && !signs.isEmpty()) {
       return;
@@ -240,10 +271,12 @@ final class BrokerRun {
     signs.values().removeIf(one -> !dead() && second - one.second() > HEALED);
     String key = fault.cause() + " " + fault.weight() + " " + fault.path();
     if (signs.size() < MOST_SIGNS || signs.containsKey(key)) {
-      Sighting first = signs.getOrDefault(key, new Sighting(fault, message, second, second));
+      boolean mild = warning && !fault.retried() && !fault.cause().is(Trait.HARMFUL_START);
+      Sighting first = signs.getOrDefault(key, new Sighting(fault, message, mild, second, second));
       // The message that ended the process keeps its place.
       long number = dead && errors.explains(first.message()) ? first.message() : message;
-      signs.put(key, new Sighting(first.fault(), number, first.first(), second));
+      signs.put(
+          key, new Sighting(first.fault(), number, mild && first.warning(), first.first(), second));
     }
   }
 
@@ -310,7 +343,7 @@ final class BrokerRun {
   private Stream<Sighting> recent() {
     double end = dead ? died : last;
     return signs.values().stream()
-        .filter(one -> end - one.second() <= HEALED)
+        .filter(one -> end - one.second() <= (one.warning() ? WARNING_HEALED : HEALED))
         .filter(
             one ->
                 one.fault().weight() != Cause.Weight.INCIDENTAL || errors.explains(one.message()));

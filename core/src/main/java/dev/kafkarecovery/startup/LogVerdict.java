@@ -156,6 +156,11 @@ final class LogVerdict {
     }
     String trouble = noteTrouble(run);
     if (!log.whole() && run.stage() == Stage.LAUNCHED) {
+      for (OrdinaryEvent event : run.events()) {
+        if (!notes.contains(event.step())) {
+          notes.add(event.step());
+        }
+      }
       return withoutStart(trouble);
     }
     if (run.stage() == Stage.STARTED) {
@@ -194,6 +199,12 @@ final class LogVerdict {
     String lines = run.errors().shown();
     if (lines.isEmpty()) {
       return "";
+    }
+    Optional<OrdinaryEvent> ordinary = OrdinaryEvent.in(new LogLine(lines));
+    if (ordinary.isPresent()) {
+      notes.add(ordinary.get().step());
+      notes.add("Its log: " + lines);
+      return "errors about " + ordinary.get().subject();
     }
     notes.add("Its log has errors that this tool does not know, such as: " + lines);
     return "errors that were not understood";

@@ -23,9 +23,11 @@ final class RunErrors {
   private Optional<Message> last = Optional.empty();
   private Optional<Message> lastWithCause = Optional.empty();
   private Optional<Message> fatal = Optional.empty();
+  private boolean onlyWarnings = true;
 
   /** A line of a message that reports an error. */
-  void add(long number, String line, String exception, double second) {
+  void add(long number, String line, String exception, boolean warning, double second) {
+    onlyWarnings &= warning;
     Optional<Message> same = last.filter(one -> one.number() == number);
     boolean explained = fatal.isPresent() && !fatal.get().rootCause().isEmpty();
     boolean duringShutdown = fatal.isPresent() && (explained || second - fatal.get().second() > 1);
@@ -50,9 +52,17 @@ final class RunErrors {
     fatal = Optional.of(new Message(number, line, "", second));
   }
 
+  /** The process has gone on with its work. */
+  void carryOn() {
+    if (onlyWarnings) {
+      clear();
+    }
+  }
+
   /** The process has outlived all of them. */
   void clear() {
     if (fatal.isEmpty()) {
+      onlyWarnings = true;
       last = Optional.empty();
       lastWithCause = Optional.empty();
     }

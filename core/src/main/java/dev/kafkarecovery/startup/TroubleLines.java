@@ -51,6 +51,7 @@ final class TroubleLines {
           "Shutting down because couldn't communicate",
           "Unable to propagate directory failure",
           "Halting broker because",
+          "because log truncation is not allowed",
           "Stopped due to fatal error with exit code",
           "Stopping the server as it failed to initialize",
           "Terminating due to java.lang.OutOfMemoryError",
@@ -93,6 +94,7 @@ final class TroubleLines {
    *
    * @param message the number of the message that it belongs to
    * @param exception its innermost one, with the text; may be empty
+   * @param warning its message has the level WARN
    * @param fatal it says that the process ends
    * @param beforeKafka it ends a start before Kafka runs
    */
@@ -102,6 +104,7 @@ final class TroubleLines {
       boolean error,
       String exception,
       Optional<LoggedFault> sign,
+      boolean warning,
       boolean fatal,
       boolean beforeKafka) {
     /**
@@ -117,7 +120,7 @@ final class TroubleLines {
     }
 
     Trouble survived() {
-      return new Trouble(line, message, error, exception, sign, false, false);
+      return new Trouble(line, message, error, exception, sign, warning, false, false);
     }
 
     void addTo(BrokerRun run, double second) {
@@ -132,15 +135,18 @@ final class TroubleLines {
         run.die(message, line.text(), second);
       }
       if (error) {
-        run.errors().add(message, line.text(), exception, second);
+        run.errors().add(message, line.text(), exception, warning, second);
       }
       if (!afterRequest) {
-        sign.ifPresent(found -> run.sign(found, message, second));
+        sign.ifPresent(found -> run.sign(found, message, warning, second));
       }
     }
   }
 
   private long message;
+
+  /** The last message has the level WARN. */
+  private boolean warning;
 
   /** The last line had a level or an exception, so an exception may belong to it. */
   private boolean continued;
@@ -175,7 +181,8 @@ final class TroubleLines {
     if (setting || healed || line.contains("Suppressed: ")) {
       return Optional.empty();
     }
-    Optional<LoggedFault> sign = StartSigns.in(line);
+    boolean indexRebuilt = line.contains("Found a corrupted index file");
+    Optional<LoggedFault> sign = indexRebuilt ? Optional.empty() : StartSigns.in(line);
     boolean beforeKafka =
         line.containsAny(NOT_LAUNCHED)
             || sign.filter(one -> one.cause().is(Trait.BEFORE_KAFKA)).isPresent();
@@ -191,9 +198,11 @@ final class TroubleLines {
                 && (!exception.isEmpty() || sign.isPresent() || COMPLAINT.matcher(text).find()));
     if (!level.isEmpty() || fatal || (error && !continued)) {
       message++;
+      warning = level.startsWith("WARN") && !fatal;
       continued = !level.isEmpty() || !exception.isEmpty();
     }
-    return Optional.of(new Trouble(line, message, error, exception, sign, fatal, beforeKafka));
+    return Optional.of(
+        new Trouble(line, message, error, exception, sign, warning, fatal, beforeKafka));
   }
 
   private static String exception(LogLine line) {

@@ -3,9 +3,13 @@ package dev.kafkarecovery.startup;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.StartFault;
 import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Lines that accompany a failed start on real brokers, and are not its cause. */
 final class FailedStartTest {
@@ -135,5 +139,50 @@ final class FailedStartTest {
           .extracting(StartFault::cause)
           .containsExactly("unknown");
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "WARN Found a corrupted index file due to requirement failed: /data/replica.events-0/0.index",
+        "ERROR requirement failed: negative size (kafka.log.Log)",
+        "WARN Reporter is off\norg.apache.kafka.common.config.ConfigException: no URL\nINFO Completed load of log a-0",
+        "WARN Reporter is off: java.net.BindException\nINFO Loaded 3 logs in 5ms",
+        "ERROR Reporter is off: java.net.BindException\nINFO Kafka Server started",
+        "[2025-01-10 08:00:00,000] WARN Reporter is off: java.net.BindException"
+      })
+  void line_after_which_kafka_carries_on_is_no_cause(String lines) {
+    assertThat(faults(lines, "[2025-01-10 08:02:00,000] " + DIRECTORY_FAILED))
+        .extracting(StartFault::cause)
+        .containsExactly("unknown");
+  }
+
+  @Test
+  void failed_directory_stays_the_cause_after_the_start_is_finished() {
+    assertThat(
+            faults(
+                "ERROR Error while reading checkpoint file /data/replication-offset-checkpoint",
+                "INFO Completed load of log a-0",
+                "INFO Kafka Server started",
+                DIRECTORY_FAILED))
+        .extracting(StartFault::cause)
+        .containsExactly("checkpoint");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "OFFLINE, ERROR Controller 1 failed to change state for partition a-0 from OfflinePartition to OnlinePartition",
+    "TOO_FEW_IN_SYNC, org.apache.kafka.common.errors.NotEnoughReplicasException: The size of the current ISR",
+    "TRUNCATION, WARN Truncating a-0 to offset 100 below high watermark 150",
+    "TRUNCATION, INFO [UnifiedLog partition=a-0] Truncating to offset 100",
+    "OTHER_BROKER, WARN Error in response for fetch request",
+    "SHUTDOWN, INFO [KafkaServer id=3] Starting controlled shutdown"
+  })
+  void ordinary_line_leads_to_its_step(OrdinaryEvent event, String line) {
+    BrokerRecovery verdict = Logs.verdict(3, Logs.read(line));
+
+    assertThat(verdict.start().faults()).isEmpty();
+    assertThat(verdict.start().notes()).containsOnlyOnce(event.step());
+    assertThat(verdict.detail()).doesNotContain("not understood", "not a Kafka log");
   }
 }

@@ -44,6 +44,13 @@ final class ClusterCauses {
               .advice(
                   "Two quorums have written this metadata, as after voters were added to a static quorum or formatted again. Keep it down, and copy every node's metadata log. kafka-repair quorum shows which history holds the topics.")
               .warning(Warnings.KEEP_META),
+          new Cause(
+                  "ahead-of-leader", "it has more records than the leader, and refuses to truncate")
+              .signs("because log truncation is not allowed")
+              .advice(
+                  "Its disk may hold the only copy of those records. Keep it down, and copy that partition's folder, or save the records with kafka-salvage collect.")
+              .warning(
+                  "Do not enable unclean.leader.election.enable to get it started before they are saved: it then truncates them."),
           new Cause("migration", "its settings do not fit the migration from ZooKeeper")
               .signs(
                   "Should not have ZK migrations enabled",

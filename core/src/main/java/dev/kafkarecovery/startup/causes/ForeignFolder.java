@@ -22,9 +22,7 @@ record ForeignFolder(StorageDirectory directory, String name) implements DiskFau
   static final Cause CAUSE =
       new Cause("foreign-folder", "a log directory has a foreign folder")
           .withPath("%s is not a partition")
-          .sign(
-              "is not in the form of topic-partition",
-              "Found directory (.*?), '.*?' is not in the form")
+          .sign("is not in the form", "Found directory (.*?), '.*?' is not in the form")
           .advice("Look at what the folder holds before you move it: it may be the broker's data.")
           .onDisk(
               ForeignFolder::find,

@@ -85,7 +85,7 @@ final class SettingCauses {
                   "Malformed \\uxxxx encoding")
               .sign(
                   "requirement failed",
-                  "()(?:[Ll]istener|voters|roles|\\.id|log\\.|\\.ms|protocol|sasl\\.|replica\\.)")
+                  "()(?:[Ll]istener|voters|roles|\\.id|(?<!kafka\\.|internals\\.)log\\.|\\.ms|protocol|sasl\\.|replica\\.)")
               .sign(
                   "IllegalArgumentException",
                   "()listener|is not a valid version|No enum constant \\S*SecurityProtocol")
