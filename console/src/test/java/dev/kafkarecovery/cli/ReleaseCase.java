@@ -77,6 +77,7 @@ record ReleaseCase(Path release, String line) {
       case "kafka-elect-leaders.sh" -> ElectLeadersCommand::new;
       case "kafka-salvage" -> SalvageCommand::new;
       case "kafka-repair" -> RepairCommand::new;
+      case "kafka-recovery-clusters" -> ClustersCommand::new;
       case "kafka-recovery-console" ->
           environment ->
               new ConsoleCommand(environment, setup -> describe(setup, environment.out()));
@@ -124,7 +125,7 @@ record ReleaseCase(Path release, String line) {
   }
 
   void runOnFakeCluster(Path folder, int metricsPort) throws Exception {
-    Rig rig = new Rig(folder, ReleasedIncident.CLOCK);
+    Rig rig = new Rig(folder, ReleasedIncident.clock(release));
     copyTo(folder);
     Files.createDirectories(folder.resolve(ReleasedIncident.STATE));
     List<TopicPartition> partitions = prepare(rig, folder);
@@ -362,15 +363,24 @@ record ReleaseCase(Path release, String line) {
     assertThat(run.status()).as("%s: %s", line, all).isEqualTo(Integer.parseInt(columns().get(1)));
     for (String expected : columns().subList(2, columns().size())) {
       if (expected.startsWith("=")) {
-        String[] files = expected.substring(1).split(" in ", 2);
+        String[] parts = expected.substring(1).split(" except ", 2);
+        String[] files = parts[0].split(" in ", 2);
         ReleasedJson.assertSame(
             notCollected(),
+            parts.length == 1 ? List.of() : List.of(parts[1].split(",", -1)),
             read(folder, files[0]),
             files.length == 1 ? run.out() : read(folder, files[1]));
       } else if (expected.startsWith("figures ")) {
         assertThat(figures(run.out()))
             .isNotEmpty()
             .isEqualTo(figures(read(folder, expected.substring("figures ".length()))));
+      } else if (expected.startsWith("quorum-step ")) {
+        ReleasedJson.assertExpressible(
+            QuorumRun.Document.class, read(folder, expected.substring("quorum-step ".length())));
+      } else if (expected.startsWith("numbers ")) {
+        assertThat(run.out().split("\\D+", -1))
+            .containsSubsequence(
+                read(folder, expected.substring("numbers ".length())).split("\\D+", -1));
       } else if (expected.startsWith("schema ")) {
         ReleasedJson.assertValid(
             release.resolve(expected.substring("schema ".length())), run.out());
@@ -391,7 +401,7 @@ record ReleaseCase(Path release, String line) {
 
   private static String read(Path folder, String name) throws IOException {
     String text = Files.readString(folder.resolve(name)).replace(folder + "/", "");
-    return ReleasedIncident.relocated(text, "", name.startsWith("repair/") ? "repair/" : "");
+    return ReleasedIncident.relocated(text, "", name.substring(0, name.indexOf('/') + 1));
   }
 
   /** The numbers in each table row of a Markdown text. */

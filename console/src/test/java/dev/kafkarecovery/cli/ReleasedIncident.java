@@ -44,8 +44,8 @@ import java.util.zip.CRC32;
  * plain JSON, so that a fault in the product's reader cannot cancel out.
  */
 final class ReleasedIncident {
-  /** Soon after the incidents: elections are evidence for 14 days. */
-  static final Clock CLOCK = Clock.fixed(Instant.parse("2026-12-26T13:00:00Z"), ZoneOffset.UTC);
+  /** Where a release may have an incident, each of another cluster. */
+  static final List<String> HOMES = List.of("repair/", "already-elected/", "quorum/", "");
 
   static final String STATE = "state/kafka-recovery-console/";
   private static final TopicPartition ORDERS = new TopicPartition("orders.events", 2);
@@ -73,6 +73,14 @@ final class ReleasedIncident {
                   "payments.transfers-2",
                   "payments.transfers-3"),
               Set.of()),
+          "61192cae",
+          new Facts(Set.of(1, 2, 4), List.of(), Set.of(), Set.of()),
+          "61192cae/repair",
+          new Facts(Set.of(1, 2), List.of("analytics-1", "audit-3"), Set.of(), Set.of()),
+          "61192cae/already-elected",
+          new Facts(Set.of(1, 2, 4), List.of(), Set.of(), Set.of()),
+          "61192cae/quorum",
+          new Facts(Set.of(1), List.of(), Set.of(), Set.of()),
           "654577f0",
           new Facts(Set.of(1, 2, 4), List.of(), Set.of(), Set.of()),
           "654577f0/repair",
@@ -107,10 +115,11 @@ final class ReleasedIncident {
   private final Path folder;
   private final String last;
 
-  /** The folder of this incident's files: empty, or {@code repair/}. */
+  /** The folder of this incident's files: one of {@link #HOMES}. */
   private final String home;
 
   private final Facts facts;
+  private final Clock clock;
   private final Map<TopicPartition, PartitionState> earlier = new TreeMap<>();
   private final Map<TopicPartition, Led> led = new TreeMap<>();
   private final Map<String, List<Integer>> targets = new HashMap<>();
@@ -128,7 +137,8 @@ final class ReleasedIncident {
     this.kafka = fake.repairs();
     this.folder = folder;
     this.last = last;
-    home = journals("repair/").stream().anyMatch(this::isLast) ? "repair/" : "";
+    clock = clock(release);
+    home = homeOfLast();
     facts = Objects.requireNonNull(INCIDENTS.get(release.getFileName().resolve(home).toString()));
     moved.addAll(facts.copied());
   }
@@ -141,6 +151,22 @@ final class ReleasedIncident {
   static String relocated(String text, String root, String home) {
     return text.replace("/var/lib/recovery/journals/", root + STATE)
         .replace("/var/lib/recovery/", root + home);
+  }
+
+  /** Soon after the incidents: elections are evidence for 14 days. */
+  static Clock clock(Path release) {
+    String now = release.endsWith("61192cae") ? "2026-12-29T01:00:00Z" : "2026-12-26T13:00:00Z";
+    return Clock.fixed(Instant.parse(now), ZoneOffset.UTC);
+  }
+
+  private String homeOfLast() throws IOException {
+    for (String incident : HOMES) {
+      if (Files.exists(folder.resolve(incident + "journals"))
+          && journals(incident).stream().anyMatch(this::isLast)) {
+        return incident;
+      }
+    }
+    throw new AssertionError("no journal ends in " + last);
   }
 
   private boolean isLast(Path journal) {
@@ -167,7 +193,7 @@ final class ReleasedIncident {
         led.entrySet().stream().map(one -> state(one.getKey(), one.getValue())).toList();
     fake.load(
         new ClusterSnapshot(
-            clusterId, CLOCK.instant(), List.of(), states.size(), states, List.of()));
+            clusterId, clock.instant(), List.of(), states.size(), states, List.of()));
   }
 
   /** The partitions that no journal has elected so far. */
@@ -323,6 +349,9 @@ final class ReleasedIncident {
       kafka.defaultMinIsr = OptionalInt.of(1);
       kafka.grow(ORDERS, 130);
       kafka.committed("late", ORDERS, 120);
+    }
+    if (line.contains("GIVEN=overtaken")) {
+      led.keySet().forEach(id -> kafka.grow(id, 180));
     }
     if (line.contains("GIVEN=transactions")) {
       kafka.transaction("hanging", ORDERS, "CompleteAbort");

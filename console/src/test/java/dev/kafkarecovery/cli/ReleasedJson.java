@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
+import com.fasterxml.jackson.databind.node.ArrayNode;
+import com.fasterxml.jackson.databind.node.ObjectNode;
 import com.networknt.schema.JsonSchemaFactory;
 import com.networknt.schema.SpecVersion;
 import java.io.IOException;
@@ -41,9 +43,28 @@ final class ReleasedJson {
         .isEmpty();
   }
 
-  static void assertSame(List<String> notCollected, String released, String output)
+  /** Today's type has every field and constant of the released document. */
+  static void assertExpressible(Class<?> type, String released) throws IOException {
+    assertSame(
+        List.of(), List.of(), released, JSON.writeValueAsString(JSON.readValue(released, type)));
+  }
+
+  /**
+   * @param except the fields and the kinds of findings that need more than the fake cluster has
+   */
+  static void assertSame(
+      List<String> notCollected, List<String> except, String released, String output)
       throws IOException {
-    compare("", documents(released), documents(output), notCollected);
+    JsonNode old = documents(released);
+    for (String field : except) {
+      old.findParents(field).forEach(parent -> ((ObjectNode) parent).remove(field));
+    }
+    for (JsonNode findings : old.findValues("findings")) {
+      if (findings instanceof ArrayNode list) {
+        list.removeIf(finding -> except.contains(finding.path("kind").asText()));
+      }
+    }
+    compare("", old, documents(output), notCollected);
   }
 
   private static JsonNode documents(String text) throws IOException {

@@ -20,10 +20,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Opens every file and uses every option of each release (releases/README.md). */
+@Isolated("--debug-log changes the loggers of the process")
 final class ReleasesTest {
   /** An option where a help text lists it, not in a description or example. */
   private static final Pattern LISTED =
@@ -79,7 +81,7 @@ final class ReleasesTest {
   /** How a case names each file. */
   private static List<String> files(Path release) {
     List<String> files = new ArrayList<>();
-    for (String incident : List.of("", "repair/")) {
+    for (String incident : ReleasedIncident.HOMES) {
       names(release.resolve(incident))
           .filter(name -> !name.endsWith(".txt") && !USED_BY_THE_RIG.contains(name))
           .forEach(name -> files.add(incident + name));

@@ -51,7 +51,8 @@ class ReleasedLabTest {
     "abb2cce, lab.* lab.incident.* lab.incident.Scenario",
     "654577f0, lab.*",
     "654577f0, lab.* lab.incident.* lab.Scenario",
-    "654577f0, lab.* lab.incident.* lab.incident.Scenario"
+    "654577f0, lab.* lab.incident.* lab.incident.Scenario",
+    "61192cae, lab.*"
   })
   void documented_example_compiles(String release, String imports, @TempDir Path dir)
       throws Exception {
