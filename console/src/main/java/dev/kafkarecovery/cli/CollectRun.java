@@ -123,8 +123,7 @@ final class CollectRun {
       if (!brokers.isEmpty()) {
         DiskComparison comparison = new DiskComparison(context);
         CollectProposal proposal =
-            comparison.withFollowers(
-                comparison.withDamagedLogs(comparison.compare(snapshot, brokers)));
+            comparison.withDifferences(comparison.compare(comparison.verify(snapshot), brokers));
         if (!proposal.running().isEmpty()) {
           throw new UsageException(CollectText.live(proposal));
         }
@@ -263,6 +262,7 @@ final class CollectRun {
         output.line(CollectText.complete(proposal.brokers(), proposal.offloaded()));
       } else {
         output.error(CollectText.incomplete(proposal.brokers()));
+        output.error(CollectText.afterIncomplete(collected));
       }
     }
   }

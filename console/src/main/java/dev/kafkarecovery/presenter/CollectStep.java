@@ -90,6 +90,8 @@ public final class CollectStep {
     // Elections come first, and save what they truncate.
     boolean early =
         !desk.incident().decisions().isEmpty()
+            && desk.incident().decisions().stream()
+                .noneMatch(decision -> decision.start() == StartAdvice.Step.SAVE)
             && checks
                 .findings()
                 .filter(
@@ -151,10 +153,10 @@ public final class CollectStep {
       throws InterruptedException {
     Set<TopicPartition> partitions = new HashSet<>();
     wanted.disks().values().forEach(disk -> partitions.addAll(disk.folders().keySet()));
+    DiskComparison comparison = new DiskComparison(context);
     CollectProposal proposal =
-        new DiskComparison(context)
-            .compare(partitions, wanted.disks().keySet())
-            .untilElections(wanted.lost());
+        comparison.withDifferences(
+            comparison.compare(partitions, wanted.disks().keySet()).untilElections(wanted.lost()));
     SalvageLedger ledger = context.log().history().salvage();
     Map<Integer, Note> notes = new HashMap<>();
     List<String> verdicts = new ArrayList<>();

@@ -190,7 +190,7 @@ public final class Incident {
   }
 
   private void advise(List<PartitionState> partitions, boolean samePartitions) {
-    List<Object> basis = new ArrayList<>(List.of(unsaved));
+    List<Object> basis = new ArrayList<>(List.of(unsaved, Set.copyOf(lostBrokers())));
     snapshot()
         .ifPresent(
             seen -> seen.brokers().forEach(broker -> basis.add(broker.live() ? "" : broker.id())));
@@ -208,8 +208,9 @@ public final class Incident {
     }
     advisedBy = basis;
     advice =
-        new TreeMap<>(
-            StartAdvice.of(snapshot().map(seen -> seen.with(partitions)), recovery, unsaved));
+        StartAdvice.withLost(
+            StartAdvice.of(snapshot().map(seen -> seen.with(partitions)), recovery, unsaved),
+            lostBrokers());
     if (snapshot != null) {
       advice.replaceAll((broker, one) -> one.asOf(partitions));
     }

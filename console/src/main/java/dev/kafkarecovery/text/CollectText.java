@@ -51,6 +51,12 @@ public final class CollectText {
     return "Salvage of %s is incomplete.".formatted(Words.brokers(brokers));
   }
 
+  public static String afterIncomplete(CollectWorkflow.Collected collected) {
+    return collected.saved().failed().isEmpty()
+        ? "Check again: the verdict says whether what could be saved is enough."
+        : VerdictText.START_UNSAVED;
+  }
+
   public static String complete(Set<Integer> brokers, boolean offloaded) {
     return (offloaded
             ? "All local records that %s would truncate are saved."

@@ -197,7 +197,7 @@ public final class PodText {
     }
     if (pod.state() == NodePod.State.HELD
         && advice.outcome().kind().compareTo(StartVerdict.Kind.SAVE_FIRST) < 0) {
-      boolean safe = advice.outcome().kind() == StartVerdict.Kind.SAFE;
+      boolean safe = advice.outcome().startable();
       lines.add(
           AdviceLine.detail(safe ? "To start it:" : "If you decide to start it all the same:"));
       for (AdviceLine line : start(pod)) {

@@ -110,7 +110,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
         finding.step().action() == UnfinishedCheck.Step.COLLECT
             ? "truncated at startup"
             : "probably truncated",
-        "Only these brokers' disks had these records, and a broker truncates them when it starts. Save them before that%s."
+        "The leader lacks these records, or a replica that may become it does, so a start can truncate them. Save them before that%s."
             .formatted(
                 PodText.anyInPod(brokers, all.offline().starts())
                     ? ": " + PodText.HOLD_AND_READ

@@ -7,6 +7,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -21,10 +22,18 @@ public final class VerdictText {
 
   private static final String COST =
       "A start truncates records that an unclean election left only there, and with an empty disk it can make other replicas truncate.";
-  private static final String SUPPLY_DISK = "--broker-shell or --log-dirs does that. " + COST;
+  private static final String SUPPLY_DISK =
+      "--broker-shell or --log-dirs does that. "
+          + COST
+          + " If no disk can be read, start the last leader first, on its own volumes, and keep the others down until it leads.";
 
   static final String COST_WITHOUT_CLUSTER =
       "Until a broker serves, no start can be shown to be safe. A start truncates records that an unclean election left only on its disk: if there may have been one, copy the disk first.";
+
+  static final String START_UNSAVED =
+      "If you cannot save them, or cannot wait, you can start without: those records may then be lost for good.";
+
+  private static final long ASSUMED_BYTES_PER_SECOND = 50L << 20;
 
   private VerdictText() {}
 
@@ -80,6 +89,9 @@ public final class VerdictText {
     reasons.stream()
         .skip(1)
         .forEach(reason -> lines.add(AdviceLine.detail(DecisionText.capital(reason))));
+    if (verdict.kind() == StartVerdict.Kind.SAVE_FIRST) {
+      costOfSaving(advice, unsaved).forEach(sentence -> lines.add(AdviceLine.detail(sentence)));
+    }
     if (!verdict.unsaved().isEmpty() && unsaved.directory().isPresent()) {
 
       String next =
@@ -108,13 +120,35 @@ public final class VerdictText {
     return lines;
   }
 
+  /** The size and the time, and the start as the alternative if saving is slow or impossible. */
+  private static List<String> costOfSaving(StartAdvice advice, UnsavedRecords unsaved) {
+    List<LogTail> tails = advice.outcome().unsaved();
+    long bytes = tails.stream().mapToLong(tail -> tail.bytes().orElse(0)).sum();
+    Duration time = Duration.ofSeconds(1 + bytes / ASSUMED_BYTES_PER_SECOND);
+    boolean sizeKnown = tails.stream().allMatch(tail -> tail.bytes().isPresent());
+    List<String> sentences = new ArrayList<>();
+    if (sizeKnown) {
+      sentences.add(
+          "That is about %s to copy: %s at %s/s."
+              .formatted(
+                  Words.size(bytes), Words.duration(time), Words.size(ASSUMED_BYTES_PER_SECOND)));
+    }
+    unsaved
+        .cannotSave()
+        .ifPresent(why -> sentences.add("Give the command another directory: %s.".formatted(why)));
+    if (!sizeKnown || time.toMinutes() > 0 || unsaved.cannotSave().isPresent()) {
+      sentences.add(START_UNSAVED);
+    }
+    return sentences;
+  }
+
   /** What precedes the faults and the script of a node that has a remedy. */
   static String beforeRemedy(int node) {
     return "Repair broker %d before it starts: there is a script for all its faults."
         .formatted(node);
   }
 
-  /** For a node whose safe start ends the wait of offline partitions; otherwise empty. */
+  /** For a node whose advised start ends the wait of offline partitions; otherwise empty. */
   public static Optional<String> beforeElections(StartAdvice advice) {
     StartVerdict verdict = advice.outcome();
     Set<TopicPartition> led = new HashSet<>(verdict.offline());
@@ -123,7 +157,7 @@ public final class VerdictText {
         risk.partitions().forEach(led::remove);
       }
     }
-    if (verdict.kind() != StartVerdict.Kind.SAFE || led.isEmpty()) {
+    if (!verdict.startable() || led.isEmpty()) {
       return Optional.empty();
     }
     return Optional.of(
@@ -162,9 +196,13 @@ public final class VerdictText {
 
   private static String headline(StartAdvice advice) {
     int node = advice.node();
+    String start = (advice.faulty() ? "Then start broker " : "Start broker ") + node;
     return switch (advice.outcome().kind()) {
-      case SAFE -> (advice.faulty() ? "Then start broker %d:" : "Start broker %d:").formatted(node);
-      case UNKNOWN -> "It is unknown whether broker %d is safe to start:".formatted(node);
+      case SAFE -> start + ":";
+      case UNKNOWN ->
+          advice.outcome().startable()
+              ? start + ", at a risk:"
+              : "It is unknown whether broker %d is safe to start:".formatted(node);
       case SAVE_FIRST -> "Save first: broker %d".formatted(node);
       case KEEP_DOWN -> "Keep broker %d down:".formatted(node);
     };
@@ -189,9 +227,9 @@ public final class VerdictText {
       }
     }
     if (verdict.kind() == StartVerdict.Kind.SAVE_FIRST) {
-      reasons.add(0, truncation(advice.node(), verdict.unsaved()));
+      reasons.add(0, truncation(advice.node(), verdict));
     } else if (!verdict.unsaved().isEmpty()) {
-      reasons.add("it also " + truncation(advice.node(), verdict.unsaved()));
+      reasons.add("it also " + truncation(advice.node(), verdict));
     } else if (verdict.kind() == StartVerdict.Kind.SAFE
         && !verdict.has(StartRisk.Kind.TRUNCATES_DISMISSED)) {
       reasons.add(
@@ -200,6 +238,11 @@ public final class VerdictText {
               ? "once the commands print Done, its start removes no unsaved record and harms no other node. That was rehearsed on a view of its disk. If anybody has elected a leader since, run this again first."
               : "its disk was read, and it removes no unsaved record and harms no other node.");
     }
+    if (verdict.has(StartRisk.Kind.RUNNING)
+        && advice.pod().isEmpty()
+        && advice.step().compareTo(StartAdvice.Step.SAVE) >= 0) {
+      reasons.add("stop it now, and its automatic restarts too.");
+    }
     if (advice.rehearsed().isPresent() && advice.remedy().isEmpty()) {
       reasons.add(
           "the commands that repair it are shown once this is resolved: run this again then.");
@@ -207,13 +250,17 @@ public final class VerdictText {
     return reasons;
   }
 
-  private static String truncation(int node, List<LogTail> tails) {
+  private static String truncation(int node, StartVerdict verdict) {
+    List<LogTail> tails = verdict.unsaved();
     long offsets = tails.stream().mapToLong(tail -> tail.to() - tail.from()).sum();
     Set<String> logs = new LinkedHashSet<>();
     for (LogTail tail : tails) {
       logs.add(tail.id() + (tail.broker() == node ? "" : " on broker " + tail.broker()));
     }
-    return "would truncate up to %s of %s when it starts, and they are not saved."
+    boolean leaderless = tails.stream().anyMatch(tail -> verdict.offline().contains(tail.id()));
+    return (leaderless
+            ? "could lose up to %s of %s when it starts: Kafka may choose a log that lacks them, and they are not saved."
+            : "would truncate up to %s of %s when it starts, and they are not saved.")
         .formatted(Words.count(offsets, "record"), Words.few(logs));
   }
 
@@ -222,14 +269,14 @@ public final class VerdictText {
     String brokers = Words.brokers(risk.brokers());
     return switch (risk.kind()) {
       case TRUNCATES_OTHERS ->
-          "Kafka would elect it for %s without all the records, and the other replicas would truncate to its log. Elect another replica of these partitions first."
+          "Kafka could elect it for %s without all the records, and the other replicas would truncate to its log. Elect another replica of these partitions first."
               .formatted(partitions);
       case TRUNCATES_STOPPED ->
-          "Kafka would elect it for %s without all the records, and the other replicas would truncate to its log. Bring %s back first, and let it lead."
+          "Kafka could elect it for %s without all the records, and the other replicas would truncate to its log. Bring %s back first, and let it lead. If that is impossible, elect another replica, or create empty ones."
               .formatted(partitions, risk.brokers().isEmpty() ? "another replica" : brokers);
-      case OLDEST_SEGMENTS_MISSING ->
-          "the oldest segments of %s were removed from its disk. Once it leads, the other replicas delete those offsets too. If they are needed, copy them back from another replica first."
-              .formatted(partitions);
+      case INCOMPLETE_FOLLOWER ->
+          "its logs of %s lack records that their leaders have (%s), and it could lead with them later. Move those folders out of the log directory, so that they are copied again."
+              .formatted(partitions, risk.detail());
       case TIERED_EPOCHS_MISSING ->
           "its logs of %s have no leader-epoch-checkpoint. If they begin in tiered storage, Kafka deletes the remote segments once it leads. Restore the file, or let another replica lead and move these folders out of the log directory."
               .formatted(partitions);
@@ -304,12 +351,10 @@ public final class VerdictText {
           "its logs of %s are unusual (%s), so records may be missing from them."
               .formatted(partitions, risk.detail());
       case OTHERS_ARE_NEWER ->
-          "%s has newer records of %s. To keep them in the topic, bring that broker back first, and run this again before you start this one. If each is ahead somewhere, salvage both and start either."
+          "%s was the last leader of %s, and has all their records. Start it before this one if you can: nothing has to be saved or restored for them then."
               .formatted(brokers, partitions);
-
       case NOT_IN_SYNC ->
-          "it is not in sync for %s. One condition cannot be checked from here: the controllers' own configuration must not have unclean.leader.election.enable=true, or Kafka would elect it."
-              .formatted(partitions);
+          "it is not in sync for %s, so they may stay offline.".formatted(partitions);
       case TRUNCATES_DISMISSED ->
           "it truncates records of %s that were dismissed and never saved. Until it starts, kafka-salvage collect can still save them."
               .formatted(partitions);
@@ -357,6 +402,7 @@ public final class VerdictText {
   static String clause(StartAdvice.Step step) {
     return switch (step) {
       case START -> "start it, or declare it lost";
+      case START_AT_RISK -> "start it; f shows the risk";
       case CHECK -> "f shows whether to start it";
       case REPAIR -> "repair it, or declare it lost";
       case SAVE -> "save its records first";
@@ -368,6 +414,7 @@ public final class VerdictText {
   public static String clause(int broker, StartAdvice.Step step) {
     return switch (step) {
       case START -> "start broker " + broker;
+      case START_AT_RISK -> "start broker %d at a risk".formatted(broker);
       case CHECK -> "check whether broker %d is safe to start".formatted(broker);
       case REPAIR -> "repair broker " + broker;
       case SAVE -> "save the records of broker %d before you start it".formatted(broker);

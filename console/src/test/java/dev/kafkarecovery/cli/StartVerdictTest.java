@@ -4,14 +4,18 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.cluster.TopicRetention;
 import dev.kafkarecovery.disk.DiskFolder;
 import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
+import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -203,7 +207,7 @@ final class StartVerdictTest {
     broker.put(partition("orders", 0).alive(2, "0:150").dead(3).isr(3)).fill(0, 100).fill(2, 120);
 
     assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
-    assertThat(unsaved(broker.check())).isEmpty();
+    assertThat(unsaved(broker.check())).containsExactly("orders-0 on broker 3, offsets 100 to 119");
   }
 
   @Test
@@ -222,5 +226,84 @@ final class StartVerdictTest {
     assertThat(broker.verdict()).isEqualTo("UNKNOWN");
     broker.configure("broker", broker.disk.directory);
     assertThat(broker.verdict()).isEqualTo("SAFE");
+  }
+
+  @Test
+  void differences_are_unsaved_until_a_leader_has_them() throws IOException {
+    broker
+        .put(
+            partition("orders", 0)
+                .alive(2, "0:100")
+                .dead(3)
+                .elr(3)
+                .lastKnownElr(2)
+                .highWatermark(2, 0))
+        .fill(0, 150);
+    assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
+
+    broker.rig.fake.put(partition("orders", 0).alive(2, "0:100 2:200").dead(3).leader(2).isr(2));
+    assertThat(unsaved(broker.check())).containsExactly("orders-0 on broker 3, offsets 100 to 149");
+
+    broker.rig.fake.put(partition("orders", 0).alive(2, "0:150 2:200").dead(3).leader(2).isr(2));
+    assertThat(unsaved(broker.check())).isEmpty();
+  }
+
+  @Test
+  void records_before_the_leaders_start_are_expired_only_by_retention() throws IOException {
+    broker
+        .put(partition("orders", 0).alive(2, 200, "0:200 2:300").dead(3).leader(2).isr(2))
+        .fill(0, 150);
+    broker.rig.fake.retention.put(
+        "orders", new TopicRetention(false, false, OptionalLong.of(60_000), OptionalLong.empty()));
+    assertThat(broker.verdict()).isEqualTo("SAFE");
+
+    broker.rig.fake.retention.put(
+        "orders", new TopicRetention(false, false, OptionalLong.empty(), OptionalLong.empty()));
+    assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
+  }
+
+  @Test
+  void unread_replica_makes_it_unknown_and_withholds_no_remedy() throws IOException {
+    broker.put(partition("orders", 0).alive(2, "0:100").dead(3).dead(4).isr(3)).fill(0, 150);
+    assertThat(broker.verdict()).isEqualTo("UNKNOWN");
+
+    Files.write(broker.file("replication-offset-checkpoint"), new byte[40]);
+    assertThat(broker.advice().at("/remedy/verdict").asText()).isEqualTo("UNKNOWN");
+  }
+
+  private Path logWithHole(Partitions partition) throws IOException {
+    DiskFolder.Log log = broker.put(partition).fill(0, 50).roll().fill(0, 100);
+    Files.write(log.segment(), new byte[0]);
+    return log.roll().fill(0, 150).folder;
+  }
+
+  @Test
+  void last_leader_with_a_hole_stays_down_for_a_plain_replica() throws IOException {
+    logWithHole(partition("orders", 0).alive(2, "0:150").dead(3).isr(3));
+
+    assertThat(broker.verdict()).isEqualTo("KEEP_DOWN");
+  }
+
+  @Test
+  void follower_with_a_hole_is_moved_aside() throws Exception {
+    Path log = logWithHole(partition("orders", 0).alive(2, "0:200").dead(3).leader(2).isr(2));
+    broker.configure("broker", broker.disk.directory);
+    assertThat(broker.verdict()).isEqualTo("KEEP_DOWN");
+
+    assertThat(broker.apply(broker.advice())).isZero();
+    assertThat(log).doesNotExist();
+    assertThat(broker.verdict()).isEqualTo("SAFE");
+  }
+
+  @Test
+  void broker_that_restarts_by_itself_is_judged_before_it_loads_its_logs() throws IOException {
+    electedWithout50Records();
+    try (FileChannel file =
+        FileChannel.open(
+            broker.file(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      var unused = file.lock();
+
+      assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
+    }
   }
 }

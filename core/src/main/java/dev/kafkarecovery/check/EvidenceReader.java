@@ -92,7 +92,8 @@ final class EvidenceReader {
         new OfflineBrokers(
             failedDirs(health),
             unsaved,
-            StartAdvice.of(Optional.of(health.cluster()), stopped, unsaved),
+            StartAdvice.withLost(
+                StartAdvice.of(Optional.of(health.cluster()), stopped, unsaved), lost),
             lost);
     return new Evidence(
         health,

@@ -83,6 +83,9 @@ public interface Cluster extends AutoCloseable {
       Duration timeLimit)
       throws InterruptedException;
 
+  /** By topic, for the topics of earlier snapshots whose settings could be read. Does not block. */
+  Map<String, TopicRetention> retention();
+
   /** A new client for the records in partitions, which the caller closes. Does not block. */
   TopicClient topicClient();
 

@@ -20,7 +20,7 @@ public record LogFlaw(Kind kind, long from, long to, String description) {
   }
 
   /** One after which no record is trusted. */
-  public static LogFlaw from(long offset, Kind kind, String description) {
+  public static LogFlaw onwards(long offset, Kind kind, String description) {
     return new LogFlaw(kind, offset, Long.MAX_VALUE, description);
   }
 

@@ -1,7 +1,13 @@
 package dev.kafkarecovery.cluster;
 
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The end of a log that the start of a stopped broker may remove: its own, or another replica's.
@@ -41,6 +47,29 @@ public record LogTail(
   /** Only the log and the offsets, by which tails from different sources are compared. */
   public LogTail range() {
     return new LogTail(id, topicId, broker, from, to);
+  }
+
+  /** Of the tails of the same log with the same end, the one that begins first. */
+  public static Set<LogTail> longest(Collection<LogTail> tails) {
+    Map<LogTail, LogTail> byEnd = new LinkedHashMap<>();
+    for (LogTail tail : tails) {
+      byEnd.merge(
+          new LogTail(tail.id, tail.topicId, tail.broker, tail.to, tail.to),
+          tail,
+          (first, next) -> next.from < first.from ? next : first);
+    }
+    return new LinkedHashSet<>(byEnd.values());
+  }
+
+  /** Whether the partition's leader has its last record, and so those before it. */
+  public boolean keptByLeaderOf(PartitionState partition) {
+    Optional<ReplicaLog> led = partition.log(partition.leader().orElse(-1));
+    if (led.isEmpty() || epoch.isEmpty() || !topicId.equals(partition.topicId())) {
+      return false;
+    }
+    long needed = Math.max(to, led.get().startOffset() + 1);
+    return led.get().epochs().stream()
+        .anyMatch(end -> end.epoch() == epoch.getAsInt() && end.endOffset() >= needed);
   }
 
   /** Its name in findings and in dismissals. */

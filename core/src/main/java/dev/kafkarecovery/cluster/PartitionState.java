@@ -89,6 +89,18 @@ public record PartitionState(
     return members.isEmpty() && lastKnownElr.size() == 1 ? lastKnownElr : members;
   }
 
+  /** Whether it is offline, and this broker was its last leader. */
+  public boolean ledLastBy(int broker) {
+    // Once the ISR is empty, the last known ELR is the last leader.
+    boolean byElr = isr.isEmpty() && !lastKnownElr.isEmpty();
+    return offline() && (byElr ? lastKnownElr : lastInSync()).equals(List.of(broker));
+  }
+
+  /** Whether this broker is among {@link #lastInSync}, or was the last leader. */
+  public boolean wasInSync(int broker) {
+    return lastInSync().contains(broker) || ledLastBy(broker);
+  }
+
   /** The same right after the controller elected this broker. */
   public PartitionState ledBy(int broker) {
     return new PartitionState(
@@ -141,6 +153,16 @@ public record PartitionState(
       }
     }
     return Collections.unmodifiableList(brokers);
+  }
+
+  /** The same, after a damaged batch was found on a broker's disk. */
+  public PartitionState damagedAt(int broker, long offset) {
+    LogFlaw flaw =
+        LogFlaw.onwards(
+            offset, LogFlaw.Kind.DAMAGE, "%s is damaged at offset %d".formatted(id, offset));
+    return mapReplicas(
+        replica ->
+            replica.broker() == broker && replica.onDisk() ? replica.withFlaw(flaw) : replica);
   }
 
   public PartitionState mapReplicas(UnaryOperator<Replica> change) {

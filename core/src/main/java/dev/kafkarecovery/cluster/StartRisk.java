@@ -36,6 +36,8 @@ public record StartRisk(
     HARMS_QUORUM(StartVerdict.Kind.KEEP_DOWN),
     /** A remedy would set aside records that no remaining log has. */
     SETS_RECORDS_ASIDE(StartVerdict.Kind.KEEP_DOWN),
+    /** It would rejoin the ISR without records that its leader has. */
+    INCOMPLETE_FOLLOWER(StartVerdict.Kind.KEEP_DOWN),
     /** Its disk has a fault. */
     NOT_REPAIRED(StartVerdict.Kind.KEEP_DOWN),
     /** An election has cut its log unread, and Kubernetes starts it by itself. */
@@ -46,8 +48,6 @@ public record StartRisk(
     RUNNING(StartVerdict.Kind.UNKNOWN),
     /** The directories that were read may not be those that it uses. */
     DIRECTORIES_UNCONFIRMED(StartVerdict.Kind.UNKNOWN),
-    /** Kafka would elect it, and its followers would delete the offsets that its log lacks. */
-    OLDEST_SEGMENTS_MISSING(StartVerdict.Kind.UNKNOWN),
     /** Logs that may begin in tiered storage have no epochs, so as leader it would delete those. */
     TIERED_EPOCHS_MISSING(StartVerdict.Kind.UNKNOWN),
     /** Logs of its replicas are in none of the directories that were read. */
@@ -64,10 +64,10 @@ public record StartRisk(
     REPLICAS_UNREAD(StartVerdict.Kind.UNKNOWN),
     /** Logs of it are not plain. */
     UNUSUAL_LOG(StartVerdict.Kind.UNKNOWN),
-    /** Another stopped broker has newer records, and had better be started first. */
+    /** The last leader is stopped and has all records, so it had better be started first. */
     OTHERS_ARE_NEWER(StartVerdict.Kind.SAFE),
 
-    /** It is not in sync for offline partitions, and only the controllers' files could elect it. */
+    /** It is not in sync for offline partitions, so its start does not end their outage. */
     NOT_IN_SYNC(StartVerdict.Kind.SAFE),
     /** It truncates records that somebody chose not to save. */
     TRUNCATES_DISMISSED(StartVerdict.Kind.SAFE),

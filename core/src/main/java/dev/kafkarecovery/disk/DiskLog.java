@@ -45,6 +45,7 @@ final class DiskLog {
   private final DiskFile folder;
   private final Role role;
   private final DirectoryCheckpoints checkpoints;
+  private final PlainLog plain;
   private final Set<String> damage = new ConcurrentSkipListSet<>();
   private final Set<String> ignored = new ConcurrentSkipListSet<>();
   private final Map<Long, OptionalLong> verified = new ConcurrentHashMap<>();
@@ -59,6 +60,7 @@ final class DiskLog {
     this.folder = folder;
     this.role = role;
     this.checkpoints = role == Role.CURRENT ? checkpoints : DirectoryCheckpoints.NONE;
+    plain = new PlainLog(id, folder, this.checkpoints);
   }
 
   /** The log in this folder, by its name; empty if Kafka does not take it for a partition's. */
@@ -114,6 +116,10 @@ final class DiskLog {
     return OptionalLong.empty();
   }
 
+  PlainLog plain() {
+    return plain;
+  }
+
   Role role() {
     return role;
   }
@@ -139,14 +145,14 @@ final class DiskLog {
       }
       sizeBytes = bytes;
       readTopicId(wantedTopicId);
-      if (role == Role.FUTURE) {
-        damage.add("only an unfinished copy was found: " + folder);
-      }
       Checkpoint epochs = Checkpoint.ofEpochs(folder.resolve(EPOCH_FILE));
       epochs.fault().ifPresent(ignored::add);
       recordedEpoch = epochs.epochStarts().keySet().stream().max(Integer::compare);
       Observed<ReplicaLog> found =
-          new LogScan(id, folder, segments, checkpoints, epochs, damage).read(tiered);
+          new LogScan(id, folder, segments, checkpoints, epochs, damage, plain).read(tiered);
+      if (found instanceof Observed.Known<ReplicaLog> known) {
+        plain.check(known.value(), segments, epochs);
+      }
       found.why().ifPresent(why -> damage.add(why.detail()));
       log = found;
     } catch (IOException | UncheckedIOException | KafkaException e) {

@@ -36,9 +36,15 @@ final class KafkaFiles {
     return MISNAMED.matcher(name).matches();
   }
 
-  /** Whether it is the name of a segment's records. */
+  /** Whether it is the name of a segment's records. Kafka adopts a swap file when it starts. */
   static boolean segment(String name) {
-    return name.length() == 24 && name.endsWith(".log") && beginsWithOffset(name);
+    return beginsWithOffset(name)
+        && (name.length() == 24 ? name.endsWith(".log") : name.substring(20).equals(".log.swap"));
+  }
+
+  /** Of a name that {@link #beginsWithOffset}. */
+  static long offset(String name) {
+    return Long.parseLong(name.substring(0, 20));
   }
 
   /** Whether Kafka may have written this file of a partition. */
@@ -49,7 +55,7 @@ final class KafkaFiles {
         || name.startsWith("quorum-state");
   }
 
-  private static boolean beginsWithOffset(String name) {
+  static boolean beginsWithOffset(String name) {
     if (name.length() <= 20 || !name.startsWith("00")) {
       return false;
     }

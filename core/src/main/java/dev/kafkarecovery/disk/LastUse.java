@@ -21,7 +21,7 @@ enum LastUse {
   static LastUse of(BrokerDisk disk, List<PartitionState> partitions) {
     boolean ledLater = false;
     for (PartitionState partition : partitions) {
-      if (!ledLast(disk.broker(), partition)) {
+      if (!partition.ledLastBy(disk.broker())) {
         continue;
       }
       for (DiskLog log : disk.logs().getOrDefault(partition.id(), List.of())) {
@@ -37,15 +37,6 @@ enum LastUse {
       }
     }
     return ledLater && disk.closedCleanly() ? OUTDATED : UNKNOWN;
-  }
-
-  /** Once the ISR is empty, the last known ELR is the last leader. */
-  private static boolean ledLast(int broker, PartitionState partition) {
-    if (!partition.offline()) {
-      return false;
-    }
-    boolean byElr = partition.isr().isEmpty() && !partition.lastKnownElr().isEmpty();
-    return (byElr ? partition.lastKnownElr() : partition.lastInSync()).equals(List.of(broker));
   }
 
   /** Why an {@link #OUTDATED} directory does not count. */

@@ -46,7 +46,7 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
       files.forEach(
           (name, stat) -> {
             if (KafkaFiles.segment(name)) {
-              segments.put(Long.valueOf(name.substring(0, 20)), stat.size());
+              segments.merge(KafkaFiles.offset(name), stat.size(), Math::max);
               indexed &= files.containsKey(name.substring(0, 20) + ".index");
             } else if (!stat.directory() && !KafkaFiles.ofLog(name)) {
               (KafkaFiles.misnamed(name) ? misnamed : foreign).add(name);
@@ -156,7 +156,7 @@ public record LogFolder(Path path, Host.Stat stat, Map<String, Host.Stat> files,
    * Whether segments before its first are gone, and not by retention: Kafka then moves the first
    * entry of the epoch checkpoint too. So it is with a log whose start is in tiered storage.
    */
-  public boolean lacksOldestSegments() {
+  private boolean lacksOldestSegments() {
     return !content.segments.isEmpty()
         && content.firstEpochStart.orElse(Long.MAX_VALUE) < content.segments.firstKey();
   }

@@ -34,6 +34,7 @@ final class LogScan {
   private final DirectoryCheckpoints directory;
   private final Checkpoint epochFile;
   private final Set<String> damage;
+  private final PlainLog plain;
 
   /**
    * @param damage takes each sign that the log held more than can be read
@@ -44,7 +45,9 @@ final class LogScan {
       SegmentFiles segments,
       DirectoryCheckpoints directory,
       Checkpoint epochFile,
-      Set<String> damage) {
+      Set<String> damage,
+      PlainLog plain) {
+    this.plain = plain;
     this.id = id;
     this.folder = folder;
     this.segments = segments;
@@ -109,6 +112,8 @@ final class LogScan {
         ValidBatch found = read.from(segment);
         if (segment.damaged()) {
           damage.add("damaged: " + file.getValue());
+          plain.damaged(
+              segment, file.getValue(), file.getKey().equals(segments.present().lastKey()));
         }
         if (found != null) {
           return found.batch();
@@ -128,6 +133,7 @@ final class LogScan {
     } catch (IOException e) {
       // An unreadable old segment must not hide the newer ones.
       damage.add(BrokerDisk.reason(e));
+      plain.damage(segments.present().firstKey(), BrokerDisk.reason(e));
       return null;
     }
   }

@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicRetention;
 import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -226,11 +227,23 @@ public record NodeDisk(
    * were not read yet.
    */
   public List<PartitionState> describe(List<PartitionState> partitions) {
+    return describe(partitions, Map.of());
+  }
+
+  /** The same where the settings of topics are known. */
+  public List<PartitionState> describe(
+      List<PartitionState> partitions, Map<String, TopicRetention> retention) {
+    Map<String, Boolean> tiered = new HashMap<>();
+    if (directories.stream().noneMatch(StorageDirectory::usesTieredStorage)) {
+      partitions.forEach(partition -> tiered.put(partition.id().topic(), false));
+    }
+    retention.forEach((topic, settings) -> tiered.put(topic, settings.tiered()));
+    DiskHints hints = new DiskHints(tiered, 0);
     StoppedBroker stopped = stopped();
-    stopped.scan(partitions, DiskHints.NONE);
+    stopped.scan(partitions, hints);
     List<PartitionState> described = new ArrayList<>(partitions.size());
     for (PartitionState partition : partitions) {
-      described.add(describe(stopped, partition));
+      described.add(describe(stopped, partition, hints));
     }
     return described;
   }
@@ -246,10 +259,11 @@ public record NodeDisk(
         .map(LastUse::doubt);
   }
 
-  private PartitionState describe(StoppedBroker stopped, PartitionState partition) {
+  private PartitionState describe(
+      StoppedBroker stopped, PartitionState partition, DiskHints hints) {
     Replica unread =
         new Replica(node, Replica.State.NOT_LIVE, Observed.unknown(Reason.NOT_LIVE, ""));
-    Replica own = stopped.describe(unread, partition, DiskHints.NONE);
+    Replica own = stopped.describe(unread, partition, hints);
     if (own.log().isUnknown(Reason.NOT_SUPPLIED) && layout.complete()) {
       own =
           own.withLog(Observed.unknown(Reason.NO_REPLICA, "none of its directories has this log"));

@@ -46,6 +46,8 @@ final class Segment implements AutoCloseable {
   private final Host.Reader channel;
   private final int size;
   private boolean damaged;
+  private long firstDamage = Long.MAX_VALUE;
+  private boolean onlyTorn = true;
 
   Segment(long baseOffset, DiskFile file) throws IOException {
     this.baseOffset = baseOffset;
@@ -57,6 +59,28 @@ final class Segment implements AutoCloseable {
   /** Whether damaged bytes were skipped so far. */
   boolean damaged() {
     return damaged;
+  }
+
+  /** The offset that was expected where damaged bytes were first met. */
+  long firstDamage() {
+    return firstDamage;
+  }
+
+  /** Whether the only damage is a last batch that was not written to its end. */
+  boolean onlyTorn() {
+    return onlyTorn;
+  }
+
+  /** The batch with which the file ends. Reads less than {@link #last} where there is one. */
+  @Nullable ValidBatch atEnd() throws IOException {
+    for (int length : TAILS) {
+      int start = Math.max(0, size - length);
+      ValidBatch last = endingAt(bytes(start, length), start, size);
+      if (last != null || start == 0) {
+        return last;
+      }
+    }
+    return null;
   }
 
   @Nullable ValidBatch first() throws IOException {
@@ -161,14 +185,23 @@ final class Segment implements AutoCloseable {
       }
       zeros = 0;
       damaged = true;
+      firstDamage = Math.min(firstDamage, expected);
+      onlyTorn &= endsWithinBatch(position, expected);
       for (int i = 0; i < WINDOW && i + SMALLEST_BATCH <= window.limit(); i++) {
         found = plausible(window, i, (int) start + i) ? at((int) start + i) : null;
         if (found != null && inOrder(found, expected)) {
+          onlyTorn = false;
           return found;
         }
       }
     }
     return null;
+  }
+
+  private boolean endsWithinBatch(int position, long expected) throws IOException {
+    ByteBuffer header = bytes(position, BODY);
+    return header.limit() < BODY
+        || (header.getLong(0) == expected && header.getInt(LENGTH) > size - position - BODY);
   }
 
   /**

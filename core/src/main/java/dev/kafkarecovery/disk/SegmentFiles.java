@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 
 /**
  * The segment files of a log, as Kafka would load them. Files ending in {@code .deleted} or {@code
- * .cleaned} do not count. A {@code .swap} file is a finished compaction that was not renamed yet.
+ * .cleaned} do not count. A {@code .swap} file is a finished compaction that was not renamed yet;
+ * if the segment that it replaces is still there and larger, that one is read.
  *
  * @param present by base offset
  * @param missing segments after the first of which only an index is left, by base offset
@@ -36,7 +37,14 @@ record SegmentFiles(NavigableMap<Long, DiskFile> present, NavigableMap<Long, Dis
       Set<String> has = entry.getValue();
       // Swap files from the first unfinished one on may be an incomplete set.
       cleaning |= has.stream().anyMatch(suffix -> suffix.endsWith(".cleaned"));
-      if (has.contains("log.swap") && !(cleaning && has.contains("log"))) {
+      boolean swapped = has.contains("log.swap");
+      if (swapped && has.contains("log")) {
+        swapped =
+            !cleaning
+                && file(folder, base, "log.swap").stat().size()
+                    >= file(folder, base, "log").stat().size();
+      }
+      if (swapped) {
         found.present.put(base, file(folder, base, "log.swap"));
       } else if (has.contains("log")) {
         found.present.put(base, file(folder, base, "log"));
@@ -49,7 +57,7 @@ record SegmentFiles(NavigableMap<Long, DiskFile> present, NavigableMap<Long, Dis
     return found;
   }
 
-  private static DiskFile file(DiskFile folder, long base, String suffix) {
+  static DiskFile file(DiskFile folder, long base, String suffix) {
     String digits = Long.toString(base);
     return folder.resolve("0".repeat(20 - digits.length()) + digits + "." + suffix);
   }

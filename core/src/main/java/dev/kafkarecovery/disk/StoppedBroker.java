@@ -1,16 +1,19 @@
 package dev.kafkarecovery.disk;
 
+import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.host.Host;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** The supplied log directories of one broker, and what they hold together. */
@@ -36,17 +39,14 @@ record StoppedBroker(List<BrokerDisk> disks) {
         .forEach(log -> log.scan(topicId, Optional.ofNullable(hints.tiered().get(id.topic()))));
   }
 
-  /** The current folders; only without any the stray ones, and then the unfinished copies. */
+  /** The current folders first. */
   private List<DiskLog> folders(TopicPartition id) {
     List<DiskLog> all = new ArrayList<>(1);
     for (BrokerDisk disk : disks) {
       all.addAll(disk.logs().getOrDefault(id, List.of()));
     }
-    if (all.size() < 2) {
-      return all;
-    }
     all.sort(Comparator.comparing(DiskLog::role));
-    return all.stream().filter(log -> log.role() == all.get(0).role()).toList();
+    return all;
   }
 
   /** The newest log: a directory that failed can have more than the one that took its place. */
@@ -65,6 +65,13 @@ record StoppedBroker(List<BrokerDisk> disks) {
     if (!folders(partition.id()).stream().allMatch(DiskLog::scanned)) {
       return replica;
     }
+    for (DiskLog folder : folders(partition.id())) {
+      if (folder.role() == DiskLog.Role.CURRENT
+          && folder.log(partition.topicId()).isUnknown(Reason.FAILED)) {
+        // Another folder must not stand in for the one that Kafka loads.
+        return replica.withLog(folder.log(partition.topicId()));
+      }
+    }
     Optional<DiskLog> newest = newest(partition.id(), partition.topicId());
     boolean mayBeElsewhere = partition.offline() && disks.size() < hints.logDirsPerBroker();
     if (newest.isEmpty() || (newest.get().role() != DiskLog.Role.CURRENT && mayBeElsewhere)) {
@@ -72,11 +79,43 @@ record StoppedBroker(List<BrokerDisk> disks) {
     }
     DiskLog folder = newest.get();
     Observed<ReplicaLog> log = folder.log(partition.topicId());
-    Replica.State state =
-        folder.damage().isEmpty() ? Replica.State.ON_DISK : Replica.State.ON_DISK_DAMAGED;
-    return log.isKnown()
-        ? replica.withLog(state, log).withStorage(Optional.of(folder.storage()))
-        : replica.withLog(log);
+    if (!(log instanceof Observed.Known<ReplicaLog> known)) {
+      return replica.withLog(log);
+    }
+    List<LogFlaw> flaws = folderFlaws(folder, known.value(), partition);
+    flaws.addAll(folder.plain().flaws(hints.tiered().getOrDefault(partition.id().topic(), true)));
+    // A log that Kafka would not load says so in its storage, and lacks no record for that.
+    boolean mayLackRecords = flaws.size() > (folder.storage().notLoadable().isPresent() ? 1 : 0);
+    boolean intact = folder.damage().isEmpty() && !(mayLackRecords && partition.offline());
+    Replica described =
+        replica
+            .withLog(intact ? Replica.State.ON_DISK : Replica.State.ON_DISK_DAMAGED, log)
+            .withStorage(Optional.of(folder.storage()));
+    for (LogFlaw flaw : flaws) {
+      described = described.withFlaw(flaw);
+    }
+    return described;
+  }
+
+  /** A plain log is the one current folder. Kafka never loads a stray one beside it. */
+  private List<LogFlaw> folderFlaws(DiskLog read, ReplicaLog log, PartitionState partition) {
+    List<LogFlaw> flaws = new ArrayList<>();
+    Optional<String> notLoaded =
+        read.role() == DiskLog.Role.FUTURE
+            ? Optional.of(read.folder() + " is an unfinished copy")
+            : read.storage().notLoadable();
+    notLoaded.ifPresent(
+        why -> flaws.add(LogFlaw.onwards(log.startOffset(), LogFlaw.Kind.FOLDER, why)));
+    for (DiskLog other : folders(partition.id())) {
+      if (!other.equals(read) && other.role() != DiskLog.Role.STRAY) {
+        long end =
+            other.log(partition.topicId()).asOptional().map(ReplicaLog::endOffset).orElse(0L);
+        flaws.add(
+            LogFlaw.onwards(
+                end, LogFlaw.Kind.FOLDER, other.folder() + " is a second folder of this log"));
+      }
+    }
+    return flaws;
   }
 
   /** A log without a folder is gone, or it is in a directory that was not supplied. */
@@ -119,23 +158,26 @@ record StoppedBroker(List<BrokerDisk> disks) {
 
   /** Scans the folders of many partitions, those of each directory together. */
   void scan(List<PartitionState> partitions, DiskHints hints) {
-    record Wanted(DiskLog log, PartitionState partition) {}
-    partitions.stream()
-        .flatMap(
-            one ->
-                folders(one.id()).stream()
-                    .filter(log -> !log.scanned())
-                    .map(log -> new Wanted(log, one)))
-        .collect(Collectors.groupingBy(one -> one.log().folder().host()))
-        .forEach(
-            (host, wanted) ->
-                host.batch(
-                    wanted,
-                    one ->
-                        one.log()
-                            .scan(
-                                one.partition().topicId(),
-                                Optional.ofNullable(
-                                    hints.tiered().get(one.partition().id().topic())))));
+    Map<Host, List<Runnable>> scans = new HashMap<>();
+    List<DiskLog> logs = new ArrayList<>();
+    for (PartitionState partition : partitions) {
+      Optional<Boolean> tiered = Optional.ofNullable(hints.tiered().get(partition.id().topic()));
+      for (DiskLog log : folders(partition.id())) {
+        logs.add(log);
+        if (!log.scanned()) {
+          scans
+              .computeIfAbsent(log.folder().host(), host -> new ArrayList<>())
+              .add(() -> log.scan(partition.topicId(), tiered));
+        }
+      }
+    }
+    scans.forEach((host, work) -> host.batch(work, Runnable::run));
+    Map<Host, List<Runnable>> segments = new HashMap<>();
+    for (DiskLog log : logs) {
+      segments
+          .computeIfAbsent(log.folder().host(), host -> new ArrayList<>())
+          .addAll(log.plain().uncheckedSegments());
+    }
+    segments.forEach((host, work) -> host.batch(work, Runnable::run));
   }
 }

@@ -67,7 +67,8 @@ public final class StorageDirectory {
         new DirectoryCheckpoints(
             checkpoint("log-start-offset-checkpoint"),
             checkpoint("replication-offset-checkpoint"),
-            checkpoint("recovery-point-offset-checkpoint"));
+            checkpoint("recovery-point-offset-checkpoint"),
+            checkpoint("cleaner-offset-checkpoint"));
     readFolders(previous, scanned);
     metadata = readMetadata(previous);
   }

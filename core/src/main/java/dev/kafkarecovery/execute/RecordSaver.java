@@ -9,8 +9,17 @@ import java.util.function.BooleanSupplier;
 
 /** Saves the records that elections are about to remove. */
 public interface RecordSaver {
-  /** An election that is about to be sent, with the partition as it was just seen. */
-  record Removal(PartitionState partition, PlannedElection election) {}
+  /**
+   * An election that is about to be sent, with the partition as it was just seen.
+   *
+   * @param differences by broker, an offset from which its log is saved whoever is elected
+   */
+  record Removal(
+      PartitionState partition, PlannedElection election, Map<Integer, Long> differences) {
+    public Removal(PartitionState partition, PlannedElection election) {
+      this(partition, election, Map.of());
+    }
+  }
 
   /**
    * What was saved.

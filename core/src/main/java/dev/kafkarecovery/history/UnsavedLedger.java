@@ -20,8 +20,10 @@ public final class UnsavedLedger {
       open.addAll(unsaved.found());
       unsaved.saved().forEach(open::remove);
     } else if (event instanceof IncidentEvent.Dismissed done && done.work() == Unfinished.UNSAVED) {
-      open.stream().filter(tail -> tail.subject().equals(done.subject())).forEach(dismissed::add);
-      open.removeAll(dismissed);
+      open.stream()
+          .filter(tail -> tail.subject().equals(done.subject()))
+          .forEach(tail -> dismissed.add(tail.range()));
+      open.removeIf(this::isDismissed);
     }
   }
 
@@ -31,7 +33,7 @@ public final class UnsavedLedger {
   }
 
   public boolean isDismissed(LogTail tail) {
-    return dismissed.contains(tail);
+    return dismissed.contains(tail.range());
   }
 
   /** The events that give the same state. */

@@ -14,6 +14,7 @@ import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicRetention;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
 import dev.kafkarecovery.time.Deadline;
@@ -114,6 +115,11 @@ public final class KafkaCluster implements Cluster {
   @Override
   public ClusterSnapshot snapshot(Targets targets, Duration timeLimit) throws InterruptedException {
     return snapshots.read(targets, timeLimit);
+  }
+
+  @Override
+  public Map<String, TopicRetention> retention() {
+    return snapshots.retention();
   }
 
   @Override

@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicRetention;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kafka.ControllerClient.Reassignments;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
@@ -242,6 +243,10 @@ final class SnapshotReader implements AutoCloseable {
       Thread.currentThread().interrupt();
     }
     return Observed.unknown(Reason.NOT_REQUESTED, "");
+  }
+
+  Map<String, TopicRetention> retention() {
+    return topics.retention();
   }
 
   private ClusterMetadata metadata(Targets targets, Duration timeLimit)

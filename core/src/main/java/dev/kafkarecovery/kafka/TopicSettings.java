@@ -1,13 +1,15 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TopicRetention;
 import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.stream.Collectors;
 import org.apache.kafka.common.config.ConfigResource;
 import org.apache.kafka.common.config.TopicConfig;
 import org.apache.kafka.common.message.DescribeConfigsRequestData;
@@ -17,14 +19,14 @@ import org.apache.kafka.common.protocol.Errors;
 import org.apache.kafka.common.requests.DescribeConfigsRequest;
 import org.apache.kafka.common.requests.DescribeConfigsResponse;
 
-/** Which topics are tiered or compacted. Each topic is asked about until it is known. */
+/** How topics remove records and elect leaders. Each topic is asked about until it is known. */
 final class TopicSettings {
   private static final Duration LIMIT = Duration.ofSeconds(2);
 
   private final BrokerClient brokers;
-  private final Set<String> notCompacted = ConcurrentHashMap.newKeySet();
+
   private final Set<String> unclean = ConcurrentHashMap.newKeySet();
-  private final Map<String, Boolean> known = new ConcurrentHashMap<>();
+  private final Map<String, TopicRetention> known = new ConcurrentHashMap<>();
 
   TopicSettings(BrokerClient brokers) {
     this.brokers = brokers;
@@ -46,6 +48,8 @@ final class TopicSettings {
                             List.of(
                                 TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG,
                                 TopicConfig.CLEANUP_POLICY_CONFIG,
+                                TopicConfig.RETENTION_MS_CONFIG,
+                                TopicConfig.RETENTION_BYTES_CONFIG,
                                 TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)))
             .toList();
     if (!topics.isEmpty()) {
@@ -60,12 +64,19 @@ final class TopicSettings {
           .asOptional()
           .ifPresent(this::remember);
     }
+    Map<String, Boolean> tiered = new HashMap<>();
+    known.forEach((topic, retention) -> tiered.put(topic, retention.tiered()));
+    return tiered;
+  }
+
+  Map<String, TopicRetention> retention() {
     return Map.copyOf(known);
   }
 
   /** Marks the logs of a topic that is compacted, or may be. To be called after {@link #tiered}. */
   PartitionState describe(PartitionState partition) {
-    return notCompacted.contains(partition.id().topic())
+    TopicRetention retention = known.get(partition.id().topic());
+    return retention != null && !retention.compacted()
         ? partition
         : partition.mapReplicas(
             replica -> replica.withLog(replica.log().map(log -> log.sparseIf(!log.empty()))));
@@ -74,25 +85,33 @@ final class TopicSettings {
   private void remember(DescribeConfigsResponseData response) {
     for (var topic : response.results()) {
       if (topic.errorCode() == Errors.NONE.code()) {
-        if (topic.configs().stream()
-            .noneMatch(
-                config ->
-                    String.valueOf(config.value()).contains(TopicConfig.CLEANUP_POLICY_COMPACT))) {
-          notCompacted.add(topic.resourceName());
-        }
-        Set<String> on =
-            topic.configs().stream()
-                .filter(config -> Boolean.parseBoolean(config.value()))
-                .map(config -> config.name())
-                .collect(Collectors.toSet());
-        known.put(topic.resourceName(), on.contains(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG));
-        if (on.contains(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)) {
+        Map<String, String> values = new HashMap<>();
+        topic
+            .configs()
+            .forEach(config -> values.put(config.name(), String.valueOf(config.value())));
+        String policy = values.getOrDefault(TopicConfig.CLEANUP_POLICY_CONFIG, "");
+        Map<String, String> limits =
+            policy.contains(TopicConfig.CLEANUP_POLICY_DELETE) ? values : Map.of();
+        known.put(
+            topic.resourceName(),
+            new TopicRetention(
+                policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT),
+                Boolean.parseBoolean(values.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)),
+                limit(limits.getOrDefault(TopicConfig.RETENTION_MS_CONFIG, "")),
+                limit(limits.getOrDefault(TopicConfig.RETENTION_BYTES_CONFIG, ""))));
+        if (Boolean.parseBoolean(values.get(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG))) {
           unclean.add(topic.resourceName());
         } else {
           unclean.remove(topic.resourceName());
         }
       }
     }
+  }
+
+  private static OptionalLong limit(String value) {
+    return value.matches("\\d{1,18}")
+        ? OptionalLong.of(Long.parseLong(value))
+        : OptionalLong.empty();
   }
 
   /** Those with {@code unclean.leader.election.enable}. To be called after {@link #tiered}. */

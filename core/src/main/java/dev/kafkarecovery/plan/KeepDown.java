@@ -1,9 +1,11 @@
 package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -44,6 +46,49 @@ public final class KeepDown {
     return (replica.online() || !declaredLost.contains(replica.broker()))
         && !replica.log().isUnknown(Reason.NO_REPLICA)
         && !returnsWithLess(partition, replica);
+  }
+
+  /** Whether its broker would begin an empty log. */
+  static boolean withoutLog(Replica replica) {
+    return replica.log().isUnknown(Reason.NO_REPLICA)
+        || replica.storage().flatMap(Replica.Storage::notLoadable).isPresent();
+  }
+
+  /** The replicas of an offline partition that should lead before a stopped one returns. */
+  static List<Replica> betterReplicas(PartitionState partition, Replica stopped) {
+    List<Replica> better = new ArrayList<>();
+    for (Replica other : partition.replicas()) {
+      if (other.broker() != stopped.broker()
+          && survives(partition, other, Set.of())
+          && isBetter(partition, other, stopped)) {
+        better.add(other);
+      }
+    }
+    return better;
+  }
+
+  private static boolean isBetter(PartitionState partition, Replica other, Replica stopped) {
+    Optional<ReplicaLog> theirs = other.latestLog().filter(log -> !log.empty());
+    if (!partition.wasInSync(stopped.broker())) {
+      // The alternative would be to save whole logs for a broker that has nothing to add.
+      return stopped.log().isUnknown(Reason.NO_REPLICA) && theirs.isPresent();
+    }
+    if (withoutLog(stopped) || returnsWithLess(partition, stopped)) {
+      return true;
+    }
+    if (!stopped.onDisk() || theirs.isEmpty() || !other.flaws().isEmpty()) {
+      return false;
+    }
+    boolean newer =
+        stopped
+            .latestLog()
+            .orElseThrow()
+            .endsBefore(theirs.get().lastEpoch(), theirs.get().endOffset());
+    // A second folder is nearly always a move under way, for which saving is enough.
+    boolean fillsFlaw =
+        stopped.flaws().stream()
+            .anyMatch(flaw -> flaw.kind() != LogFlaw.Kind.FOLDER && flaw.overlaps(theirs.get()));
+    return (newer && other.online()) || fillsFlaw;
   }
 
   /** Whether a replica that was in sync lost records, or has a log that Kafka would set aside. */

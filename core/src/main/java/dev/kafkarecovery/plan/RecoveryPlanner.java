@@ -49,7 +49,8 @@ public record RecoveryPlanner(
   /** The same with advice that knows which records are saved. */
   public List<Decision> decide(ClusterSnapshot snapshot, Map<Integer, StartAdvice> advice) {
     RecoveryPlanner informed =
-        new RecoveryPlanner(declaredLost, recovery, StartAdvice.steps(advice));
+        new RecoveryPlanner(
+            declaredLost, recovery, StartAdvice.steps(StartAdvice.withLost(advice, declaredLost)));
     return snapshot.partitions().parallelStream().map(informed::decide).toList();
   }
 

@@ -281,6 +281,7 @@ public record Situation(
     Step start =
         switch (decision.start()) {
           case START -> Step.START;
+          case START_AT_RISK -> Step.START_IF_INTACT;
           case CHECK -> evidence == Evidence.DAMAGED ? Step.SAVE_FIRST : Step.START_IF_INTACT;
           case REPAIR -> Step.FIX;
           case SAVE -> Step.SAVE_FIRST;

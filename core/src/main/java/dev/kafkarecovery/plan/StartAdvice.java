@@ -24,7 +24,7 @@ import java.util.TreeSet;
  * @param verdict on a start as things are
  * @param rehearsed the verdict on a start after the remedy; empty if there is no remedy
  * @param remedy present only if its rehearsal allows it to be printed
- * @param faulty something keeps the node from starting
+ * @param faulty something has to be repaired before it starts
  * @param pod the name of its pod, which Kubernetes starts whatever is advised
  */
 public record StartAdvice(
@@ -47,7 +47,9 @@ public record StartAdvice(
   /** What comes first for a node, the worst last. */
   public enum Step {
     START,
-    /** The verdict is unknown. */
+    /** The verdict is unknown, and {@link StartVerdict#startable}. */
+    START_AT_RISK,
+    /** The verdict is unknown for another reason. */
     CHECK,
     REPAIR,
     SAVE,
@@ -106,7 +108,7 @@ public record StartAdvice(
         verdict,
         remedy.map(Remedy::after),
         remedy.filter(StartAdvice::harmless),
-        !start.faults().isEmpty(),
+        !start.faults().isEmpty() || remedy.isPresent(),
         start.pod().map(NodePod::name));
   }
 
@@ -115,7 +117,7 @@ public record StartAdvice(
    * one. It is then enough that the disk alone shows no risk.
    */
   private static boolean harmless(Remedy remedy) {
-    return remedy.after().without(StartRisk.Kind.NO_CLUSTER).kind() == StartVerdict.Kind.SAFE;
+    return remedy.after().without(StartRisk.Kind.NO_CLUSTER).startable();
   }
 
   /** The verdict that tells the operator what to do: the one after the remedy, if there is one. */
@@ -124,18 +126,37 @@ public record StartAdvice(
   }
 
   public Step step() {
+    Step unknown = outcome().startable() ? Step.START_AT_RISK : Step.CHECK;
     return switch (outcome().without(StartRisk.Kind.NOT_REPAIRED).kind()) {
       case KEEP_DOWN -> Step.KEEP_DOWN;
       case SAVE_FIRST -> Step.SAVE;
-      case UNKNOWN -> faulty ? Step.REPAIR : Step.CHECK;
+      case UNKNOWN -> faulty ? Step.REPAIR : unknown;
       case SAFE -> faulty ? Step.REPAIR : Step.START;
     };
+  }
+
+  /** See {@link StartVerdict#withLost}. */
+  public static Map<Integer, StartAdvice> withLost(
+      Map<Integer, StartAdvice> advice, Set<Integer> lost) {
+    Map<Integer, StartAdvice> informed = new TreeMap<>();
+    for (StartAdvice node : advice.values()) {
+      informed.put(
+          node.node,
+          new StartAdvice(
+              node.node,
+              node.verdict.withLost(lost),
+              node.rehearsed.map(after -> after.withLost(lost)),
+              node.remedy.map(remedy -> remedy.withAfter(remedy.after().withLost(lost))),
+              node.faulty,
+              node.pod));
+    }
+    return informed;
   }
 
   /** Nobody is told to start a lost broker. A warning or a remedy for one stays. */
   public static Map<Integer, StartAdvice> withoutLost(
       Map<Integer, StartAdvice> advice, Set<Integer> lost) {
-    Map<Integer, StartAdvice> kept = new TreeMap<>(advice);
+    Map<Integer, StartAdvice> kept = withLost(advice, lost);
     kept.values()
         .removeIf(one -> lost.contains(one.node()) && one.step().compareTo(Step.REPAIR) < 0);
     return kept;

@@ -1,9 +1,10 @@
 package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -11,260 +12,283 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicRetention;
 import java.util.ArrayList;
 import java.util.EnumMap;
-import java.util.HashSet;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.TreeSet;
+import java.util.OptionalInt;
 
 /**
- * Decides what the start of one node would do to each of its partitions.
+ * Decides what has to be saved before a node starts, without predicting whom Kafka elects.
  *
  * <ul>
- *   <li>Where another broker leads, the node truncates what the leader lacks.
- *   <li>Where nobody leads and the node was last in sync, Kafka elects it without looking at its
- *       log, and the other replicas truncate to that log.
- *   <li>Where nobody leads and it was not in sync, only a recovery can truncate its log. The
- *       verdict of the node that does lead counts what this one would then lose.
+ *   <li>Where another broker leads: the records that the node has and the leader lacks.
+ *   <li>Where nobody leads: all {@link ReplicaDifferences}. The exception is a node that was the
+ *       last leader, alone in the ISR and the ELR, and whose plain log contains the others.
  * </ul>
+ *
+ * <p>Who was in sync can otherwise only add caution: a node stays down while a better replica can
+ * still be made the leader, because records in a topic are worth more than saved ones.
  */
 public final class StartRisks {
-  private final int node;
-  private final boolean noController;
-  private final Map<TopicPartition, Long> damage;
-  private final Map<StartRisk.Kind, List<TopicPartition>> partitions =
-      new EnumMap<>(StartRisk.Kind.class);
-  private final Map<StartRisk.Kind, Set<Integer>> brokers = new EnumMap<>(StartRisk.Kind.class);
-  private final List<LogTail> unsaved = new ArrayList<>();
-  private final Set<TopicPartition> offline = new HashSet<>();
+  /** The partitions with the same risk and the same other brokers are reported together. */
+  private record Group(StartRisk.Kind kind, List<Integer> brokers) {}
 
-  private StartRisks(int node, boolean noController, Map<TopicPartition, Long> damage) {
+  private final int node;
+  private final ClusterSnapshot snapshot;
+  private final Map<String, TopicRetention> retention;
+  private final Map<Group, List<TopicPartition>> risks = new LinkedHashMap<>();
+  private final Map<StartRisk.Kind, String> details = new EnumMap<>(StartRisk.Kind.class);
+  private final Map<Integer, Boolean> waiting = new HashMap<>();
+  private final List<LogTail> unsaved = new ArrayList<>();
+
+  private StartRisks(int node, ClusterSnapshot snapshot, Map<String, TopicRetention> retention) {
     this.node = node;
-    this.noController = noController;
-    this.damage = damage;
+    this.snapshot = snapshot;
+    this.retention = retention;
   }
 
   /**
    * The verdict as far as these partitions decide it. The caller adds what they do not cover.
    *
-   * @param damage for logs that the node truncates when it recovers them, the offset at which
+   * @param retention by topic; no record of another topic counts as expired
    */
   public static StartVerdict of(
-      int node, ClusterSnapshot snapshot, Map<TopicPartition, Long> damage) {
-    StartRisks found = new StartRisks(node, snapshot.has(Gap.Kind.CONTROLLER), damage);
+      int node, ClusterSnapshot snapshot, Map<String, TopicRetention> retention) {
+    return new StartRisks(node, snapshot, retention).verdict();
+  }
+
+  /**
+   * What the verdict asks to save, and also what a start against its advice would put at risk on
+   * the disks of a partition that has no live replica.
+   */
+  public static List<LogTail> toSave(
+      int node, ClusterSnapshot snapshot, Map<String, TopicRetention> retention) {
+    StartRisks risks = new StartRisks(node, snapshot, retention);
+    List<LogTail> tails = new ArrayList<>(risks.verdict().unsaved());
     for (PartitionState partition : snapshot.partitions()) {
-      Optional<Replica> own = partition.replica(node);
-      if (own.isEmpty()) {
-        continue;
-      }
-      if (partition.offline()) {
-        found.withoutLeader(partition, own.get());
-      } else {
-        found.withLeader(partition, own.get());
+      boolean flawed = partition.replica(node).filter(own -> !own.flaws().isEmpty()).isPresent();
+      if (flawed && partition.offline() && partition.brokers(Replica::online).isEmpty()) {
+        tails.addAll(ReplicaDifferences.of(partition, risks.expiry(partition)).tails());
       }
     }
-    List<StartRisk> risks = new ArrayList<>();
-    found.partitions.forEach(
-        (kind, ids) ->
-            risks.add(
+    return tails;
+  }
+
+  /**
+   * Whether a log that is kept has every record of a copy, or had it before deleting its oldest.
+   */
+  public static boolean contains(ReplicaLog kept, ReplicaLog copy) {
+    return ReplicaDifferences.sharedEnd(kept, copy) >= copy.endOffset() || copy.empty();
+  }
+
+  private StartVerdict verdict() {
+    for (PartitionState partition : snapshot.partitions()) {
+      Optional<Replica> own = partition.replica(node);
+      if (own.isPresent() && !partition.offline()) {
+        withLeader(partition, own.get());
+      } else if (own.isPresent() && !own.get().online()) {
+        withoutLeader(partition, own.get());
+      }
+    }
+    List<StartRisk> all = new ArrayList<>();
+    risks.forEach(
+        (group, ids) ->
+            all.add(
                 new StartRisk(
-                    kind, ids, List.copyOf(found.brokers.getOrDefault(kind, Set.of())), "")));
+                    group.kind(), ids, group.brokers(), details.getOrDefault(group.kind(), ""))));
     for (Gap gap : snapshot.gaps()) {
       boolean aboutNode = gap.subject().equals(String.valueOf(node));
       if (aboutNode && gap.kind() == Gap.Kind.UNCLEAN_ELECTION) {
-        risks.add(StartRisk.of(StartRisk.Kind.STALE_LEADER, gap.detail()));
+        all.add(StartRisk.of(StartRisk.Kind.STALE_LEADER, gap.detail()));
       } else if (aboutNode && gap.kind() == Gap.Kind.KEEP_DOWN) {
-        risks.add(StartRisk.of(StartRisk.Kind.TRUNCATES_UNLISTED, gap.detail()));
+        all.add(StartRisk.of(StartRisk.Kind.TRUNCATES_UNLISTED, gap.detail()));
       }
     }
-    return new StartVerdict(risks, found.unsaved, found.offline);
-  }
-
-  /** Whether Kafka may elect this node for an offline partition by itself once it serves. */
-  public static boolean mayLead(PartitionState partition, int node) {
-    // The last known leader is elected once the members of the ELR have returned after a crash.
-    boolean lastLeader =
-        partition.isr().isEmpty() && partition.lastKnownElr().equals(List.of(node));
-    return partition.offline() && (lastLeader || partition.lastInSync().contains(node));
-  }
-
-  /** Whether a log that is kept has every record of a copy, but for those that have expired. */
-  public static boolean contains(ReplicaLog kept, ReplicaLog copy) {
-    return copy.empty()
-        || (!kept.empty() && copy.endOffset() <= kept.startOffset())
-        || Truncation.offset(kept, copy).equals(OptionalLong.of(copy.endOffset()));
+    return new StartVerdict(all, unsaved, StartVerdict.offlineOn(node, snapshot.partitions()));
   }
 
   private void withLeader(PartitionState partition, Replica own) {
     if (own.log().isUnknown(Reason.FAILED)) {
       add(StartRisk.Kind.NOT_COMPARED, partition, List.of());
     }
-    Optional<ReplicaLog> log = own.log().asOptional();
-    if (log.isEmpty() || log.get().empty()) {
+    if (!(own.log() instanceof Observed.Known<ReplicaLog> known)
+        || (known.value().empty() && own.flaws().isEmpty())) {
       return;
     }
+    ReplicaLog log = known.value();
     int leader = partition.leader().orElse(-1);
-    Optional<ReplicaLog> leaders = leader == node ? Optional.empty() : partition.log(leader);
-    if (leaders.isEmpty() && noController) {
+    Optional<ReplicaLog> led = leader == node ? Optional.empty() : partition.log(leader);
+    if (led.isEmpty() && snapshot.has(Gap.Kind.CONTROLLER)) {
       // The leader has stopped too, and the verdict is unknown for want of a controller.
       return;
     }
-    if (leaders.isEmpty()) {
+    if (led.isEmpty()) {
       add(StartRisk.Kind.NOT_COMPARED, partition, leader < 0 ? List.of() : List.of(leader));
       return;
     }
-    // Retention has deleted these offsets on the leader, so they would have expired here too.
-    long end = log.get().endOffset();
-    boolean expired =
-        end <= leaders.get().startOffset()
-            && Truncation.divergence(leaders.get(), log.get()).orElse(end) >= end;
-    OptionalLong from = Truncation.offset(leaders.get(), log.get());
-    if (expired) {
+    long from =
+        ReplicaDifferences.firstLacking(
+            partition.replica(leader).orElseThrow(), own, expiry(partition));
+    if (from < log.endOffset() && Truncation.divergence(led.get(), log).isEmpty()) {
+      add(StartRisk.Kind.NOT_COMPARED, partition, List.of(leader));
       return;
     }
-    if (from.isEmpty()) {
-      add(StartRisk.Kind.NOT_COMPARED, partition, List.of(leader));
-    } else if (from.getAsLong() < log.get().endOffset()) {
-      truncates(partition, node, from.getAsLong(), log.get());
+    if (from < log.endOffset()) {
+      unsaved.add(LogTail.of(partition, own, from, OptionalInt.empty()));
+    }
+    checkFollower(partition, own, log, led.get());
+  }
+
+  /** A follower fetches only from its log end, so it would keep a hole and lead with it later. */
+  private void checkFollower(
+      PartitionState partition, Replica own, ReplicaLog log, ReplicaLog led) {
+    if (own.storage().flatMap(Replica.Storage::notLoadable).isPresent()) {
+      // Kafka leaves such a folder as it is, and copies the leader's log.
+      return;
+    }
+    TopicRetention topic = retention.get(partition.id().topic());
+    boolean mayBeCompacted = topic == null ? led.sparse().isPresent() : topic.compacted();
+    for (LogFlaw flaw : own.flaws()) {
+      // A follower copies the gaps of a compacted leader before its own cleaner has run.
+      if (flaw.kind() != LogFlaw.Kind.GAP || !mayBeCompacted) {
+        boolean stays =
+            flaw.kind() != LogFlaw.Kind.FOLDER
+                && flaw.from() < log.endOffset()
+                && flaw.overlaps(led);
+        add(
+            stays ? StartRisk.Kind.INCOMPLETE_FOLLOWER : StartRisk.Kind.UNUSUAL_LOG,
+            partition,
+            flaw);
+      }
     }
   }
 
   private void withoutLeader(PartitionState partition, Replica own) {
-    offline.add(partition.id());
-    if (own.online()) {
-      return;
-    }
-    Optional<ReplicaLog> log = own.log().asOptional();
-    Long cut = damage.get(partition.id());
-    if (log.isPresent() && cut != null) {
-      long from = Math.max(cut, keptByLiveReplicas(partition, log.get()));
-      if (from < log.get().endOffset()) {
-        truncates(partition, node, from, log.get());
-      }
-    }
-    if (!mayLead(partition, node)) {
+    if (!partition.wasInSync(node)) {
       add(StartRisk.Kind.NOT_IN_SYNC, partition, List.of());
+    } else {
+      KeepDown.wipedLastLeader(partition)
+          .ifPresent(broker -> add(StartRisk.Kind.ELECTS_EMPTY_BROKER, partition, List.of(broker)));
+    }
+    own.flaws().forEach(flaw -> add(StartRisk.Kind.UNUSUAL_LOG, partition, flaw));
+    if (staysDown(partition, own)) {
+      // What has to be saved is decided once the better replica leads.
       return;
     }
-    Optional<Integer> emptyLeader = KeepDown.wipedLastLeader(partition);
-    if (emptyLeader.isPresent()) {
-      add(StartRisk.Kind.ELECTS_EMPTY_BROKER, partition, List.of(emptyLeader.get()));
-    }
-    boolean withoutLog =
-        own.log().isUnknown(Reason.NO_REPLICA)
-            || own.storage().flatMap(Replica.Storage::notLoadable).isPresent();
-    if (withoutLog || KeepDown.returnsWithLess(partition, own)) {
-      if (partition.replicas().stream().anyMatch(other -> survives(partition, other))) {
-        truncatesOthers(partition);
-      } else {
-        add(StartRisk.Kind.LEADS_EMPTY, partition, List.of());
-      }
-    } else if (own.log().isUnknown(Reason.NOT_SUPPLIED)) {
+    if (own.log().isUnknown(Reason.NOT_SUPPLIED)) {
       add(StartRisk.Kind.LOGS_NOT_FOUND, partition, List.of());
     } else if (own.log().isUnknown(Reason.FAILED)) {
       add(StartRisk.Kind.NOT_COMPARED, partition, List.of());
-    } else if (own.onDisk()) {
-      ReplicaLog whole = log.orElseThrow();
-      boolean damaged = cut != null || own.state() == Replica.State.ON_DISK_DAMAGED;
-      for (Replica other : partition.replicas()) {
-        if (other.broker() != node) {
-          compare(partition, cut == null ? whole : endingAt(whole, cut), damaged, other);
-        }
-      }
+    } else if (own.onDisk() || own.log().isUnknown(Reason.NO_REPLICA)) {
+      saveDifferences(partition, own);
     }
   }
 
-  /** What happens to another replica once the node leads with this log. */
-  private void compare(PartitionState partition, ReplicaLog led, boolean damaged, Replica other) {
-    List<Integer> broker = List.of(other.broker());
-    Optional<ReplicaLog> theirs = other.latestLog();
-    if (theirs.isEmpty()) {
-      boolean mayHaveMore = other.online() || damaged;
-      if (mayHaveMore && !other.log().isUnknown(Reason.NO_REPLICA)) {
-        add(StartRisk.Kind.NOT_COMPARED, partition, broker);
+  private boolean staysDown(PartitionState partition, Replica own) {
+    List<Replica> better = KeepDown.betterReplicas(partition, own);
+    if (better.isEmpty()) {
+      if (partition.wasInSync(node) && KeepDown.withoutLog(own)) {
+        add(StartRisk.Kind.LEADS_EMPTY, partition, List.of());
       }
+      return false;
+    }
+    List<Integer> first = new ArrayList<>();
+    boolean anyLive = better.stream().anyMatch(Replica::online);
+    for (Replica other : better) {
+      // Of two stopped brokers that are each better somewhere, one has to start first.
+      boolean mayComeFirst = !other.online() && !(other.onDisk() && waits(other.broker()));
+      if (mayComeFirst && (!anyLive || partition.wasInSync(other.broker()))) {
+        first.add(other.broker());
+      }
+    }
+    if (!first.isEmpty()) {
+      add(StartRisk.Kind.TRUNCATES_STOPPED, partition, first);
+    } else if (anyLive) {
+      add(StartRisk.Kind.TRUNCATES_OTHERS, partition, List.of());
+    }
+    return anyLive || !first.isEmpty();
+  }
+
+  /** Whether another stopped broker has a better replica to wait for, which is stopped too. */
+  private boolean waits(int broker) {
+    return waiting.computeIfAbsent(
+        broker,
+        unused -> {
+          for (PartitionState partition : snapshot.partitions()) {
+            Optional<Replica> replica = partition.replica(broker);
+            if (partition.offline()
+                && replica.isPresent()
+                && KeepDown.betterReplicas(partition, replica.get()).stream()
+                    .anyMatch(Replica::onDisk)) {
+              return true;
+            }
+          }
+          return false;
+        });
+  }
+
+  private void saveDifferences(PartitionState partition, Replica own) {
+    ReplicaDifferences differences = ReplicaDifferences.of(partition, expiry(partition));
+    for (int broker : differences.unread()) {
+      // A live replica cannot be kept down: it truncates as soon as there is a leader.
+      boolean live = partition.replica(broker).orElseThrow().online();
+      add(
+          live ? StartRisk.Kind.NOT_COMPARED : StartRisk.Kind.REPLICAS_UNREAD,
+          partition,
+          List.of(broker));
+    }
+    if (differences.tails().isEmpty() || lastLeaderHasAll(partition, own)) {
       return;
     }
-    if (contains(led, theirs.get())) {
-      return;
-    }
-    boolean newer = led.endsBefore(theirs.get().lastEpoch(), theirs.get().endOffset());
-    if (newer && (other.online() || damaged)) {
-      truncatesOthers(partition);
-      return;
-    }
-    if (newer) {
-      // Two stopped brokers can each be ahead somewhere, and one of them has to be first.
-      add(StartRisk.Kind.OTHERS_ARE_NEWER, partition, broker);
-    }
-    OptionalLong from = Truncation.offset(led, theirs.get());
-    if (other.readable() && other.log().isKnown() && from.isPresent()) {
-      truncates(partition, other.broker(), from.getAsLong(), theirs.get());
-    } else if (other.readable()) {
-      add(StartRisk.Kind.NOT_COMPARED, partition, broker);
-    }
-  }
-
-  private boolean survives(PartitionState partition, Replica other) {
-    return other.broker() != node
-        && !other.log().isUnknown(Reason.NO_REPLICA)
-        && !KeepDown.returnsWithLess(partition, other);
-  }
-
-  /** An election is the way out only if no replica that is down may lead without a loss. */
-  private void truncatesOthers(PartitionState partition) {
-    List<Integer> inSync =
-        partition.brokers(
-            other ->
-                !other.online()
-                    && survives(partition, other)
-                    && partition.lastInSync().contains(other.broker()));
-    boolean electable = inSync.isEmpty() && !partition.brokers(Replica::online).isEmpty();
-    add(
-        electable ? StartRisk.Kind.TRUNCATES_OTHERS : StartRisk.Kind.TRUNCATES_STOPPED,
-        partition,
-        inSync);
-  }
-
-  /** Up to which offset a live replica has the records of this log. */
-  private static long keptByLiveReplicas(PartitionState partition, ReplicaLog log) {
-    long kept = 0;
-    for (int broker : partition.brokers(Replica::online)) {
-      Optional<ReplicaLog> live = partition.log(broker);
-      if (live.isPresent()) {
-        kept = Math.max(kept, Truncation.offset(live.get(), log).orElse(0));
+    for (LogTail tail : differences.tails()) {
+      Replica other = partition.replica(tail.broker()).orElseThrow();
+      boolean coversAll = differences.tails().stream().allMatch(rest -> rest.from() >= tail.from());
+      if (coversAll && lastLeaderHasAll(partition, other)) {
+        add(StartRisk.Kind.OTHERS_ARE_NEWER, partition, List.of(other.broker()));
+        unsaved.add(tail);
+        return;
       }
     }
-    return kept;
+    unsaved.addAll(differences.tails());
   }
 
-  private static ReplicaLog endingAt(ReplicaLog log, long end) {
-    List<EpochEnd> epochs = new ArrayList<>();
-    List<EpochEnd> all = log.epochs();
-    for (int i = 0; i < all.size(); i++) {
-      long begins = i + 1 < all.size() ? all.get(i + 1).endOffset() : log.startOffset();
-      if (begins < end) {
-        epochs.add(new EpochEnd(all.get(i).epoch(), Math.min(end, all.get(i).endOffset())));
+  /** The one state in which replicas differ and nothing has to be saved. */
+  private boolean lastLeaderHasAll(PartitionState partition, Replica last) {
+    boolean alone =
+        partition.ledLastBy(last.broker()) && partition.lastInSync().equals(List.of(last.broker()));
+    if (!alone || !last.onDisk() || !last.flaws().isEmpty()) {
+      return false;
+    }
+    for (Replica other : partition.replicas()) {
+      if (other.log() instanceof Observed.Known<ReplicaLog> log
+          && ReplicaDifferences.firstLacking(last, other, expiry(partition))
+              < log.value().endOffset()) {
+        return false;
       }
     }
-    long start = Math.min(log.startOffset(), end);
-    return new ReplicaLog(
-        start, end, epochs, Math.min(end, log.highWatermark()), OptionalLong.empty());
+    return true;
   }
 
-  private void truncates(PartitionState partition, int broker, long from, ReplicaLog log) {
-    unsaved.add(new LogTail(partition.id(), partition.topicId(), broker, from, log.endOffset()));
+  private ReplicaDifferences.Expiry expiry(PartitionState partition) {
+    TopicRetention topic = retention.get(partition.id().topic());
+    return (log, later) -> topic != null && topic.expired(log, later, snapshot.takenAt());
+  }
+
+  private void add(StartRisk.Kind kind, PartitionState partition, LogFlaw flaw) {
+    details.putIfAbsent(kind, flaw.description());
+    add(kind, partition, List.of());
   }
 
   private void add(StartRisk.Kind kind, PartitionState partition, List<Integer> others) {
-    List<TopicPartition> ids = partitions.computeIfAbsent(kind, any -> new ArrayList<>());
+    List<TopicPartition> ids =
+        risks.computeIfAbsent(new Group(kind, others), group -> new ArrayList<>());
     if (ids.isEmpty() || !ids.get(ids.size() - 1).equals(partition.id())) {
       ids.add(partition.id());
     }
-    brokers.computeIfAbsent(kind, any -> new TreeSet<>()).addAll(others);
   }
 }

@@ -16,18 +16,20 @@ import java.util.Set;
  * remove.
  *
  * @param open seen now or earlier, and neither saved nor dismissed
- * @param settled seen now, but saved or dismissed
+ * @param settled seen now, but saved or dismissed; each as its {@link LogTail#range}
  * @param dismissed those of the settled ones that are not saved
  * @param directory a new salvage directory that could take them; empty if none is known
  * @param unread the brokers whose logs a recent election has cut unread, and that were not
  *     collected
+ * @param cannotSave why that directory cannot take the records
  */
 public record UnsavedRecords(
     List<LogTail> open,
     Set<LogTail> settled,
     Set<LogTail> dismissed,
     Optional<Path> directory,
-    Set<Integer> unread) {
+    Set<Integer> unread,
+    Optional<String> cannotSave) {
   public static final UnsavedRecords NONE =
       new UnsavedRecords(List.of(), Set.of(), Set.of(), Optional.empty(), Set.of());
 
@@ -38,8 +40,17 @@ public record UnsavedRecords(
     unread = Set.copyOf(unread);
   }
 
+  public UnsavedRecords(
+      List<LogTail> open,
+      Set<LogTail> settled,
+      Set<LogTail> dismissed,
+      Optional<Path> directory,
+      Set<Integer> unread) {
+    this(open, settled, dismissed, directory, unread, Optional.empty());
+  }
+
   public UnsavedRecords withUnread(Set<Integer> brokers) {
-    return new UnsavedRecords(open, settled, dismissed, directory, brokers);
+    return new UnsavedRecords(open, settled, dismissed, directory, brokers, cannotSave);
   }
 
   /** The verdict without what is settled, and with what was seen on this broker earlier. */
@@ -50,7 +61,7 @@ public record UnsavedRecords(
       if (tail.broker() == broker) {
         compared.add(tail.id());
       }
-      if (!settled.contains(tail)) {
+      if (!settled.contains(tail.range())) {
         tails.add(tail);
       }
     }
@@ -60,7 +71,10 @@ public record UnsavedRecords(
       }
     }
     List<TopicPartition> givenUp =
-        verdict.unsaved().stream().filter(dismissed::contains).map(LogTail::id).toList();
+        verdict.unsaved().stream()
+            .filter(tail -> dismissed.contains(tail.range()))
+            .map(LogTail::id)
+            .toList();
     StartRisk loss = new StartRisk(StartRisk.Kind.TRUNCATES_DISMISSED, givenUp, List.of(), "");
     return verdict.withUnsaved(tails).with(givenUp.isEmpty() ? List.of() : List.of(loss));
   }

@@ -119,6 +119,7 @@ final class NodeVerdicts {
       return Optional.of(
           new ClusterView(
               seen.with(partitions.stream().map(one -> one.mapReplicas(declared)).toList()),
+              cluster.retention(),
               seen.controllers(),
               any -> Optional.empty()));
     } catch (ClusterException e) {

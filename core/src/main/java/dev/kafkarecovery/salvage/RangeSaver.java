@@ -27,7 +27,7 @@ final class RangeSaver {
   static final String STOPPED = "it was stopped; rerun the command to resume";
 
   private static final int CHUNK_BYTES = 8 * 1024 * 1024;
-  private static final long RESERVE_BYTES = 256 * 1024 * 1024;
+  static final long RESERVE_BYTES = 256 * 1024 * 1024;
   private static final Duration READ_TIME_LIMIT = Duration.ofSeconds(5);
   private static final int ATTEMPTS = 4;
 

@@ -108,6 +108,16 @@ public final class Salvager implements RecordSaver, AutoCloseable {
     return salvager;
   }
 
+  /** Why a directory, which need not exist, cannot take so many bytes; empty if it can. */
+  public static Optional<String> cannotTake(Path directory, long bytes) {
+    Path existing = TextFile.nearestExisting(directory);
+    if (!TextFile.canCreateIn(directory)) {
+      return Optional.of(existing + " is not a writable directory");
+    }
+    boolean fits = existing.toFile().getUsableSpace() - RangeSaver.RESERVE_BYTES >= bytes;
+    return fits ? Optional.empty() : Optional.of(existing + " has too little free space");
+  }
+
   private synchronized Manifest manifest() {
     if (manifest == null) {
       manifest = new Manifest(directory, clusterId);
@@ -212,7 +222,14 @@ public final class Salvager implements RecordSaver, AutoCloseable {
                 ? OptionalLong.empty()
                 : Truncation.offset(leaderLog.get(), log.get());
         long end = log.map(ReplicaLog::endOffset).orElse(-1L);
-        if ((broker == leader && !replica.onDisk())
+        long leaderEnd = leaderLog.map(ReplicaLog::endOffset).orElse(0L);
+        Long differsFrom = removal.differences().get(broker);
+        if (differsFrom != null && differsFrom < from.orElse(end)) {
+          // Another replica may lead, and write from this offset on.
+          from = OptionalLong.of(differsFrom);
+          leaderEnd = Math.min(leaderEnd, differsFrom);
+        }
+        if ((broker == leader && differsFrom == null)
             || replica.log().isUnknown(Reason.NO_REPLICA)
             || from.equals(OptionalLong.of(end))) {
           continue;
@@ -227,17 +244,15 @@ public final class Salvager implements RecordSaver, AutoCloseable {
                   .formatted(broker));
         } else if (from.isPresent()) {
           String topicId = partition.topicId();
-          long leaderEnd = leaderLog.map(ReplicaLog::endOffset).orElse(0L);
           ranges.add(
               new TruncatedRange(id, topicId, broker, leader, from.getAsLong(), end, leaderEnd));
           if (partition.offline()) {
             elections.put(
                 ranges.get(ranges.size() - 1), election(partition, broker, log.orElseThrow()));
           }
-          long offloaded = Truncation.offloaded(partition, leader, broker);
-          if (offloaded > 0) {
-            remote.put(ranges.get(ranges.size() - 1), from.getAsLong() + offloaded);
-          }
+          log.orElseThrow()
+              .localStartOffset()
+              .ifPresent(offset -> remote.put(ranges.get(ranges.size() - 1), offset));
         } else {
           String why =
               log.isPresent() ? "its truncation offset is unknown" : RangeSaver.text(replica.log());

@@ -127,10 +127,10 @@ final class BrokerInspection implements AutoCloseable {
         disk = Optional.of(read.check());
         // Its lock may be invisible from here.
         boolean runs = starting || read.running();
-        if (runs && pod().isPresent()) {
-          return inspection.diagnoseRunningPod(read, log, beforeLoading);
-        }
-        return runs ? inspection.diagnoseRunning(read, log) : inspection.diagnose(read, log);
+
+        return runs
+            ? inspection.diagnoseRunning(read, log, beforeLoading)
+            : inspection.diagnose(read, log);
       }
       boolean searchedClaims =
           disks
@@ -210,7 +210,10 @@ final class BrokerInspection implements AutoCloseable {
     boolean changed = !now.equals(fromLog) || starting != byLog.comingBack();
     fromLog = now;
     starting = byLog.comingBack();
-    beforeLoading = byLog.state() == BrokerRecovery.State.STARTING;
+    // Without its log, nothing shows that it has begun to load.
+    beforeLoading =
+        byLog.state() == BrokerRecovery.State.STARTING
+            || (pod().isEmpty() && byLog.state() == BrokerRecovery.State.UNKNOWN);
     if (changed) {
       logChanged.release();
     }

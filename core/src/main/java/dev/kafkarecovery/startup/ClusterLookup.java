@@ -43,6 +43,7 @@ final class ClusterLookup {
       return Optional.of(
           new ClusterView(
               snapshot,
+              cluster.retention(),
               snapshot.controllers(),
               partition -> sameRecords(cluster, partition, disk.node())));
     } catch (ClusterException e) {

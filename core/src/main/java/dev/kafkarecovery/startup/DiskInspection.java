@@ -29,13 +29,15 @@ import java.util.stream.Collectors;
 
 /** Reads one node's disk again and again, and diagnoses it. Its methods block. */
 final class DiskInspection {
+  private static final StartVerdict NO_WARNINGS = new StartVerdict(List.of(), List.of(), Set.of());
+
   private final int node;
   private final BrokerDisks disks;
   private final StartInspector.Clusters clusters;
   private Optional<NodeDisk> last = Optional.empty();
 
   /** What spoke against a start when the disk was last judged. */
-  private StartVerdict warnings = new StartVerdict(List.of(), List.of(), Set.of());
+  private StartVerdict warnings = NO_WARNINGS;
 
   /** Stays while the disk does, so that the undo on the screen fits a script that was copied. */
   private String suffix = "";
@@ -86,7 +88,8 @@ final class DiskInspection {
    * is stuck on. Kafka retries a wrong cluster ID for a minute, and then is often restarted at
    * once.
    */
-  Diagnosis diagnoseRunning(NodeDisk disk, FromLog log) throws IOException, InterruptedException {
+  private Diagnosis confirmStuck(NodeDisk disk, FromLog log)
+      throws IOException, InterruptedException {
     if (log.stuckOn().stream().anyMatch(cause -> cause.probe().isPresent())) {
       Diagnosis found = diagnose(disk, log);
       if (found.faults().stream().map(Causes::of).anyMatch(log.stuckOn()::contains)) {
@@ -97,16 +100,16 @@ final class DiskInspection {
   }
 
   /**
-   * Nobody has chosen to start a pod, and a hold can still stop it, so its warnings stay.
+   * A supervisor may have started the node, and it can still be stopped, so its warnings stay.
    *
    * @param beforeLoading Kafka has not touched its partitions yet, so they can be judged now
    */
-  Diagnosis diagnoseRunningPod(NodeDisk disk, FromLog log, boolean beforeLoading)
+  Diagnosis diagnoseRunning(NodeDisk disk, FromLog log, boolean beforeLoading)
       throws IOException, InterruptedException {
     if (beforeLoading) {
       var unused = diagnose(disk, log);
     }
-    return diagnoseRunning(disk, log).with(warnings);
+    return confirmStuck(disk, log).with(warnings);
   }
 
   /** For a pod whose claims were searched, and have no log directory of its node. */
@@ -142,6 +145,7 @@ final class DiskInspection {
       Optional<ClusterView> view =
           cluster.isPresent() ? ClusterLookup.of(cluster.get(), disk) : Optional.empty();
       if (view.flatMap(seen -> seen.snapshot().broker(node)).filter(Broker::serving).isPresent()) {
+        warnings = NO_WARNINGS;
         return Diagnosis.ofRunning(List.of());
       }
       Set<Cause> logged = log.faults().stream().map(Causes::of).collect(Collectors.toSet());

@@ -3,9 +3,8 @@ package dev.kafkarecovery.startup;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.cluster.Replica;
-import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartRisk.Kind;
 import dev.kafkarecovery.cluster.StartVerdict;
@@ -178,11 +177,11 @@ final class DiskVerdict {
       add(Kind.NOT_COMPARED, "some of its topics are hidden from this user");
     }
     disk.directories().forEach(directory -> checkTopics(cluster, directory));
-    List<PartitionState> described = disk.describe(seen.partitions());
+    List<PartitionState> described = disk.describe(seen.partitions(), cluster.retention());
     disk.outdated(described).ifPresent(why -> add(Kind.DIRECTORIES_UNCONFIRMED, why));
     List<TopicPartition> offline = new ArrayList<>();
     List<TopicPartition> movedAway = new ArrayList<>();
-    List<TopicPartition> headless = new ArrayList<>();
+
     for (PartitionState partition : described) {
       if (!partition.offline()) {
         continue;
@@ -194,33 +193,42 @@ final class DiskVerdict {
       for (LogFolder log : disk.logs(partition.id())) {
         if (!assigned && log.hasRecords() && cluster.partitionOf(log).isPresent()) {
           movedAway.add(partition.id());
-        } else if (StartRisks.mayLead(partition, disk.node())
-            && othersKeepItsHead(partition, log)) {
-          headless.add(partition.id());
         }
       }
     }
     add(Kind.REMOVES_FORMER_REPLICA, movedAway);
-    add(Kind.OLDEST_SEGMENTS_MISSING, headless);
+    checkTopicIds(described);
     add(Kind.LOGS_NOT_FOUND, inOtherDirectories(seen.partitions()));
-    return StartRisks.of(disk.node(), seen.with(described), damage(offline));
+    Map<TopicPartition, Long> damage = damage(offline);
+    List<PartitionState> verified = new ArrayList<>();
+    for (PartitionState partition : described) {
+      Long offset = damage.get(partition.id());
+      verified.add(offset == null ? partition : partition.damagedAt(disk.node(), offset));
+    }
+    return StartRisks.of(disk.node(), seen.with(verified), cluster.retention());
   }
 
-  /** Followers delete what lies before their leader's log start. */
-  private boolean othersKeepItsHead(PartitionState partition, LogFolder log) {
-    Optional<ReplicaLog> own = partition.log(disk.node());
-    if (own.isEmpty() || !log.lacksOldestSegments()) {
-      return false;
-    }
-    for (Replica other : partition.replicas()) {
-      if (other
-          .latestLog()
-          .filter(theirs -> theirs.startOffset() < own.get().startOffset())
-          .isPresent()) {
-        return true;
+  /** Such a folder is usually of a deleted topic, but its ID may be what is wrong. */
+  private void checkTopicIds(List<PartitionState> partitions) {
+    List<TopicPartition> ids = new ArrayList<>();
+    for (PartitionState partition : partitions) {
+      boolean absent =
+          partition
+              .replica(disk.node())
+              .filter(own -> own.log().isUnknown(Reason.NO_REPLICA))
+              .isPresent();
+      if (absent && disk.logs(partition.id()).stream().anyMatch(LogFolder::hasRecords)) {
+        ids.add(partition.id());
       }
     }
-    return false;
+    if (!ids.isEmpty()) {
+      risks.add(
+          new StartRisk(
+              Kind.UNUSUAL_LOG,
+              ids,
+              List.of(),
+              "the folder has another topic ID; copy it first unless the topic was recreated"));
+    }
   }
 
   /** The node's replicas that may be in a directory which was not read, with unsaved records. */

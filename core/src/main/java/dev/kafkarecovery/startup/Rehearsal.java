@@ -1,6 +1,7 @@
 package dev.kafkarecovery.startup;
 
 import dev.kafkarecovery.cluster.FileOperation;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.ReplicaLog;
@@ -35,6 +36,7 @@ import java.util.Set;
  *   <li>Each cause in turn probes the disk as the remedies before it would leave it.
  *   <li>If every fault has operations, all probes run again on the result, and must find nothing.
  *   <li>The result gets a start verdict, which also counts the records that were set aside.
+ *   <li>Followers that lack records of their leaders are set aside too, to be copied again.
  * </ol>
  *
  * @param verdict on the disk as it is
@@ -66,22 +68,46 @@ record Rehearsal(List<StartFault> faults, StartVerdict verdict, Optional<Remedy>
       }
     }
     StartVerdict verdict = DiskVerdict.of(evidence);
-    if (faults.isEmpty()) {
+    StartVerdict after = verdict;
+    if (!faults.isEmpty()) {
+      verdict = unrepaired(verdict);
+      if (!complete || anyFault(rehearsed)) {
+        return new Rehearsal(faults, verdict, Optional.empty());
+      }
+      after =
+          DiskVerdict.of(rehearsed).with(recordsSetAside(evidence, rehearsed.disk(), operations));
+    }
+    for (StartRisk risk : after.risks()) {
+      if (risk.kind() == StartRisk.Kind.INCOMPLETE_FOLLOWER) {
+        for (TopicPartition id : risk.partitions()) {
+          rehearsed.disk().logs(id).forEach(log -> operations.add(evidence.moveOut(log.path())));
+        }
+        costs.add(
+            "Logs that lack records are moved aside, and copied again from their leaders (%s)."
+                .formatted(risk.detail()));
+      }
+    }
+    if (operations.isEmpty()) {
       return new Rehearsal(faults, verdict, Optional.empty());
     }
-    verdict = verdict.with(List.of(StartRisk.of(StartRisk.Kind.NOT_REPAIRED, "")));
-    if (!complete || anyFault(rehearsed)) {
-      return new Rehearsal(faults, verdict, Optional.empty());
-    }
+    // What only those logs have stays in the verdict, so it is saved before they are moved.
+    after = after.without(StartRisk.Kind.INCOMPLETE_FOLLOWER);
     costs.remove("");
-    StartVerdict after =
-        DiskVerdict.of(rehearsed).with(recordsSetAside(evidence, rehearsed.disk(), operations));
     return new Rehearsal(
         faults,
         verdict,
         Optional.of(
             RemedyConditions.of(
                 evidence.disk(), evidence.user(), operations, List.copyOf(costs), after)));
+  }
+
+  /** The repair decides which logs Kafka loads, and so in what leaderless replicas differ. */
+  private static StartVerdict unrepaired(StartVerdict verdict) {
+    List<LogTail> certain = new ArrayList<>(verdict.unsaved());
+    certain.removeIf(tail -> verdict.offline().contains(tail.id()));
+    return verdict
+        .withUnsaved(certain)
+        .with(List.of(StartRisk.of(StartRisk.Kind.NOT_REPAIRED, "")));
   }
 
   private static List<DiskFault> find(Cause cause, Evidence evidence) throws IOException {

@@ -1,8 +1,15 @@
 package dev.kafkarecovery.workflow;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Remedy;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.JournalFolder;
 import dev.kafkarecovery.history.IncidentEvent;
@@ -11,6 +18,7 @@ import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.history.UnsavedLedger;
 import dev.kafkarecovery.plan.ForeignElection;
 import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.salvage.Salvager;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -24,6 +32,8 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * Finds out which of the records that stopped brokers would remove are still unsaved. It journals
@@ -31,12 +41,24 @@ import java.util.function.Consumer;
  *
  * @param folder the salvage directory to suggest; empty for one beside the journals
  */
-public record UnsavedCheck(IncidentLog log, boolean journalled, Optional<Path> folder) {
+public record UnsavedCheck(
+    IncidentLog log, boolean journalled, Optional<Path> folder, Optional<Cluster> cluster) {
+  private static final Duration LIMIT = Duration.ofSeconds(5);
+
   /** Nothing records that a broker has served since an election, so an older one is left out. */
   private static final Duration RECENT = Duration.ofDays(3);
 
   public UnsavedCheck(RecoveryContext context) {
-    this(context.log(), context.readOnly().isEmpty(), context.collectFolder());
+    this(
+        context.log(),
+        context.readOnly().isEmpty(),
+        context.collectFolder(),
+        Optional.of(context.cluster()));
+  }
+
+  /** Without a cluster. */
+  public UnsavedCheck(IncidentLog log, boolean journalled, Optional<Path> folder) {
+    this(log, journalled, folder, Optional.empty());
   }
 
   /**
@@ -51,10 +73,9 @@ public record UnsavedCheck(IncidentLog log, boolean journalled, Optional<Path> f
       Consumer<FileException> notJournalled) {
     Map<Integer, List<LogTail>> removed = new TreeMap<>();
     for (BrokerRecovery broker : recovery.values()) {
-      List<LogTail> seen = new ArrayList<>();
-      broker.start().verdict().ifPresent(verdict -> seen.addAll(verdict.unsaved()));
-      broker.start().remedy().ifPresent(remedy -> seen.addAll(remedy.after().unsaved()));
-      removed.put(broker.broker(), seen);
+      Optional<StartVerdict> outcome =
+          broker.start().remedy().map(Remedy::after).or(broker.start()::verdict);
+      outcome.ifPresent(verdict -> removed.put(broker.broker(), verdict.unsaved()));
     }
     return compare(history, removed, notJournalled);
   }
@@ -66,44 +87,78 @@ public record UnsavedCheck(IncidentLog log, boolean journalled, Optional<Path> f
       Consumer<FileException> notJournalled) {
     UnsavedLedger ledger = history.unsaved();
     Set<LogTail> tails = new LinkedHashSet<>(ledger.open());
-    // Another broker's log is at risk only while it follows this one, so that is no finding.
+    tails.removeAll(keptByLeaders(tails));
+    // Another broker's log is at risk only if this one starts, so that is no finding.
     Set<LogTail> ofFollowers = new HashSet<>();
     removed.forEach(
         (broker, seen) ->
             seen.forEach(tail -> (tail.broker() == broker ? tails : ofFollowers).add(tail)));
-    if (tails.isEmpty() && ofFollowers.isEmpty()) {
+    if (ledger.open().isEmpty() && tails.isEmpty() && ofFollowers.isEmpty()) {
       return UnsavedRecords.NONE.withUnread(unread(history));
     }
     SavedRanges ranges = new SavedRanges(history);
-    List<LogTail> open = new ArrayList<>();
+    List<LogTail> unsettled = new ArrayList<>();
     Set<LogTail> settled = new HashSet<>();
     Set<LogTail> dismissed = new HashSet<>();
-    for (LogTail tail : tails) {
+    for (LogTail tail : Stream.concat(tails.stream(), ofFollowers.stream()).toList()) {
       if (ranges.hold(tail)) {
-        settled.add(tail);
+        settled.add(tail.range());
       } else if (ledger.isDismissed(tail)) {
-        settled.add(tail);
-        dismissed.add(tail);
+        settled.add(tail.range());
+        dismissed.add(tail.range());
       } else {
-        open.add(tail);
+        unsettled.add(tail);
       }
     }
-    ofFollowers.stream().filter(ranges::hold).forEach(settled::add);
+    Set<LogTail> open = LogTail.longest(unsettled.stream().filter(tails::contains).toList());
     List<LogTail> found = open.stream().filter(tail -> !ledger.open().contains(tail)).toList();
-    List<LogTail> saved = ledger.open().stream().filter(settled::contains).toList();
-    if (journalled && !(found.isEmpty() && saved.isEmpty())) {
+    List<LogTail> closed = ledger.open().stream().filter(tail -> !open.contains(tail)).toList();
+    if (journalled && !(found.isEmpty() && closed.isEmpty())) {
       try {
-        log.record(List.of(new IncidentEvent.Unsaved(found, saved)));
+        log.record(List.of(new IncidentEvent.Unsaved(found, closed)));
       } catch (FileException e) {
         notJournalled.accept(e);
       }
     }
+    Path directory = folder.orElseGet(this::inStateFolder);
+    long bytes =
+        LogTail.longest(unsettled).stream().mapToLong(tail -> tail.bytes().orElse(0)).sum();
     return new UnsavedRecords(
-        open,
+        List.copyOf(open),
         settled,
         dismissed,
-        Optional.of(folder.orElseGet(this::inStateFolder)),
-        unread(history));
+        Optional.of(directory),
+        unread(history),
+        Salvager.cannotTake(directory, bytes));
+  }
+
+  /** Those of the records that were at risk without a leader which the present leader has. */
+  private Set<LogTail> keptByLeaders(Set<LogTail> open) {
+    Map<TopicPartition, List<LogTail>> undecided =
+        open.stream()
+            .filter(tail -> tail.epoch().isPresent())
+            .collect(Collectors.groupingBy(LogTail::id));
+    Set<LogTail> kept = new HashSet<>();
+    if (undecided.isEmpty() || cluster.isEmpty()) {
+      return kept;
+    }
+    try {
+      Set<TopicPartition> led = new HashSet<>(undecided.keySet());
+      led.removeAll(cluster.get().offline(LIMIT).keySet());
+      if (led.isEmpty()) {
+        return kept;
+      }
+      for (PartitionState partition : cluster.get().snapshot(Targets.of(led), LIMIT).partitions()) {
+        undecided.getOrDefault(partition.id(), List.of()).stream()
+            .filter(tail -> tail.keptByLeaderOf(partition))
+            .forEach(kept::add);
+      }
+    } catch (ClusterException e) {
+      DebugLog.failure("looking for unsaved records on the leaders", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return kept;
   }
 
   private Set<Integer> unread(IncidentHistory history) {

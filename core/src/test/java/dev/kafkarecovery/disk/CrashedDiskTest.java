@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.LogFlaw;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -144,12 +146,14 @@ class CrashedDiskTest {
   }
 
   @Test
-  void checkpoints_from_before_a_truncation_are_ignored() throws Exception {
+  void checkpoints_from_before_a_truncation_move_no_offset() throws Exception {
     disk.log(P).fill(4, 130);
     write(STARTS, "0\n1\nt 0 110\n", -30);
-    write(COMMITTED, "0\n1\nt 0 500\n", -3);
+    ReplicaLog log = sound(0, 130);
 
-    sound(0, 130);
+    write(COMMITTED, "0\n1\nt 0 500\n", -3);
+    assertThat(replica().log().asOptional()).hasValue(log);
+    assertThat(replica().flaws()).extracting(LogFlaw::from).containsExactly(130L);
   }
 
   @Test
@@ -213,6 +217,74 @@ class CrashedDiskTest {
     assertThat(batches()).containsExactly(0L, 10L, 20L);
   }
 
+  private List<String> flaws() throws InterruptedException {
+    return replica().flaws().stream().map(flaw -> flaw.kind() + " " + flaw.from()).toList();
+  }
+
+  @Test
+  void gap_between_segments_is_plain_only_where_the_cleaner_has_been() throws Exception {
+    DiskFolder.Log log = disk.log(P).fill(0, 20).roll().fill(0, 40);
+    Files.delete(log.segment());
+    Files.delete(log.index());
+    log.roll().fill(0, 60);
+    assertThat(flaws()).containsExactly("GAP 20");
+
+    write("cleaner-offset-checkpoint", "0\n1\nt 0 20\n", 0);
+    assertThat(flaws()).containsExactly("GAP 20");
+
+    write("cleaner-offset-checkpoint", "0\n1\nt 0 40\n", 0);
+    sound(0, 60);
+  }
+
+  @Test
+  void torn_write_is_plain_only_at_the_end_of_a_killed_log() throws Exception {
+    DiskFolder.Log log = disk.log(P).fill(0, 30);
+    try (RandomAccessFile file = new RandomAccessFile(log.segment().toFile(), "rw")) {
+      file.setLength(file.length() - 10);
+    }
+    assertThat(flaws()).isEmpty();
+
+    write(".kafka_cleanshutdown", "", 0);
+    assertThat(flaws()).containsExactly("DAMAGE 20");
+
+    Files.delete(disk.directory.resolve(".kafka_cleanshutdown"));
+    log.roll().fill(0, 40);
+    assertThat(flaws()).containsExactly("DAMAGE 20");
+  }
+
+  @Test
+  void swap_file_that_would_replace_records_is_not_read_in_their_place() throws Exception {
+    DiskFolder.Log log = disk.log(P).fill(0, 10);
+    Files.copy(log.segment(), Path.of(log.segment() + ".swap"));
+    log.fill(0, 20).roll().fill(0, 30);
+
+    assertThat(flaws()).containsExactly("DAMAGE 0");
+    assertThat(batches()).containsExactly(0L, 10L, 20L);
+  }
+
+  @Test
+  void whole_log_begins_with_its_swap_file() throws Exception {
+    DiskFolder.Log log = disk.log(P).fill(0, 20);
+    Files.move(log.segment(), Path.of(log.segment() + ".swap"));
+    log.roll().fill(0, 30);
+
+    assertThat(LocalDisks.read(3, List.of(disk.directory)).wholeLogs(id -> true))
+        .containsExactly(new LogTail(P, topicId, 3, 0, 30));
+  }
+
+  @Test
+  void unfinished_copy_is_no_plain_log() throws Exception {
+    Path copy = disk.log(P).fill(0, 30).folder;
+    Files.move(copy, Path.of(copy + "." + "0".repeat(32) + "-future"));
+    assertThat(flaws()).containsExactly("FOLDER 0");
+
+    DiskFolder.Log current = disk.log(P).fill(0, 10);
+    assertThat(batches()).containsExactly(0L, 10L, 20L);
+
+    current.fill(0, 50);
+    assertThat(flaws()).containsExactly("FOLDER 30");
+  }
+
   @Test
   void deleted_segment_is_named() throws Exception {
     DiskFolder.Log log = disk.log(P).fill(0, 20).roll().fill(0, 30);
@@ -234,7 +306,8 @@ class CrashedDiskTest {
     assertThat(batches()).containsExactly(80L, 90L);
 
     hints = new DiskHints(Map.of("t", false), 1);
-    assertThat(sound(80, 100).localStartOffset()).isEmpty();
+    assertThat(replica().log().asOptional().orElseThrow().startOffset()).isEqualTo(80);
+    assertThat(flaws()).containsExactly("HOLE 0");
 
     hints = new DiskHints(Map.of("t", true), 1);
     write(EPOCHS, "", 0);

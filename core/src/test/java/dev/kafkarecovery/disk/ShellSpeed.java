@@ -38,6 +38,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -144,6 +145,7 @@ final class ShellSpeed {
           new ClusterView(
               new ClusterSnapshot(
                   "c", Instant.EPOCH, List.of(BROKER), read.size(), read, List.of()),
+              Map.of(),
               Optional.of(
                   new Controllers(
                       /* zooKeeper= */ false,

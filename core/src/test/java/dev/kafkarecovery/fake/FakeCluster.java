@@ -18,6 +18,7 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicRetention;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -34,6 +35,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -42,6 +44,7 @@ import java.util.stream.Collectors;
  * whoever uses it, and be made to fail in the ways in which clusters do.
  */
 public final class FakeCluster implements Cluster {
+  public final Map<String, TopicRetention> retention = new ConcurrentHashMap<>();
   public static final String ID = "fake-cluster";
   private static final Gap NO_QUORUM = new Gap(Gap.Kind.CONTROLLER, "", "no majority");
   private int silentBroker = -1;
@@ -585,6 +588,11 @@ public final class FakeCluster implements Cluster {
       int maxBytes,
       Duration timeLimit) {
     return logs.read(partition, broker, offset, maxBytes);
+  }
+
+  @Override
+  public Map<String, TopicRetention> retention() {
+    return retention;
   }
 
   @Override

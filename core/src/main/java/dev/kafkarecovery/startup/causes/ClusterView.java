@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.TopicRetention;
 import dev.kafkarecovery.disk.LogFolder;
 import java.util.Map;
 import java.util.Optional;
@@ -20,15 +21,18 @@ import java.util.stream.Collectors;
 public record ClusterView(
     ClusterSnapshot snapshot,
     Map<TopicPartition, PartitionState> partitions,
+    Map<String, TopicRetention> retention,
     Optional<Controllers> controllers,
     Function<PartitionState, Optional<Boolean>> sameRecords) {
   public ClusterView(
       ClusterSnapshot snapshot,
+      Map<String, TopicRetention> retention,
       Optional<Controllers> controllers,
       Function<PartitionState, Optional<Boolean>> sameRecords) {
     this(
         snapshot,
         snapshot.partitions().stream().collect(Collectors.toMap(PartitionState::id, one -> one)),
+        retention,
         controllers,
         sameRecords);
   }

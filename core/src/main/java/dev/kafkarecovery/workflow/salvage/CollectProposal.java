@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.plan.Truncation;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
@@ -113,8 +114,8 @@ public record CollectProposal(
   }
 
   /**
-   * The same without the logs of offline partitions, which a start does not truncate, unless their
-   * brokers are lost.
+   * The same without the logs of offline partitions, which only an election would truncate, unless
+   * their brokers are lost.
    */
   public CollectProposal untilElections(Set<Integer> lost) {
     Set<TopicPartition> offline =
@@ -140,13 +141,13 @@ public record CollectProposal(
     for (Removal removal : removals) {
       PartitionState partition = removal.partition();
       Set<Integer> disks = wanted.getOrDefault(partition.id(), Set.of());
-      rest.add(
-          new Removal(
-              partition.withReplicas(
-                  partition.replicas().stream()
-                      .filter(one -> !one.onDisk() || disks.contains(one.broker()))
-                      .toList()),
-              removal.election()));
+      List<Replica> replicas = new ArrayList<>(partition.replicas());
+      replicas.removeIf(
+          replica ->
+              !disks.contains(replica.broker()) && replica.broker() != removal.election().leader());
+      Map<Integer, Long> differences = new HashMap<>(removal.differences());
+      differences.keySet().retainAll(disks);
+      rest.add(new Removal(partition.withReplicas(replicas), removal.election(), differences));
     }
     return with(rest, unsaved);
   }

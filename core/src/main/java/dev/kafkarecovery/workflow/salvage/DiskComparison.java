@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
+import dev.kafkarecovery.history.IncidentHistory;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.StartRisks;
@@ -23,7 +24,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
-import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -31,7 +33,9 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
 
 /** Compares the disks of stopped brokers with the leaders. */
 public record DiskComparison(RecoveryContext context) {
@@ -135,98 +139,91 @@ public record DiskComparison(RecoveryContext context) {
         : Optional.of(new Tail(partition.id(), broker, from, end));
   }
 
-  /** Adds what other replicas truncate if Kafka elects the broker of a disk when it returns. */
-  public CollectProposal withFollowers(CollectProposal proposal) {
-    List<Removal> removals = new ArrayList<>(proposal.removals());
-    List<Tail> unsaved = new ArrayList<>(proposal.unsaved());
-    Map<TopicPartition, PartitionState> partitions = new HashMap<>();
-    proposal
-        .snapshot()
-        .partitions()
-        .forEach(partition -> partitions.put(partition.id(), partition));
+  /** Adds what the start verdicts ask for, now or by the journals. */
+  public CollectProposal withDifferences(CollectProposal proposal) {
+    Map<TopicPartition, PartitionState> partitions = new TreeMap<>();
+    for (PartitionState partition : proposal.snapshot().partitions()) {
+      partitions.put(partition.id(), partition);
+    }
+    IncidentHistory history = context.log().history();
+    List<LogTail> tails = new ArrayList<>(history.unsaved().open());
+    tails.removeIf(tail -> !stillOnDisk(tail, partitions.get(tail.id())));
+    for (int broker : proposal.brokers()) {
+      tails.addAll(StartRisks.toSave(broker, proposal.snapshot(), context.cluster().retention()));
+    }
+
+    Map<TopicPartition, Removal> removals = new LinkedHashMap<>();
+    proposal.removals().forEach(removal -> removals.put(removal.partition().id(), removal));
     record Log(TopicPartition id, int broker) {}
-    Set<Log> planned = new HashSet<>();
-    unsaved.forEach(tail -> planned.add(new Log(tail.id(), tail.broker())));
-    for (int leader : proposal.brokers()) {
-      for (LogTail tail : StartRisks.of(leader, proposal.snapshot(), Map.of()).unsaved()) {
-        if (tail.broker() == leader || !planned.add(new Log(tail.id(), tail.broker()))) {
-          continue;
-        }
-        PartitionState partition = Objects.requireNonNull(partitions.get(tail.id()));
-        List<Replica> both =
-            List.of(
-                partition.replica(leader).orElseThrow(),
-                partition.replica(tail.broker()).orElseThrow());
-        removals.add(
-            new Removal(
-                partition.withReplicas(both),
-                new PlannedElection(tail.id(), leader, Optional.empty(), "")));
-        unsaved.add(new Tail(tail.id(), tail.broker(), OptionalLong.of(tail.from()), tail.to()));
+    Map<Log, Tail> unsaved = new LinkedHashMap<>();
+    proposal.unsaved().forEach(tail -> unsaved.put(new Log(tail.id(), tail.broker()), tail));
+    SavedRanges saved = new SavedRanges(history);
+    for (LogTail tail : LogTail.longest(tails)) {
+      PartitionState partition = Objects.requireNonNull(partitions.get(tail.id()));
+      removals.put(tail.id(), including(removals.get(tail.id()), partition, tail));
+      if (!saved.hold(tail)) {
+        unsaved.merge(
+            new Log(tail.id(), tail.broker()),
+            new Tail(tail.id(), tail.broker(), OptionalLong.of(tail.from()), tail.to()),
+            (planned, wanted) ->
+                planned.from().orElse(tail.to()) <= tail.from() ? planned : wanted);
       }
     }
-    return proposal.with(removals, unsaved);
+    return proposal.with(List.copyOf(removals.values()), List.copyOf(unsaved.values()));
+  }
+
+  private static boolean stillOnDisk(LogTail tail, @Nullable PartitionState partition) {
+    return partition != null
+        && partition.topicId().equals(tail.topicId())
+        && partition.replica(tail.broker()).filter(Replica::onDisk).isPresent()
+        && partition.log(tail.broker()).orElseThrow().endOffset() == tail.to();
+  }
+
+  /** The removal that saves this tail too. Without a next leader, the tail's broker stands in. */
+  private static Removal including(
+      @Nullable Removal planned, PartitionState partition, LogTail tail) {
+    Set<Replica> replicas = new LinkedHashSet<>();
+    Map<Integer, Long> differences = new HashMap<>();
+    PlannedElection election = new PlannedElection(tail.id(), tail.broker(), Optional.empty(), "");
+    if (planned != null) {
+      replicas.addAll(planned.partition().replicas());
+      differences.putAll(planned.differences());
+      election = planned.election();
+    }
+    replicas.add(partition.replica(tail.broker()).orElseThrow());
+    differences.put(tail.broker(), tail.from());
+    return new Removal(partition.withReplicas(List.copyOf(replicas)), election, differences);
   }
 
   /**
-   * Adds what follows a damage in the logs that have no live replica: their brokers may truncate
+   * The snapshot with the damage in the logs that have no live replica: their brokers may truncate
    * them there. Reads those logs in full.
    */
-  public CollectProposal withDamagedLogs(CollectProposal proposal) throws InterruptedException {
-    List<Removal> removals = new ArrayList<>(proposal.removals());
-    List<Tail> unsaved = new ArrayList<>(proposal.unsaved());
-    List<Unreadable> unreadable = new ArrayList<>(proposal.unreadable());
-    for (PartitionState partition : proposal.snapshot().partitions()) {
-      for (Replica disk :
-          partition.offline() && partition.replicas().stream().noneMatch(Replica::online)
-              ? partition.replicas()
-              : List.<Replica>of()) {
-        if (!disk.onDisk()) {
-          continue;
+  public ClusterSnapshot verify(ClusterSnapshot snapshot) throws InterruptedException {
+    List<PartitionState> verified = new ArrayList<>();
+    for (PartitionState partition : snapshot.partitions()) {
+      if (partition.offline() && partition.brokers(Replica::online).isEmpty()) {
+        for (int broker : partition.brokers(Replica::onDisk)) {
+          partition = verify(partition, broker);
         }
-        ReplicaLog log = disk.log().asOptional().orElseThrow();
-        Observed<OptionalLong> damage =
-            DamageSearch.first(context.cluster()::readLog, partition, disk.broker());
-        damage
-            .why()
-            .ifPresent(
-                why ->
-                    unreadable.add(
-                        new Unreadable(
-                            partition.id(),
-                            disk.withLog(Observed.unknown(why.reason(), why.detail())))));
-        damage
-            .asOptional()
-            .orElse(OptionalLong.empty())
-            .ifPresent(
-                from -> {
-                  // Its future leader is the broker itself, with what it keeps.
-                  Replica kept =
-                      disk.withLog(
-                          Replica.State.FENCED,
-                          Observed.known(
-                              new ReplicaLog(
-                                  log.startOffset(), from, List.of(), from, OptionalLong.empty())));
-                  removals.add(
-                      new Removal(
-                          partition.withReplicas(List.of(kept, disk)),
-                          new PlannedElection(
-                              partition.id(), disk.broker(), Optional.empty(), "")));
-                  unsaved.add(
-                      new Tail(
-                          partition.id(), disk.broker(), OptionalLong.of(from), log.endOffset()));
-                });
       }
+      verified.add(partition);
     }
-    return new CollectProposal(
-        proposal.snapshot(),
-        proposal.brokers(),
-        removals,
-        unsaved,
-        proposal.saved(),
-        unreadable,
-        proposal.withHoles(),
-        proposal.undecided(),
-        proposal.alone(),
-        proposal.offloaded());
+    return snapshot.with(verified);
+  }
+
+  private PartitionState verify(PartitionState partition, int broker) throws InterruptedException {
+    Observed<OptionalLong> damage =
+        DamageSearch.first(context.cluster()::readLog, partition, broker);
+    if (damage instanceof Observed.Unknown<OptionalLong> why) {
+      return partition.mapReplicas(
+          replica ->
+              replica.broker() == broker
+                  ? replica.withLog(
+                      Replica.State.NOT_LIVE, Observed.unknown(why.reason(), why.detail()))
+                  : replica);
+    }
+    OptionalLong offset = damage.asOptional().orElseThrow();
+    return offset.isPresent() ? partition.damagedAt(broker, offset.getAsLong()) : partition;
   }
 }
