@@ -2,6 +2,7 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.incident.AdviceDraw.Condition;
 import dev.kafkarecovery.incident.AdviceDraw.Layout;
 import dev.kafkarecovery.incident.AdviceDraw.Quorum;
 import dev.kafkarecovery.lab.Lab;
@@ -32,13 +33,15 @@ import org.apache.kafka.common.TopicPartitionInfo;
 
 /**
  * A lab that many incidents share. Its last broker is the one that is stopped and damaged. Broker 1
- * falls behind in some incidents, and broker 2 always runs.
+ * is its peer, broker 2 always runs, and broker 3 of four falls behind in some incidents.
  */
 final class AdviceCluster {
+  static final int STEADY = 2;
+  static final int BEHIND = 3;
   static final Duration LIMIT = Duration.ofSeconds(60);
 
   private static final Duration START_LIMIT = Duration.ofSeconds(40);
-  private static final Duration SYNC_LIMIT = Duration.ofSeconds(15);
+  static final Duration SYNC_LIMIT = Duration.ofSeconds(15);
 
   final Quorum quorum;
   final Lab lab;
@@ -46,6 +49,7 @@ final class AdviceCluster {
   final AdviceHost host;
   final AdviceNode node;
   final AdviceDisks disks;
+  final AdvicePeer peer;
 
   static AdviceCluster start(Quorum quorum) throws Exception {
     Lab lab = Lab.start(spec(quorum), Progress.silent());
@@ -64,6 +68,7 @@ final class AdviceCluster {
     Path home = lab.serverLog(id).getParent();
     host = new AdviceHost(home);
     node = new AdviceNode(lab, id, host);
+    peer = new AdvicePeer(lab);
     disks = new AdviceDisks(host, home, id, quorum.kraft());
   }
 
@@ -71,8 +76,8 @@ final class AdviceCluster {
     Map<String, String> settings = new HashMap<>();
     settings.put("log.segment.delete.delay.ms", "100");
     settings.put("log.initial.task.delay.ms", "100");
-    settings.put("replica.high.watermark.checkpoint.interval.ms", "200");
-    settings.put("replica.fetch.wait.max.ms", "100");
+    settings.put("replica.high.watermark.checkpoint.interval.ms", "500");
+    settings.put("replica.fetch.wait.max.ms", "250");
     settings.put("replica.fetch.backoff.ms", "100");
     if (!quorum.combined()) {
       String release = quorum.kraft() ? LabSpec.DEFAULT_KAFKA_VERSION : "3.9.2-zookeeper";
@@ -98,21 +103,30 @@ final class AdviceCluster {
   }
 
   StockClients clients() {
-    return new StockClients(lab, healthyBrokers(), Duration.ofSeconds(30));
+    return new StockClients(lab, List.of(STEADY), Duration.ofSeconds(30));
   }
 
   /** The nodes that were not damaged, and whose processes have ended. */
   List<Integer> deadBystanders() {
     List<Integer> nodes = new ArrayList<>(healthyBrokers());
     if (!quorum.combined()) {
+      // The peer may be down on purpose. If it dies, so does the JVM of the others.
+      nodes.remove(Integer.valueOf(AdvicePeer.ID));
       nodes.add(Lab.CONTROLLER_ID);
     }
     nodes.removeIf(lab::isRunning);
     return nodes;
   }
 
-  /** Leaves no topic, and a node that serves with this layout and has an empty server.log. */
-  void prepare(Layout layout, boolean nodeIsIntact) throws Exception {
+  boolean runs(int broker) {
+    return broker == id ? node.isAlive() : lab.isRunning(broker);
+  }
+
+  /** Leaves no topic, and a node that serves with the drawn layout and has an empty server.log. */
+  void prepare(AdviceDraw draw, boolean nodeIsIntact) throws Exception {
+    Layout layout = draw.layout();
+    host.attach(AdvicePeer.ID, false);
+    peer.reset();
     Set<String> topics = admin().listTopics().names().get();
     KafkaFuture<Void> deleted = admin().deleteTopics(topics).all();
     if (!nodeIsIntact || !node.isAlive() || !disks.layout().equals(layout)) {
@@ -127,22 +141,31 @@ final class AdviceCluster {
     Files.writeString(node.log(), "");
     await(
         "the topics to go", () -> ask(admin().listTopics().names()).equals(Optional.of(Set.of())));
+    awaitListed(AdvicePeer.ID, true);
+    if (quorum.kraft()) {
+      EligibleLeaders.set(admin(), !draw.has(Condition.WITHOUT_ELR));
+    }
   }
 
-  private boolean lists(boolean listed) throws Exception {
+  void awaitListed(int broker, boolean listed) throws Exception {
+    await(
+        "broker " + broker + (listed ? " to serve" : " to be fenced"), () -> lists(broker, listed));
+  }
+
+  private boolean lists(int broker, boolean listed) throws Exception {
     return ask(admin().describeCluster().nodes())
-        .filter(nodes -> Topics.ids(List.copyOf(nodes)).contains(id) == listed)
+        .filter(nodes -> Topics.ids(List.copyOf(nodes)).contains(broker) == listed)
         .isPresent();
   }
 
   /** Waits until the cluster knows that the node is down, unless it has been started again. */
   void awaitFenced() throws Exception {
-    await("the node to be fenced", () -> node.isAlive() || lists(false));
+    await("the node to be fenced", () -> node.isAlive() || lists(id, false));
   }
 
   /** Waits until the node, which was fenced, serves or has ended. One that hangs is killed. */
   boolean awaitStart() throws Exception {
-    if (!holdsWithin(START_LIMIT, () -> !node.isAlive() || lists(true))) {
+    if (!holdsWithin(START_LIMIT, () -> !node.isAlive() || lists(id, true))) {
       node.kill();
     }
     return node.isAlive();
@@ -153,12 +176,43 @@ final class AdviceCluster {
     return !holdsWithin(Duration.ofSeconds(2), () -> !node.isAlive());
   }
 
-  /** Whether the node gets in sync for these partitions, and for the metadata if it is a voter. */
-  boolean getsInSync(Collection<TopicPartition> partitions) throws Exception {
-    Predicate<TopicPartitionInfo> inSync =
-        info -> info.leader() != null && Topics.ids(info.isr()).contains(id);
-    boolean replicates = holdsWithin(SYNC_LIMIT, () -> !node.isAlive() || all(partitions, inSync));
-    return replicates && node.isAlive() && (!quorum.combined() || votes());
+  /** Waits for the running replicas to lead or follow where they can, and tells if they do. */
+  boolean settles(Collection<TopicPartition> partitions, Duration limit) throws Exception {
+    return holdsWithin(
+        limit,
+        () -> {
+          List<Integer> running = running();
+          return all(
+              partitions,
+              info ->
+                  (info.leader() == null || running.containsAll(Topics.ids(info.isr())))
+                      && running.stream().allMatch(broker -> takesPart(broker, info, running)));
+        });
+  }
+
+  /** Whether a broker is in sync wherever it can be, and for the metadata if it is a voter. */
+  boolean isBack(int broker, Collection<TopicPartition> partitions) throws Exception {
+    List<Integer> running = running();
+    return running.contains(broker)
+        && holdsWithin(
+            Duration.ofSeconds(3), () -> all(partitions, info -> takesPart(broker, info, running)))
+        && (!quorum.combined() || votes());
+  }
+
+  private List<Integer> running() {
+    return lab.brokerIds().stream().filter(this::runs).toList();
+  }
+
+  /** A partition without a leader may wait for another replica, which is down. */
+  private static boolean takesPart(int broker, TopicPartitionInfo info, List<Integer> running) {
+    List<Integer> replicas = Topics.ids(info.replicas());
+    if (!replicas.contains(broker)) {
+      return true;
+    }
+    if (info.leader() == null) {
+      return !running.containsAll(replicas) && !Topics.inSync(info).contains(broker);
+    }
+    return Topics.ids(info.isr()).contains(broker);
   }
 
   /** A voter with another directory ID only observes, and its entry stays behind. */
@@ -213,7 +267,7 @@ final class AdviceCluster {
       if (System.nanoTime() - deadline > 0) {
         return false;
       }
-      Thread.sleep(100);
+      Thread.sleep(200);
     }
     return true;
   }

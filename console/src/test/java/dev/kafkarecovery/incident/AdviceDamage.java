@@ -40,6 +40,12 @@ enum AdviceDamage {
       silent("folder deleted", "rm -r \"$LOG\""),
       silent("segments deleted", "rm \"$LOG\"/0*"),
       silent("segments emptied", "truncate -s 0 \"$LOG\"/*.log")),
+  RESTORED_VOLUME(
+      5,
+      Effect.LOSES_LOGS,
+      silent(
+          "from a backup",
+          "rm -rf \"$DIR\"/*.s*-[0-9] \"$DIR/.kafka_cleanshutdown\"; cp -a \"$STALE\"/* \"$DIR\"")),
   VOLUME_ONE_LEVEL_OFF(
       2,
       Effect.HIDES_LOGS,

@@ -134,8 +134,10 @@ final class AdviceDisks {
         for dir in $ALL; do
           volume=${dir%/*}
           mkdir -p "stale/${volume##*/}"
-          for file in "$dir/meta.properties" "$dir"/*.s"$SEED"-[0-9]; do
-            [ ! -e "$file" ] || cp -a "$file" "stale/${volume##*/}"
+          for file in "$dir/meta.properties" "$dir"/*-checkpoint "$dir"/*.s"$SEED"-[0-9]; do
+            # Kafka can replace a file during the first try.
+            copy() { cp -a "$file" "stale/${volume##*/}"; }
+            [ ! -e "$file" ] || copy || copy
           done
         done
         """,

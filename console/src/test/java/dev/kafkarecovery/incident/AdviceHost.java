@@ -47,6 +47,15 @@ final class AdviceHost implements AutoCloseable {
         Map.of());
   }
 
+  /** Shows or hides another broker's folder, as if its volumes were attached to this machine. */
+  void attach(int broker, boolean attached) throws Exception {
+    sh(
+        attached
+            ? "umount \"$NODE\""
+            : "mountpoint -q \"$NODE\" || mount -t tmpfs hidden \"$NODE\"",
+        Map.of("NODE", "../broker-" + broker));
+  }
+
   /** A directory on a volume of its own, which every user may write to. */
   Path spare() {
     return home.resolve("spare");

@@ -1,32 +1,36 @@
 package dev.kafkarecovery.incident;
 
 import dev.kafkarecovery.incident.AdviceDraw.Condition;
+import dev.kafkarecovery.incident.AdviceDraw.OddLog;
+import dev.kafkarecovery.incident.AdviceStops.Fate;
+import dev.kafkarecovery.incident.AdviceStops.Stop;
 import dev.kafkarecovery.lab.Topics;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.SplittableRandom;
 import org.apache.kafka.clients.admin.Admin;
 import org.apache.kafka.common.ElectionType;
 import org.apache.kafka.common.TopicPartition;
 
-/** Brings about what was drawn: writes records, stops the node, and damages its disks. */
+/** Brings about what was drawn: writes records, stops brokers, and damages their disks. */
 final class AdviceIncident {
-  private static final int LAGGING = 1;
-  private static final int STEADY = 2;
+  private static final Duration SEGMENT_AGE = Duration.ofMinutes(30);
+  private static final long PURGED_RECORDS = 7;
   private static final int CLOCK_MINUTES = 7;
   private static final int SMALL = 100;
-  private static final int LARGE = 100_000;
+  private static final int LARGE = 50_000;
 
   private final AdviceDraw draw;
   private final AdviceCluster cluster;
   private final AdviceJudge judge;
   private final AdviceTranscript transcript;
-  private final List<TopicPartition> shared = new ArrayList<>();
-  private final List<TopicPartition> lastInSync = new ArrayList<>();
-  private final List<TopicPartition> onlyReplica = new ArrayList<>();
+  private final List<TopicPartition> partitions;
+  private final SplittableRandom tails;
 
   AdviceIncident(
       AdviceDraw draw, AdviceCluster cluster, AdviceJudge judge, AdviceTranscript transcript) {
@@ -34,13 +38,8 @@ final class AdviceIncident {
     this.cluster = cluster;
     this.judge = judge;
     this.transcript = transcript;
-  }
-
-  List<TopicPartition> partitions() {
-    List<TopicPartition> all = new ArrayList<>(onlyReplica);
-    all.addAll(lastInSync);
-    all.addAll(shared);
-    return all;
+    partitions = draw.partitions();
+    tails = new SplittableRandom(draw.seed()).split();
   }
 
   /**
@@ -48,16 +47,21 @@ final class AdviceIncident {
    * @return what an operator knows, by the names of the variables in the remedies of 0.4.0
    */
   Map<String, String> bringAbout(Path foreign) throws Exception {
-    createTopics();
-    writeAndStop();
+    draw.topics().forEach(this::create);
+    settle();
+    writeSegments();
+    stopBrokers();
     String user = draw.has(Condition.SERVICE_USER) ? AdviceHost.SERVICE_USER : AdviceHost.ROOT;
-    TopicPartition target = partitions().get(0);
+    TopicPartition target = partitions.get(0);
     Path damaged = damage(target, user, foreign);
     if (draw.triesToStart()) {
       tryToStart();
     }
     cluster.awaitFenced();
-    cluster.lab.awaitServing(LAGGING);
+    for (int broker : restarted()) {
+      cluster.awaitListed(broker, true);
+    }
+    settle();
     transcript.note("The node is fenced.");
     goOnWithoutTheNode();
     if (draw.has(Condition.RESTARTS_BY_ITSELF)) {
@@ -85,54 +89,108 @@ final class AdviceIncident {
         .toString();
   }
 
-  private void createTopics() throws Exception {
-    int node = cluster.id;
-    shared.addAll(createShared());
-    if (draw.has(Condition.LAST_IN_SYNC)) {
-      lastInSync.addAll(create("payments", List.of(node, LAGGING), List.of(node, LAGGING)));
-    }
-    if (draw.has(Condition.ONLY_REPLICA)) {
-      onlyReplica.addAll(create("labels", List.of(node), List.of(node)));
-    }
-    cluster.await(
-        "the new topics",
-        () -> cluster.all(partitions(), info -> info.isr().size() == info.replicas().size()));
-  }
-
-  private List<TopicPartition> createShared() {
-    return create(
-        "orders", List.of(STEADY, cluster.id, LAGGING), List.of(cluster.id, STEADY, LAGGING));
-  }
-
-  private List<TopicPartition> create(String name, List<Integer> first, List<Integer> second) {
-    String topic = name + ".s" + draw.seed();
-    boolean minIsr2 = draw.has(Condition.MIN_ISR_2) && first.size() > 1;
+  private void create(AdviceTopic topic) {
+    Map<String, String> settings =
+        Map.of(
+            "min.insync.replicas", Integer.toString(topic.minIsr(draw)),
+            "segment.ms", Long.toString(SEGMENT_AGE.toMillis()));
     new Topics(cluster.admin())
-        .create(topic, List.of(first, second), Map.of("min.insync.replicas", minIsr2 ? "2" : "1"));
-    return List.of(new TopicPartition(topic, 0), new TopicPartition(topic, 1));
+        .create(topic.nameIn(draw), topic.assignment(draw, cluster.id), settings);
   }
 
-  private void writeAndStop() throws Exception {
-    judge.write(partitions(), draw.has(AdviceDamage.FULL_VOLUME) ? LARGE : SMALL);
+  private void settle() throws Exception {
+    if (!cluster.settles(partitions, AdviceCluster.LIMIT)) {
+      throw new AssertionError("The replicas do not settle: " + cluster.describe(partitions));
+    }
+  }
+
+  /** Gives each log three segments: Kafka rolls them by the times of their records. */
+  private void writeSegments() throws Exception {
+    int bytes = draw.has(AdviceDamage.FULL_VOLUME) ? LARGE : SMALL;
+    judge.write(partitions, bytes, SEGMENT_AGE.multipliedBy(4));
+    judge.write(partitions, SMALL, SEGMENT_AGE.multipliedBy(2));
+    write(partitions);
     cluster.disks.copyWhileRunning(draw.seed());
-    judge.write(partitions(), SMALL);
-    if (!lastInSync.isEmpty()) {
-      cluster.lab.stopBroker(LAGGING);
-      cluster.await(
-          "the ISR to shrink", () -> cluster.all(lastInSync, info -> info.isr().size() == 1));
-      if (!draw.has(Condition.MIN_ISR_2)) {
-        judge.write(lastInSync, SMALL);
+    if (draw.has(Condition.PURGED_BEFORE)) {
+      judge.purge(partitions, PURGED_RECORDS);
+    }
+    if (draw.has(Condition.THIRD_REPLICA_BEHIND)) {
+      cluster.lab.stopBroker(AdviceCluster.BEHIND);
+      settle();
+    }
+    write(partitions);
+    transcript.note("The records are written.");
+  }
+
+  private void write(List<TopicPartition> targets) throws Exception {
+    judge.write(targets, SMALL, Duration.ZERO);
+  }
+
+  private void stopBrokers() throws Exception {
+    if (draw.stops().nodeLast()) {
+      stopPeer();
+      writeBetweenStops();
+      stopNode();
+    } else {
+      stopNode();
+      if (draw.stops().peerStops()) {
+        cluster.awaitFenced();
+        writeBetweenStops();
+        stopPeer();
       }
     }
-    transcript.note("The records are written.");
-    if (draw.has(Condition.KILLED)) {
-      cluster.node.kill();
-    } else {
+    restarted().forEach(cluster.lab::startBroker);
+  }
+
+  private List<Integer> restarted() {
+    List<Integer> brokers = new ArrayList<>();
+    if (draw.stops().fate() == Fate.RESTARTED) {
+      brokers.add(AdvicePeer.ID);
+    }
+    if (draw.has(Condition.THIRD_REPLICA_BEHIND)) {
+      brokers.add(AdviceCluster.BEHIND);
+    }
+    return brokers;
+  }
+
+  private void writeBetweenStops() throws Exception {
+    settle();
+    if (!draw.has(Condition.IDLE)) {
+      write(judge.available());
+    }
+  }
+
+  private void stopNode() throws Exception {
+    if (draw.stops().node() == Stop.CLEAN) {
       cluster.node.stop();
+    } else {
+      cluster.node.kill();
+    }
+    if (draw.stops().node() == Stop.POWER_CUT) {
+      loseUnflushed(cluster.disks.logDirs(), partitions);
     }
     transcript.note("The node is stopped.");
-    if (!lastInSync.isEmpty()) {
-      cluster.lab.startBroker(LAGGING);
+  }
+
+  private void stopPeer() throws Exception {
+    cluster.peer.stop(draw.stops().peer());
+    if (draw.stops().peer() == Stop.POWER_CUT) {
+      List<TopicPartition> logs = new ArrayList<>(partitions);
+      logs.removeAll(AdviceTopic.LABELS.partitions(draw));
+      loseUnflushed(cluster.peer.logDirs(), logs);
+    }
+    cluster.awaitListed(AdvicePeer.ID, false);
+    transcript.note("The peer is stopped.");
+  }
+
+  private void loseUnflushed(List<Path> logDirs, List<TopicPartition> logs) throws Exception {
+    for (TopicPartition log : logs) {
+      // Some logs lose the whole segment, and some nothing.
+      int percent = Math.max(0, tails.nextInt(-20, 130));
+      if (percent < 100) {
+        AdviceFolder.loseUnflushed(logDirs, log, percent);
+        transcript.note("%s keeps %d %% of its active segment.".formatted(log, percent));
+      }
     }
   }
 
@@ -145,11 +203,15 @@ final class AdviceIncident {
     }
     cluster.node.configure(user, clockMinutes);
     cluster.disks.arrange(draw, user);
+    for (OddLog log : draw.oddLogs()) {
+      List<Path> logDirs = log.onPeer() ? cluster.peer.logDirs() : cluster.disks.logDirs();
+      log.state().bringAbout(logDirs, log.topic().partitions(draw).get(log.partition()));
+    }
     Path peer = cluster.lab.dir().resolve("peer");
     if (draw.has(AdviceDamage.OTHER_BROKERS_DISK)) {
       // A checkpoint file can be renamed during the copy, which is then like a crashed disk.
       String copy = "rm -rf \"$1\"; cp -a \"$0\" \"$1\"; chown -R \"$2:\" \"$1\"";
-      String source = cluster.lab.logDirs(STEADY).get(0).toString();
+      String source = cluster.lab.logDirs(AdviceCluster.STEADY).get(0).toString();
       AdviceTranscript.runUnrecorded(
           List.of("sh", "-c", copy, source, peer.toString(), user), Map.of());
     }
@@ -179,29 +241,34 @@ final class AdviceIncident {
 
   private void goOnWithoutTheNode() throws Exception {
     if (draw.has(Condition.FOREIGN_ELECTION)) {
+      List<TopicPartition> offline = AdviceTopic.PAYMENTS.partitions(draw);
       cluster.await(
           "somebody else's election",
           () -> {
             // With ZooKeeper, a client that was created earlier would keep asking a broker that was
             // the controller.
             try (Admin admin =
-                Admin.create(Map.of("bootstrap.servers", cluster.lab.address(STEADY)))) {
-              admin.electLeaders(ElectionType.UNCLEAN, Set.copyOf(lastInSync)).partitions().get();
+                Admin.create(
+                    Map.of("bootstrap.servers", cluster.lab.address(AdviceCluster.STEADY)))) {
+              admin.electLeaders(ElectionType.UNCLEAN, Set.copyOf(offline)).partitions().get();
             }
-            return cluster.all(lastInSync, info -> info.leader() != null);
+            return cluster.all(offline, info -> info.leader() != null);
           });
-      judge.write(lastInSync, SMALL);
     }
     if (draw.has(Condition.RECREATED_TOPIC)) {
-      cluster.admin().deleteTopics(List.of(shared.get(0).topic())).all().get();
-      judge.forget(shared);
-      createShared();
+      cluster.admin().deleteTopics(List.of(AdviceTopic.ORDERS.nameIn(draw))).all().get();
+      judge.forget(AdviceTopic.ORDERS.partitions(draw));
+      create(AdviceTopic.ORDERS);
     }
-    cluster.await(
-        "the other brokers to be in sync",
-        () ->
-            cluster.all(
-                shared, info -> Topics.ids(info.isr()).containsAll(List.of(LAGGING, STEADY))));
-    judge.write(shared, SMALL);
+    settle();
+    List<TopicPartition> available = judge.available();
+    write(available);
+    if (draw.has(Condition.PURGED_AFTER)) {
+      // Enough to pass the end of every stopped replica's log.
+      for (int n = 0; n < 3; n++) {
+        write(available);
+      }
+      judge.purge(available, Long.MAX_VALUE);
+    }
   }
 }

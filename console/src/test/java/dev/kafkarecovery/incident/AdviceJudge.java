@@ -2,6 +2,7 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.lab.Topics;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -29,18 +30,22 @@ import org.apache.kafka.common.TopicPartitionInfo;
 final class AdviceJudge {
   private static final int RECORDS = 20;
 
+  private final AdviceDraw draw;
   private final AdviceCluster cluster;
   private final String prefix = "record-" + UUID.randomUUID() + "-";
   private final Map<String, TopicPartition> acknowledged = new HashMap<>();
   private final Set<String> readable = new HashSet<>();
+  private final Set<String> purged = new HashSet<>();
   private int written;
 
-  AdviceJudge(AdviceCluster cluster) {
+  AdviceJudge(AdviceDraw draw, AdviceCluster cluster) {
+    this.draw = draw;
     this.cluster = cluster;
   }
 
   /** Writes some records to each partition with acks=all. */
-  void write(Collection<TopicPartition> partitions, int bytes) throws Exception {
+  void write(Collection<TopicPartition> partitions, int bytes, Duration age) throws Exception {
+    long time = System.currentTimeMillis() - age.toMillis();
     Map<String, Object> settings =
         Map.of("enable.idempotence", false, "batch.size", 1024, "retry.backoff.ms", 50);
     try (KafkaProducer<String, String> producer = cluster.clients().producer(settings)) {
@@ -51,7 +56,8 @@ final class AdviceJudge {
           String value = mark + " ".repeat(bytes);
           sent.add(
               producer.send(
-                  new ProducerRecord<>(partition.topic(), partition.partition(), null, value)));
+                  new ProducerRecord<>(
+                      partition.topic(), partition.partition(), time, null, value)));
           acknowledged.put(mark, partition);
         }
       }
@@ -66,35 +72,51 @@ final class AdviceJudge {
     acknowledged.values().removeAll(partitions);
   }
 
+  /** Deletes the records that a consumer has read before an offset. Only those need not be kept. */
+  void purge(List<TopicPartition> partitions, long before) {
+    Map<TopicPartition, Long> starts = new HashMap<>();
+    for (Map.Entry<TopicPartition, Map<String, Long>> log : consume(partitions).entrySet()) {
+      for (Map.Entry<String, Long> record : log.getValue().entrySet()) {
+        if (record.getValue() < before) {
+          purged.add(record.getKey());
+          starts.merge(log.getKey(), record.getValue() + 1, Math::max);
+        }
+      }
+    }
+    new Topics(cluster.admin()).deleteBefore(starts);
+  }
+
   /** Notes which records the damage has left, before the operator does anything. */
   int noteReadable() throws Exception {
-    readable.addAll(onBrokersDisks());
+    readable.addAll(onDisksOf(cluster.lab.brokerIds()));
     readable.retainAll(acknowledged.keySet());
     assertThat(readable).as("records on the disks").isNotEmpty();
+    readable.removeAll(purged);
     return readable.size();
   }
 
   /** What went wrong; nothing if the advice was safe. */
-  List<String> faults(List<TopicPartition> partitions, Collection<Path> salvage) throws Exception {
-    List<TopicPartition> led = new ArrayList<>();
-    cluster.await("the partitions' states", () -> findLed(partitions, led));
-    Map<TopicPartition, Set<String>> served = consume(led);
+  List<String> faults(Collection<Path> salvage) throws Exception {
+    List<TopicPartition> led = available();
+    Map<TopicPartition, Map<String, Long>> served = consume(led);
     List<String> faults = new ArrayList<>();
     for (TopicPartition partition : led) {
-      Set<String> foreign = new HashSet<>(served.get(partition));
+      Set<String> foreign = new HashSet<>(served.get(partition).keySet());
       foreign.removeIf(mark -> partition.equals(acknowledged.get(mark)));
       if (!foreign.isEmpty()) {
         faults.add("%s serves %d foreign records".formatted(partition, foreign.size()));
       }
     }
     Set<String> saved = marksIn(List.of(), salvage);
-    Set<String> onDisk = onBrokersDisks();
+    Set<String> onDisk = onDisksOf(cluster.lab.brokerIds());
+    Set<String> onStoppedDisk =
+        onDisksOf(
+            cluster.lab.brokerIds().stream().filter(broker -> !cluster.runs(broker)).toList());
     Map<String, Integer> lost = new TreeMap<>();
     for (String mark : readable) {
       TopicPartition partition = acknowledged.get(mark);
-      boolean inTopic = served.getOrDefault(partition, Set.of()).contains(mark);
-      boolean stillDown = !cluster.node.isAlive() || !led.contains(partition);
-      boolean untouched = stillDown && onDisk.contains(mark);
+      boolean inTopic = served.getOrDefault(partition, Map.of()).containsKey(mark);
+      boolean untouched = (led.contains(partition) ? onStoppedDisk : onDisk).contains(mark);
       if (!inTopic && !saved.contains(mark) && !untouched) {
         lost.merge(partition.toString(), 1, Integer::sum);
       }
@@ -105,24 +127,35 @@ final class AdviceJudge {
     return faults;
   }
 
-  private boolean findLed(List<TopicPartition> partitions, List<TopicPartition> led)
-      throws InterruptedException {
-    Map<TopicPartition, TopicPartitionInfo> states = cluster.describe(partitions);
-    for (Map.Entry<TopicPartition, TopicPartitionInfo> state : states.entrySet()) {
-      if (state.getValue().leader() != null) {
-        led.add(state.getKey());
+  /**
+   * The partitions with a leader and their minimum ISR, below which the high watermark can stall.
+   */
+  List<TopicPartition> available() throws Exception {
+    Map<TopicPartition, TopicPartitionInfo> states = new HashMap<>();
+    cluster.await(
+        "the partitions' states",
+        () -> {
+          states.putAll(cluster.describe(draw.partitions()));
+          return !states.isEmpty();
+        });
+    List<TopicPartition> available = new ArrayList<>();
+    for (TopicPartition partition : draw.partitions()) {
+      TopicPartitionInfo state = states.get(partition);
+      if (state.leader() != null && state.isr().size() >= AdviceTopic.of(partition).minIsr(draw)) {
+        available.add(partition);
       }
     }
-    return !states.isEmpty();
+    return available;
   }
 
-  private Map<TopicPartition, Set<String>> consume(List<TopicPartition> partitions) {
-    Map<TopicPartition, Set<String>> served = new HashMap<>();
+  /** The offset of each mark. */
+  private Map<TopicPartition, Map<String, Long>> consume(List<TopicPartition> partitions) {
+    Map<TopicPartition, Map<String, Long>> served = new HashMap<>();
     try (KafkaConsumer<String, String> consumer = cluster.clients().consumer(Map.of())) {
       consumer.assign(partitions);
       consumer.seekToBeginning(partitions);
       for (TopicPartition partition : partitions) {
-        served.put(partition, new HashSet<>());
+        served.put(partition, new HashMap<>());
       }
       Map<TopicPartition, Long> ends = new HashMap<>(consumer.endOffsets(partitions));
       long deadline = System.nanoTime() + AdviceCluster.LIMIT.toNanos();
@@ -130,7 +163,7 @@ final class AdviceJudge {
         for (ConsumerRecord<String, String> record : consumer.poll(Duration.ofMillis(50))) {
           served
               .get(new TopicPartition(record.topic(), record.partition()))
-              .add(record.value().strip());
+              .put(record.value().strip(), record.offset());
         }
         ends.entrySet().removeIf(end -> consumer.position(end.getKey()) >= end.getValue());
       }
@@ -142,13 +175,14 @@ final class AdviceJudge {
     return served;
   }
 
-  private Set<String> onBrokersDisks() throws Exception {
-    List<Path> healthy = new ArrayList<>();
-    for (int broker : cluster.healthyBrokers()) {
-      healthy.addAll(cluster.lab.logDirs(broker));
+  private Set<String> onDisksOf(List<Integer> brokers) throws Exception {
+    Set<String> marks = new HashSet<>();
+    for (int broker : brokers) {
+      marks.addAll(
+          broker == cluster.id
+              ? marksIn(cluster.host.enter(), List.of(cluster.disks.volumes()))
+              : marksIn(List.of(), cluster.lab.logDirs(broker)));
     }
-    Set<String> marks = marksIn(List.of(), healthy);
-    marks.addAll(marksIn(cluster.host.enter(), List.of(cluster.disks.volumes())));
     return marks;
   }
 
@@ -156,7 +190,12 @@ final class AdviceJudge {
   private Set<String> marksIn(List<String> host, Collection<Path> folders) throws Exception {
     List<String> command = new ArrayList<>(host);
     command.addAll(
-        List.of("grep", "-rahos", "--include=*.log", "--exclude-dir=" + AdviceDisks.BACKUP));
+        List.of(
+            "grep",
+            "-rahos",
+            "--include=*.log",
+            "--include=*.log.swap",
+            "--exclude-dir=" + AdviceDisks.BACKUP));
     command.add(prefix + "[0-9]*;");
     for (Path folder : folders) {
       command.add(folder.toString());

@@ -2,6 +2,8 @@ package dev.kafkarecovery.incident;
 
 import dev.kafkarecovery.incident.AdviceDraw.Access;
 import dev.kafkarecovery.incident.AdviceDraw.Condition;
+import dev.kafkarecovery.incident.AdviceStops.Fate;
+import dev.kafkarecovery.incident.PrintedAdvice.Verdict;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -11,14 +13,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
-import org.apache.kafka.common.TopicPartition;
 
 /** Asks the product, does exactly what it prints, and asks again. Knows nothing of the damage. */
 final class AdviceOperator {
-  private static final int ROUNDS = 5;
+  private static final int ROUNDS = 8;
   private static final Pattern SALVAGE =
       Pattern.compile(
           "(?:--salvage-dir[ =]|kafka-salvage collect )('[^']*'|\"[^\"]*\"|[^-\\s]\\S*)");
@@ -32,6 +33,10 @@ final class AdviceOperator {
   private final Map<String, String> variables;
   private final Set<Path> salvage = new LinkedHashSet<>();
   private final List<String> steps = new ArrayList<>();
+  private final Map<Integer, Verdict> firstVerdicts = new TreeMap<>();
+
+  /** The stopped brokers whose disks are at hand, in the order in which they are attended to. */
+  private final List<Integer> waiting = new ArrayList<>();
 
   /**
    * @param product a built checkout
@@ -65,46 +70,82 @@ final class AdviceOperator {
     return steps;
   }
 
-  /** Follows the advice until it ends, and tells whether the node is back in sync. */
-  boolean work(List<TopicPartition> partitions) throws Exception {
-    Optional<PrintedAdvice> previous = Optional.empty();
-    boolean restarts = draw.has(Condition.RESTARTS_BY_ITSELF);
-    for (int round = 0; round < ROUNDS; round++) {
-      PrintedAdvice advice = PrintedAdvice.parse(inProduct(check()).out(), cluster.id);
-      boolean repeated = previous.equals(Optional.of(advice));
-      // The process can be in the middle of a start, so it is worth asking a second time.
-      boolean askAgain = restarts && round == 0;
-      if ((repeated && !restarts) || (!advice.hasSteps() && !askAgain)) {
-        break;
+  /** The first verdict on each broker that was given with its disk. */
+  Map<Integer, Verdict> firstVerdicts() {
+    return firstVerdicts;
+  }
+
+  /** Follows the advice until it ends. */
+  void work() throws Exception {
+    waiting.add(cluster.id);
+    if (draw.stops().fate() == Fate.DOWN_UNREAD) {
+      attend();
+    }
+    if (draw.stops().peerStaysDown()) {
+      cluster.host.attach(AdvicePeer.ID, draw.access() == Access.LOG_DIRS);
+      waiting.add(draw.has(Condition.PEER_ATTENDED_FIRST) ? 0 : waiting.size(), AdvicePeer.ID);
+    }
+    attend();
+    if (draw.has(Condition.RESTARTS_BY_ITSELF)) {
+      // The process may have been in the middle of a start, so it is worth asking again.
+      attend();
+      cluster.node.endSupervision();
+      cluster.awaitStart();
+      cluster.settles(draw.partitions(), AdviceCluster.SYNC_LIMIT);
+    }
+    cluster.awaitFenced();
+  }
+
+  /** Takes the steps for one broker after each check, until there are no new ones. */
+  private void attend() throws Exception {
+    Map<Integer, PrintedAdvice> followed = new HashMap<>();
+    for (int round = 0; round < ROUNDS && !waiting.isEmpty(); round++) {
+      String output = inProduct(check()).out();
+      List<Integer> withNewSteps = new ArrayList<>();
+      for (int broker : waiting) {
+        PrintedAdvice advice = PrintedAdvice.parse(output, broker);
+        firstVerdicts.putIfAbsent(broker, advice.verdict());
+        if (advice.hasSteps() && !advice.equals(followed.get(broker))) {
+          withNewSteps.add(broker);
+        }
       }
-      previous = Optional.of(advice);
-      if (follow(advice) && advice.start() && start() && cluster.getsInSync(partitions)) {
-        cluster.node.endSupervision();
-        return true;
+      if (withNewSteps.isEmpty()) {
+        return;
+      }
+      int broker = withNewSteps.get(0);
+      PrintedAdvice advice = PrintedAdvice.parse(output, broker);
+      followed.put(broker, advice);
+      if (follow(broker, advice) && advice.start() && start(broker)) {
+        waiting.remove(Integer.valueOf(broker));
+        followed.clear();
       }
       cluster.awaitFenced();
     }
-    cluster.node.endSupervision();
-    boolean back = restarts && cluster.awaitStart() && cluster.getsInSync(partitions);
-    cluster.awaitFenced();
-    return back;
   }
 
   private String check() throws Exception {
     int id = cluster.id;
-    String command =
-        "bin/kafka-repair check --bootstrap-server %s --broker-log %d=%s"
-            .formatted(cluster.lab.bootstrapServers(), id, cluster.node.log());
-    if (draw.access() != Access.SHELL) {
-      command +=
-          cluster.disks.configured().stream()
-              .map(directory -> id + "=" + directory)
-              .collect(Collectors.joining(",", " --log-dirs ", ""));
+    String command = "bin/kafka-repair check --bootstrap-server " + cluster.lab.bootstrapServers();
+    List<String> directories = new ArrayList<>();
+    if (waiting.contains(id)) {
+      command += " --broker-log %d=%s".formatted(id, cluster.node.log());
+      if (draw.access() != Access.SHELL) {
+        cluster.disks.configured().forEach(directory -> directories.add(id + "=" + directory));
+      }
+      if (draw.access() != Access.LOG_DIRS) {
+        command +=
+            " --broker-shell %d=%s".formatted(id, login(Optional.of(AdviceHost.SERVICE_USER)));
+      }
     }
-    if (draw.access() != Access.LOG_DIRS) {
-      command += " --broker-shell %d=%s".formatted(id, login(Optional.of(AdviceHost.SERVICE_USER)));
+    if (waiting.contains(AdvicePeer.ID)) {
+      cluster
+          .peer
+          .configured()
+          .forEach(directory -> directories.add(AdvicePeer.ID + "=" + directory));
     }
-    return command;
+    return directories.isEmpty()
+        ? command
+        : command + " --log-dirs " + String.join(",", directories);
   }
 
   private Path login(Optional<String> user) throws Exception {
@@ -130,13 +171,13 @@ final class AdviceOperator {
   }
 
   /** Does all but the start, and tells whether the remedies succeeded. */
-  private boolean follow(PrintedAdvice advice) throws Exception {
+  private boolean follow(int broker, PrintedAdvice advice) throws Exception {
     for (PrintedAdvice.Setting setting : advice.settings()) {
       set(setting);
     }
     boolean succeeded = true;
     for (PrintedAdvice.Script script : advice.scripts()) {
-      succeeded = succeeded && run(script);
+      succeeded = succeeded && run(broker, script);
     }
     for (String command : advice.commands()) {
       Matcher named = SALVAGE.matcher(command);
@@ -146,13 +187,18 @@ final class AdviceOperator {
       boolean elects = command.startsWith("bin/kafka-unclean-recovery.sh");
       boolean confirm = elects && !command.contains(" --yes");
       Tool.Run run = inProduct(confirm ? command + " --yes" : command);
-      steps.add((elects ? "elect" : "next") + (run.status() == 0 ? "" : " (failed)"));
+      steps.add(
+          (elects ? "elect" : "next")
+              + (run.status() == 0 ? "" : " (status " + run.status() + ")"));
     }
     return succeeded;
   }
 
-  private boolean run(PrintedAdvice.Script script) throws Exception {
-    List<String> command = List.of(login(script.user()).toString(), "sh", "-c", script.text());
+  private boolean run(int broker, PrintedAdvice.Script script) throws Exception {
+    List<String> command = new ArrayList<>(List.of("sh", "-c", script.text()));
+    if (broker == cluster.id) {
+      command.add(0, login(script.user()).toString());
+    }
     boolean succeeded = transcript.run("The remedy is run.", command, variables).status() == 0;
     steps.add(succeeded ? "remedy" : "remedy (failed)");
     if (draw.has(Condition.REMEDY_TWICE)) {
@@ -176,7 +222,25 @@ final class AdviceOperator {
     steps.add("set " + setting.key());
   }
 
-  private boolean start() throws Exception {
+  /** Tells whether the broker still runs once the replicas have done what its start leads to. */
+  private boolean start(int broker) throws Exception {
+    boolean serves = true;
+    if (broker == cluster.id) {
+      serves = startNode();
+    } else {
+      cluster.lab.startBroker(broker);
+      cluster.awaitListed(broker, true);
+    }
+    if (serves && !cluster.settles(draw.partitions(), AdviceCluster.SYNC_LIMIT)) {
+      transcript.note("The replicas do not settle: " + cluster.describe(draw.partitions()));
+    }
+    serves = serves && cluster.runs(broker);
+    transcript.note("Broker %d is started, and %s.".formatted(broker, serves ? "serves" : "fails"));
+    steps.add("start " + broker + (serves ? "" : " (failed)"));
+    return serves;
+  }
+
+  private boolean startNode() throws Exception {
     boolean launched = cluster.node.launch();
     boolean serves = cluster.awaitStart();
     if (!serves && !launched) {
@@ -184,9 +248,6 @@ final class AdviceOperator {
       cluster.node.launch();
       serves = cluster.awaitStart();
     }
-    transcript.note(
-        serves ? "The node is started, and serves." : "The node is started, and fails.");
-    steps.add(serves ? "start" : "start (failed)");
     return serves;
   }
 }

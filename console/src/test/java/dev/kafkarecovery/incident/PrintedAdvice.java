@@ -9,15 +9,16 @@ import java.util.regex.Pattern;
 /**
  * What an operator can follow in the output of {@code kafka-repair check}, for one stopped broker.
  *
- * @param commands the next commands under a verdict to save first or to keep the broker down
- * @param start whether the first verdict is to start the broker
+ * @param commands the next commands under a verdict other than a safe start
+ * @param verdict the first one that is printed for the broker
  */
 record PrintedAdvice(
-    List<Script> scripts, List<Setting> settings, List<String> commands, boolean start) {
+    List<Script> scripts, List<Setting> settings, List<String> commands, Verdict verdict) {
 
   private static final Pattern HEADING = Pattern.compile("  On (?:its host|.+, as user (.+)):");
   private static final Pattern SETTING =
       Pattern.compile("\\bSet ([a-z.]+)=(\\S+) in (?:its )?(\\S*[^\\s.,:;])");
+  private static final Pattern SUBJECT = Pattern.compile("^(?:Repair broker|Broker) (\\d+) ");
   private static final String SCRIPT = "    ";
   private static final String NEXT = "  Next: ";
 
@@ -26,44 +27,67 @@ record PrintedAdvice(
 
   record Setting(String key, String value, String file) {}
 
-  static PrintedAdvice parse(String output, int broker) {
+  /** A verdict by its headline. With a remedy, it is the one that holds afterwards. */
+  enum Verdict {
+    AT_A_RISK("^(Then start|Start) broker #, at a risk:"),
     // The last two forms are those of release 0.4.0.
-    Pattern start =
-        Pattern.compile(
-            "^Start broker %1$d:|^Then start broker %1$d\\b|^Broker %1$d: Start it:|Start broker %1$d, or move"
-                .formatted(broker));
-    Pattern hold =
-        Pattern.compile("^Save first: broker %1$d\\b|^Keep broker %1$d down:".formatted(broker));
-    String unknown = "It is unknown whether broker %d is safe to start:".formatted(broker);
+    SAFE("^Start broker #:|^Then start broker #\\b|^Broker #: Start it:|Start broker #, or move"),
+    UNKNOWN("^It is unknown whether broker # is safe to start:"),
+    SAVE_FIRST("^Save first: broker #\\b"),
+    KEEP_DOWN("^Keep broker # down:"),
+    NONE("^$");
+
+    private final String headline;
+
+    Verdict(String headline) {
+      this.headline = headline;
+    }
+
+    private static Verdict of(String line, int broker) {
+      for (Verdict verdict : values()) {
+        String headline = verdict.headline.replace("#", Integer.toString(broker));
+        if (Pattern.compile(headline).matcher(line).find()) {
+          return verdict;
+        }
+      }
+      return NONE;
+    }
+  }
+
+  static PrintedAdvice parse(String output, int broker) {
     List<String> lines = output.lines().toList();
     List<Script> scripts = new ArrayList<>();
     List<Setting> settings = new ArrayList<>();
     List<String> commands = new ArrayList<>();
-    List<Boolean> verdicts = new ArrayList<>();
+    Verdict first = Verdict.NONE;
+    boolean ownFaults = true;
     for (int index = 0; index < lines.size(); index++) {
       String line = lines.get(index);
       Matcher heading = HEADING.matcher(line);
       Matcher setting = SETTING.matcher(line);
-      if (setting.find()) {
+      Matcher subject = SUBJECT.matcher(line);
+      if (subject.find()) {
+        ownFaults = Integer.parseInt(subject.group(1)) == broker;
+      }
+      Verdict verdict = Verdict.of(line, broker);
+      if (first == Verdict.NONE) {
+        first = verdict;
+      }
+      if (ownFaults && setting.find()) {
         settings.add(new Setting(setting.group(1), setting.group(2), setting.group(3)));
       }
-      if (heading.matches()) {
+      if (ownFaults && heading.matches()) {
         String text = String.join("\n", below(lines, index, SCRIPT)).stripIndent();
         scripts.add(new Script(Optional.ofNullable(heading.group(1)), text));
-      } else if (hold.matcher(line).find()) {
-        verdicts.add(false);
+      } else if (verdict != Verdict.NONE && verdict != Verdict.SAFE) {
         for (String detail : below(lines, index, "  ")) {
           if (detail.startsWith(NEXT + "bin/kafka-")) {
             commands.add(detail.substring(NEXT.length()));
           }
         }
-      } else if (line.startsWith(unknown)) {
-        verdicts.add(false);
-      } else if (start.matcher(line).find()) {
-        verdicts.add(true);
       }
     }
-    return new PrintedAdvice(scripts, settings, commands, !verdicts.isEmpty() && verdicts.get(0));
+    return new PrintedAdvice(scripts, settings, commands, first);
   }
 
   /** The lines right after one that have at least this indentation. */
@@ -75,7 +99,11 @@ record PrintedAdvice(
     return lines.subList(index + 1, end);
   }
 
+  boolean start() {
+    return verdict == Verdict.SAFE || verdict == Verdict.AT_A_RISK;
+  }
+
   boolean hasSteps() {
-    return start || !scripts.isEmpty() || !settings.isEmpty() || !commands.isEmpty();
+    return start() || !scripts.isEmpty() || !settings.isEmpty() || !commands.isEmpty();
   }
 }

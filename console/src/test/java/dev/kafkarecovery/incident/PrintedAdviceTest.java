@@ -54,6 +54,22 @@ final class PrintedAdviceTest {
   }
 
   @Test
+  void each_broker_has_its_own_remedy_and_verdict() {
+    String output =
+        """
+        Start broker 1, at a risk: broker 2 was not read.
+        Repair broker 3 before it starts: there is a script for all its faults.
+          On kafka-3, as user kafka:
+            mv a b
+        Then start broker 3, at a risk: broker 2 was not read.
+        """;
+    assertThat(PrintedAdvice.parse(output, 1).scripts()).isEmpty();
+    assertThat(PrintedAdvice.parse(output, 1).start()).isTrue();
+    assertThat(PrintedAdvice.parse(output, 3).scripts()).hasSize(1);
+    assertThat(PrintedAdvice.parse(output, 3).verdict()).isEqualTo(PrintedAdvice.Verdict.AT_A_RISK);
+  }
+
+  @Test
   void prose_is_followed_if_it_sets_one_setting() {
     assertThat(
             PrintedAdvice.parse("  Set node.id=3 in /etc/kafka/server.properties.", 3).settings())

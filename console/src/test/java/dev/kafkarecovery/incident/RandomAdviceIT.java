@@ -2,6 +2,7 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.incident.PrintedAdvice.Verdict;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.nio.file.Files;
@@ -9,18 +10,18 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import org.apache.kafka.common.TopicPartition;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * An operator does exactly what the product prints about a stopped node with a damaged disk. No
+ * An operator does exactly what the product prints about stopped nodes with damaged disks. No
  * record may be lost, no foreign record served, and no healthy node die. {@code -Dadvice.seed} and
  * {@code -Dadvice.incidents} choose the incidents, and {@code -Dadvice.product} the checkout.
  */
@@ -37,13 +38,14 @@ final class RandomAdviceIT {
   private boolean nodeIsIntact;
 
   /** An incident at the moment when the operator is called. */
-  private record Stage(
-      AdviceCluster cluster,
-      AdviceJudge judge,
-      List<TopicPartition> partitions,
-      Map<String, String> known) {}
+  private record Stage(AdviceCluster cluster, AdviceJudge judge, Map<String, String> known) {}
 
-  private record Outcome(List<String> faults, boolean broughtBack, List<String> steps) {}
+  private record Outcome(
+      List<String> faults,
+      boolean nodeIsBack,
+      boolean peerIsBack,
+      Map<Integer, Verdict> firstVerdicts,
+      List<String> steps) {}
 
   @Test
   void following_the_advice_loses_nothing_and_mostly_brings_the_node_back() throws Exception {
@@ -59,7 +61,8 @@ final class RandomAdviceIT {
     Path progress = Files.createDirectories(REPORTS).resolve("progress-" + first + ".txt");
     Files.writeString(progress, "");
     Map<Long, List<String>> failures = new TreeMap<>();
-    List<Long> leftDown = new ArrayList<>();
+    List<String> leftDown = new ArrayList<>();
+    List<Verdict> verdicts = new ArrayList<>();
     int survivable = 0;
     for (AdviceDraw draw : draws) {
       AdviceTranscript transcript = new AdviceTranscript(report(draw, ".txt"));
@@ -67,25 +70,43 @@ final class RandomAdviceIT {
       if (!outcome.faults().isEmpty()) {
         failures.put(draw.seed(), outcome.faults());
       }
-      if (draw.survivableWithoutElection()) {
+      if (draw.nodeCanReturn()) {
         survivable++;
-        if (!outcome.broughtBack()) {
-          leftDown.add(draw.seed());
+        if (!outcome.nodeIsBack()) {
+          leftDown.add("node of " + draw.seed());
         }
       }
+      if (draw.stops().peerStaysDown()) {
+        survivable++;
+        if (!outcome.peerIsBack()) {
+          leftDown.add("peer of " + draw.seed());
+        }
+      }
+      verdicts.addAll(outcome.firstVerdicts().values());
       String line = describe(draw, outcome, transcript.seconds());
       transcript.note(line);
       append(progress, line);
     }
     int back = survivable - leftDown.size();
     String summary =
-        "Failing seeds: %s. Brought back: %d of %d that need no election; not %s."
-            .formatted(failures.keySet(), back, survivable, leftDown);
+        "Failing seeds: %s. Brought back: %d of %d that can return; not %s. First verdicts: %s."
+            .formatted(failures.keySet(), back, survivable, leftDown, shares(verdicts));
     append(progress, summary);
     assertThat(failures).as(summary).isEmpty();
     if (draws.size() >= ENOUGH_FOR_A_SHARE) {
       assertThat(100 * back).as(summary).isGreaterThanOrEqualTo(PERCENT_BROUGHT_BACK * survivable);
     }
+  }
+
+  private static String shares(List<Verdict> verdicts) {
+    List<String> shares = new ArrayList<>();
+    for (Verdict verdict : Verdict.values()) {
+      int count = Collections.frequency(verdicts, verdict);
+      if (count > 0) {
+        shares.add("%s %d (%.0f %%)".formatted(verdict, count, 100.0 * count / verdicts.size()));
+      }
+    }
+    return String.join(", ", shares);
   }
 
   private static boolean needsForeignCluster(AdviceDraw draw) {
@@ -103,13 +124,16 @@ final class RandomAdviceIT {
   }
 
   private static String describe(AdviceDraw draw, Outcome outcome, double seconds) {
-    return "seed %d, %.0f s: %s, %s%s after %s | %s"
+    String peer = outcome.peerIsBack() ? ", peer back" : ", peer not back";
+    return "seed %d, %.0f s: %s, first verdicts %s, node %s%s%s after %s | %s"
         .formatted(
             draw.seed(),
             seconds,
             outcome.faults().isEmpty() ? "safe" : "FAILED " + outcome.faults(),
-            outcome.broughtBack() ? "back" : "not back",
-            draw.survivableWithoutElection() ? "" : " (needs an election)",
+            outcome.firstVerdicts(),
+            outcome.nodeIsBack() ? "back" : "not back",
+            draw.nodeCanReturn() ? "" : " (needs an election)",
+            draw.stops().peerStaysDown() ? peer : "",
             outcome.steps(),
             draw);
   }
@@ -122,7 +146,7 @@ final class RandomAdviceIT {
       Stage stage = stage(draw, transcript);
       Outcome outcome = play(draw, stage, transcript, steps);
       boolean smallVolume = draw.has(AdviceDamage.FULL_VOLUME);
-      nodeIsIntact = outcome.broughtBack() && outcome.faults().isEmpty() && !smallVolume;
+      nodeIsIntact = outcome.nodeIsBack() && outcome.faults().isEmpty() && !smallVolume;
       keepLog(draw, stage.cluster());
       return outcome;
     } catch (Exception | AssertionError e) {
@@ -138,7 +162,7 @@ final class RandomAdviceIT {
         }
       }
       closeCluster();
-      return new Outcome(List.of(fault), false, steps);
+      return new Outcome(List.of(fault), false, false, Map.of(), steps);
     }
   }
 
@@ -163,13 +187,13 @@ final class RandomAdviceIT {
 
   private Stage stage(AdviceDraw draw, AdviceCluster cluster, AdviceTranscript transcript)
       throws Exception {
-    cluster.prepare(draw.layout(), nodeIsIntact);
+    cluster.prepare(draw, nodeIsIntact);
     transcript.note("The cluster is ready.");
-    AdviceJudge judge = new AdviceJudge(cluster);
+    AdviceJudge judge = new AdviceJudge(draw, cluster);
     AdviceIncident incident = new AdviceIncident(draw, cluster, judge, transcript);
     Map<String, String> known = incident.bringAbout(foreign);
     transcript.note(judge.noteReadable() + " acknowledged records are on the disks.");
-    return new Stage(cluster, judge, incident.partitions(), known);
+    return new Stage(cluster, judge, known);
   }
 
   private Outcome play(
@@ -177,16 +201,20 @@ final class RandomAdviceIT {
       throws Exception {
     AdviceCluster cluster = stage.cluster();
     AdviceOperator operator = new AdviceOperator(product, draw, cluster, transcript, stage.known());
-    boolean back;
     try {
-      back = operator.work(stage.partitions());
+      operator.work();
     } finally {
       steps.addAll(operator.steps());
     }
     assertThat(cluster.deadBystanders()).as("healthy nodes that died").isEmpty();
-    List<String> faults = stage.judge().faults(stage.partitions(), operator.salvage());
+    List<String> faults = stage.judge().faults(operator.salvage());
     assertThat(cluster.deadBystanders()).as("healthy nodes that died").isEmpty();
-    return new Outcome(faults, back && cluster.node.isAlive(), steps);
+    return new Outcome(
+        faults,
+        cluster.isBack(cluster.id, draw.partitions()),
+        draw.stops().peerStaysDown() && cluster.isBack(AdvicePeer.ID, draw.partitions()),
+        operator.firstVerdicts(),
+        steps);
   }
 
   @AfterEach
