@@ -7,7 +7,9 @@ import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.lab.Await;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabSpec;
+import dev.kafkarecovery.lab.LogBatch;
 import dev.kafkarecovery.lab.Progress;
+import dev.kafkarecovery.lab.TieredStorage;
 import dev.kafkarecovery.lab.Topics;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -33,12 +35,24 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks without a pause while the brokers of a healthy, busy cluster restart one by one. */
+/**
+ * Checks without a pause while the brokers of a healthy, busy cluster restart one by one. Each is
+ * safe to start, also once the others have compacted, offloaded or expired what it has.
+ */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class RollingRestartIT {
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final int PARTITIONS = 8;
   private static final List<String> TOPICS = List.of("events", "transfers");
+
+  /** Topics whose records leave the brokers' disks within seconds. */
+  private static final Map<String, Map<String, String>> SHRINKING =
+      Map.of(
+          "compacted", Map.of("cleanup.policy", "compact", "min.cleanable.dirty.ratio", "0.01"),
+          "tiered", Map.of("remote.storage.enable", "true", "local.retention.ms", "1000"),
+          "expiring", Map.of("retention.ms", "3000"));
+
+  private static final int SHRINKING_PARTITIONS = 2;
 
   private interface Round {
     void run() throws Exception;
@@ -53,12 +67,15 @@ final class RollingRestartIT {
 
   @ParameterizedTest
   @ValueSource(strings = {"4.4.0", "3.9.2"})
-  void nothing_blocks_while_clients_work(String release) throws Exception {
+  void nothing_blocks_and_nothing_is_saved_while_clients_work(String release) throws Exception {
     LabSpec spec =
         LabSpec.defaults()
             .withKafkaVersion(release)
             .withOneJvm(true)
-            .withBrokerConfig(Map.of("transaction.state.log.num.partitions", "4"));
+            .withTieredStorage(true)
+            .withBrokerConfig(
+                Map.of(
+                    "transaction.state.log.num.partitions", "4", "log.cleaner.backoff.ms", "500"));
     try (Lab lab = Lab.start(spec, Progress.silent())) {
       Topics topics = new Topics(lab.admin());
       createTopics(topics);
@@ -72,13 +89,21 @@ final class RollingRestartIT {
         consumer.subscribe(TOPICS);
         try {
           repeat("writes", () -> write(plain, "events"));
+          for (String topic : SHRINKING.keySet()) {
+            repeat(topic, () -> write(plain, topic));
+          }
           repeat("transactions", () -> transact(transactional));
           repeat("commits", () -> consume(consumer));
           repeat("checks", () -> check(tools));
           awaitRounds();
+          Await.until("an upload", LIMIT, () -> !TieredStorage.batches(lab, "tiered", 0).isEmpty());
           for (int broker : lab.brokerIds()) {
             lab.stopBroker(broker);
+            lab.awaitFenced(broker);
+            SafeStart.assertFor(broker, tools);
             awaitRounds();
+            awaitRemovedElsewhere(lab, broker);
+            SafeStart.assertFor(broker, tools);
             lab.startBroker(broker);
             lab.awaitServing(broker);
             topics.awaitSettled(lab.brokerIds());
@@ -100,7 +125,8 @@ final class RollingRestartIT {
           .isEmpty();
       assertThat(findings.stream().map(one -> one.get("kind").asText()))
           .as("the checks saw the restarts")
-          .contains("REPLICAS_OFFLINE");
+          .contains("REPLICAS_OFFLINE")
+          .doesNotContain("UNSAVED_RECORDS");
       assertThat(tools.check(0)).isEmpty();
     }
   }
@@ -112,6 +138,28 @@ final class RollingRestartIT {
     }
     TOPICS.forEach(
         topic -> topics.create(topic, replicas(PARTITIONS), Map.of("min.insync.replicas", "2")));
+    for (String topic : SHRINKING.keySet()) {
+      Map<String, String> settings = new HashMap<>(SHRINKING.get(topic));
+      settings.putAll(Map.of("min.insync.replicas", "2", "segment.ms", "2000"));
+      topics.create(topic, replicas(SHRINKING_PARTITIONS), settings);
+    }
+  }
+
+  /** Waits until, in each shrinking topic, no other disk has the last batch of a stopped broker. */
+  private static void awaitRemovedElsewhere(Lab lab, int stopped) {
+    int partition = replicas(1).get(0).contains(stopped) ? 0 : 1;
+    for (String topic : SHRINKING.keySet()) {
+      List<LogBatch> own = lab.replicaBatches(stopped, topic, partition);
+      for (int other : lab.brokerIds()) {
+        if (other != stopped && !own.isEmpty()) {
+          LogBatch last = own.get(own.size() - 1);
+          Await.until(
+              "broker %d to remove %s of %s".formatted(other, last, topic),
+              LIMIT,
+              () -> !lab.replicaBatches(other, topic, partition).contains(last));
+        }
+      }
+    }
   }
 
   private static List<List<Integer>> replicas(int partitions) {
@@ -154,7 +202,7 @@ final class RollingRestartIT {
 
   private static void write(KafkaProducer<String, String> producer, String topic) throws Exception {
     var sent =
-        IntStream.range(0, PARTITIONS)
+        IntStream.range(0, producer.partitionsFor(topic).size())
             .mapToObj(n -> producer.send(new ProducerRecord<>(topic, n, "key", "value")))
             .toList();
     for (Future<?> write : sent) {
