@@ -171,6 +171,15 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
     return "%s --log-dirs %s".formatted(connection, Words.shell(directories));
   }
 
+  /** The options for a command that asks no cluster, and takes locked directories too. */
+  String withAllDirectories(Collection<Integer> nodes) {
+    List<String> directories = new ArrayList<>();
+    for (int node : nodes) {
+      advice.place(node).directories().forEach(path -> directories.add(node + "=" + path));
+    }
+    return "%s --log-dirs %s".formatted(connection, Words.shell(String.join(",", directories)));
+  }
+
   String again(QuorumChoices choices) {
     StringBuilder options = new StringBuilder("quorum " + connection);
     choices

@@ -80,10 +80,12 @@ public final class QuorumStepText {
     return switch (step.kind()) {
       case DONE -> done();
       case REFUSE ->
-          List.of(
-              new AdviceLine(
-                  AdviceLine.Kind.WARNING, "No step is given: %s.".formatted(step.reason())),
-              AdviceLine.detail("See docs/incident/lost-quorum.md."));
+          !step.nodes().isEmpty()
+              ? new StaleCopyText(advice, printed).lines()
+              : List.of(
+                  new AdviceLine(
+                      AdviceLine.Kind.WARNING, "No step is given: %s.".formatted(step.reason())),
+                  AdviceLine.detail("See docs/incident/lost-quorum.md."));
       case READ -> read(step);
       case CHOOSE -> choose();
       case STOP -> stop(step);

@@ -80,8 +80,7 @@ final class MetadataLogScan {
 
   /** The same, and it passes the records on. */
   static Result read(DiskFile folder, MetadataRecords records) {
-    return new MetadataLogScan((type, value, timestamp) -> records.take(type, value), 0)
-        .scan(folder);
+    return new MetadataLogScan(records::take, 0).scan(folder);
   }
 
   /** The same from an older snapshot on, at most so many offsets before the latest one. */

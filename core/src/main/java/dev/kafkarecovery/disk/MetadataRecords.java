@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import org.apache.kafka.common.Uuid;
+import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
@@ -24,6 +26,9 @@ public final class MetadataRecords {
   static final int PARTITION = 3;
   static final int PARTITION_CHANGE = 5;
   private static final int FEATURE_LEVEL = 12;
+  private static final int PRODUCER_IDS = 15;
+  private static final int SAME_LEADER = -2;
+  private static final int LEADER_TAG = 1;
   private static final int REPLICAS_TAG = 2;
   private static final int DIRECTORIES_TAG = 8;
 
@@ -37,6 +42,9 @@ public final class MetadataRecords {
   private final Map<String, String> ids = new HashMap<>();
   private final Map<Key, Assignment> replicas = new HashMap<>();
   private final Map<Key, List<Integer>> assignments = new HashMap<>();
+  private final Map<Key, Integer> leaderEpochs = new HashMap<>();
+  private long nextProducerId;
+  private long lastTimestamp = RecordBatch.NO_TIMESTAMP;
   private int metadataVersion;
   private int epoch;
   private long endOffset;
@@ -47,7 +55,8 @@ public final class MetadataRecords {
   }
 
   /** Takes a record's value, from behind its type. */
-  void take(int type, ByteBuffer value) {
+  void take(int type, ByteBuffer value, long timestamp) {
+    lastTimestamp = timestamp;
     int version = ByteUtils.readUnsignedVarint(value);
     switch (type) {
       case TOPIC -> {
@@ -65,6 +74,11 @@ public final class MetadataRecords {
           metadataVersion = value.getShort();
         }
       }
+      case PRODUCER_IDS -> {
+        int unusedBroker = value.getInt();
+        long unusedBrokerEpoch = value.getLong();
+        nextProducerId = value.getLong();
+      }
       case PARTITION -> partition(version, value);
       case PARTITION_CHANGE -> change(value);
       default -> {}
@@ -74,11 +88,13 @@ public final class MetadataRecords {
   private void partition(int version, ByteBuffer value) {
     Key key = key(value);
     int index = assignReplicas(key, value);
-    // The ISR, the replicas being removed and added, the leader and two epochs.
+    // The ISR, and the replicas being removed and added.
     for (int i = 0; i < 3; i++) {
       var unused = brokers(value);
     }
-    value.position(value.position() + 3 * Integer.BYTES);
+    int unusedLeader = value.getInt();
+    leaderEpochs.put(key, value.getInt());
+    int unusedPartitionEpoch = value.getInt();
     assign(key, index, version >= 1 ? directory(value, index) : "");
   }
 
@@ -91,7 +107,9 @@ public final class MetadataRecords {
       int tag = ByteUtils.readUnsignedVarint(value);
       int size = ByteUtils.readUnsignedVarint(value);
       int end = value.position() + size;
-      if (tag == REPLICAS_TAG) {
+      if (tag == LEADER_TAG && value.getInt() != SAME_LEADER) {
+        leaderEpochs.merge(key, 1, Integer::sum);
+      } else if (tag == REPLICAS_TAG) {
         index = assignReplicas(key, value);
       } else if (tag == DIRECTORIES_TAG) {
         directory = directory(value, index);
@@ -216,12 +234,31 @@ public final class MetadataRecords {
 
   /** The replicas of every partition at the end of the log. */
   public Map<TopicPartition, List<Integer>> assignments() {
-    Map<TopicPartition, List<Integer>> all = new HashMap<>();
-    assignments.forEach(
-        (key, brokers) -> {
+    return ofExistingTopics(assignments);
+  }
+
+  /** The leader epoch of every partition at the end of the log. */
+  public Map<TopicPartition, Integer> leaderEpochs() {
+    return ofExistingTopics(leaderEpochs);
+  }
+
+  /** The first producer ID that no broker was given. */
+  public long nextProducerId() {
+    return nextProducerId;
+  }
+
+  /** When its last record was appended; empty if it ends with a snapshot. */
+  public Optional<Instant> lastAppend() {
+    return lastTimestamp < 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(lastTimestamp));
+  }
+
+  private <T> Map<TopicPartition, T> ofExistingTopics(Map<Key, T> values) {
+    Map<TopicPartition, T> all = new HashMap<>();
+    values.forEach(
+        (key, value) -> {
           String topic = names.get(key.topicId());
           if (topic != null && key.topicId().equals(ids.get(topic))) {
-            all.put(new TopicPartition(topic, key.partition()), brokers);
+            all.put(new TopicPartition(topic, key.partition()), value);
           }
         });
     return all;

@@ -1,9 +1,11 @@
 package dev.kafkarecovery.quorum;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -12,6 +14,7 @@ import java.util.stream.Collectors;
  * A node's metadata log that could be read to its end.
  *
  * @param topicIds of all topics in it, deleted ones too
+ * @param lastAppend by the clock of the quorum's leader; empty if it ends with a snapshot
  * @param voters each with its directory ID if the quorum is dynamic; empty if the node names none
  */
 public record MetadataCopy(
@@ -24,6 +27,9 @@ public record MetadataCopy(
     Set<String> topicIds,
     Set<String> existingTopicIds,
     Map<TopicPartition, List<Integer>> assignments,
+    Map<TopicPartition, Integer> leaderEpochs,
+    long nextProducerId,
+    Optional<Instant> lastAppend,
     Map<Integer, String> voters) {
   /** Raft's order: the higher last epoch, then the higher end offset. */
   static final Comparator<MetadataCopy> OLDEST_FIRST =

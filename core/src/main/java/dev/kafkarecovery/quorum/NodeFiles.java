@@ -3,6 +3,7 @@ package dev.kafkarecovery.quorum;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.MetaProperties;
 import dev.kafkarecovery.disk.MetadataFolder;
+import dev.kafkarecovery.disk.MetadataTraces;
 import dev.kafkarecovery.disk.NodeConfig;
 import dev.kafkarecovery.disk.NodeDisk;
 import dev.kafkarecovery.disk.StorageDirectory;
@@ -27,6 +28,7 @@ import java.util.TreeSet;
  *     A directory without one has no node ID
  * @param replicas the topic ID of each current log; empty if the log has none
  * @param topics the name of each topic ID of which a current log has records
+ * @param traces not read while the quorum has a leader
  * @param brokerRoleRemoved whether an earlier step has made it a controller only
  */
 public record NodeFiles(
@@ -38,6 +40,7 @@ public record NodeFiles(
     List<MetaProperties> identities,
     Map<TopicPartition, String> replicas,
     Map<String, String> topics,
+    MetadataTraces traces,
     boolean brokerRoleRemoved) {
   /**
    * How far the epoch of a rebuilt voter is ahead of all that are known. The lost voters may have
@@ -48,7 +51,7 @@ public record NodeFiles(
   private static final MetaProperties UNFORMATTED =
       new MetaProperties(/* kraft= */ false, Optional.empty(), "", "");
 
-  static NodeFiles of(NodeDisk disk) throws IOException {
+  static NodeFiles of(NodeDisk disk, MetadataTraces traces) throws IOException {
     Optional<NodeConfig> config = disk.layout().config();
     Optional<StorageDirectory> holder = metadataDirectory(disk);
     Optional<MetadataFolder> folder = holder.flatMap(StorageDirectory::metadata);
@@ -82,6 +85,7 @@ public record NodeFiles(
         identities,
         replicas,
         topics,
+        traces,
         roleRemoved);
   }
 
@@ -121,6 +125,9 @@ public record NodeFiles(
                     records.topicIds(),
                     records.existingTopicIds(),
                     records.assignments(),
+                    records.leaderEpochs(),
+                    records.nextProducerId(),
+                    records.lastAppend(),
                     folder.voters()));
   }
 

@@ -13,6 +13,7 @@ import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.disk.MetadataFolder;
+import dev.kafkarecovery.disk.MetadataTraces;
 import dev.kafkarecovery.disk.NodeDisk;
 import dev.kafkarecovery.disk.StorageDirectory;
 import dev.kafkarecovery.files.FileException;
@@ -73,6 +74,7 @@ public record QuorumGuide(
       throws InterruptedException {
     Optional<ClusterHealth> health = health();
     Optional<ClusterSnapshot> cluster = health.map(ClusterHealth::cluster);
+    boolean hasLeader = cluster.flatMap(ClusterSnapshot::controllers).isPresent();
     NodeReader reader = new NodeReader(disks, choices.configs());
     Set<Integer> running = new HashSet<>();
     cluster.ifPresent(seen -> addNodes(seen, reader, running));
@@ -94,7 +96,9 @@ public record QuorumGuide(
         continue;
       }
       try {
-        NodeFiles found = NodeFiles.of(disk.get());
+        NodeFiles found =
+            NodeFiles.of(
+                disk.get(), hasLeader ? MetadataTraces.NONE : MetadataTraces.of(disk.get()));
         places.put(node, place(disk.get()));
         files.put(node, Observed.known(found));
         read.put(node, disk.get());

@@ -13,7 +13,10 @@ public record QuorumStep(Kind kind, List<Integer> nodes, String reason) {
   /** Its names are part of the JSON output. */
   public enum Kind {
     DONE,
-    /** The steps are not known to be right here. */
+    /**
+     * The steps are not known to be right here. It names nodes only for a {@link StaleCopy}: those
+     * with logs to save.
+     */
     REFUSE,
     /** More nodes have to be read. */
     READ,

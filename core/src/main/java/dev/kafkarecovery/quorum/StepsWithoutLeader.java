@@ -64,8 +64,9 @@ final class StepsWithoutLeader {
                 node -> evidence.log(node).orElseThrow().olderThan(state.source().orElseThrow()));
     boolean rebuild = able.size() < state.majority() || tooOld;
     boolean anyCopy = able.stream().anyMatch(node -> state.files(node).copied());
-    if (rebuild || anyCopy || !state.servedOnly().isEmpty()) {
-      Optional<QuorumStep> guard = beforeRebuild();
+    boolean stale = !StaleCopy.signs(state).isEmpty();
+    if (rebuild || anyCopy || stale || !state.servedOnly().isEmpty()) {
+      Optional<QuorumStep> guard = beforeRebuild(stale);
       if (guard.isPresent()) {
         return guard.get();
       }
@@ -112,7 +113,7 @@ final class StepsWithoutLeader {
   }
 
   /** What has to hold before a copy of the log becomes the quorum's. */
-  private Optional<QuorumStep> beforeRebuild() {
+  private Optional<QuorumStep> beforeRebuild(boolean stale) {
     List<Integer> brokers = where(state.unread(), state::running);
     if (!brokers.isEmpty()) {
       return Optional.of(
@@ -134,6 +135,14 @@ final class StepsWithoutLeader {
       return Optional.of(
           QuorumStep.refuse(
               "the brokers list topics that the newest log which was read lacks, so that is an old copy. Name the running brokers' own metadata.log.dir"));
+    }
+    if (stale) {
+      return Optional.of(
+          new QuorumStep(
+              Kind.REFUSE,
+              where(evidence.read(), node -> !state.files(node).replicas().isEmpty()),
+              "the newest metadata log that was read, that of node %d, is not shown to be as new as the data"
+                  .formatted(state.source().orElseThrow().node())));
     }
     return evidence.read().stream().flatMap(node -> state.saveFirst(node).stream()).findFirst();
   }

@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.MetaProperties;
 import dev.kafkarecovery.disk.MetadataFolder;
+import dev.kafkarecovery.disk.MetadataTraces;
 import dev.kafkarecovery.disk.NodeConfig;
 import dev.kafkarecovery.disk.QuorumSettings;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -36,6 +37,9 @@ import java.util.TreeSet;
  */
 public final class FakeQuorum {
   public static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+  public static final int LEADER_EPOCH = 5;
+  public static final long NEXT_PRODUCER_ID = 1_000;
+  public static final Instant LOG_END = Instant.parse("2026-01-01T12:00:00Z");
   private static final Map<Integer, String> VOTERS = Map.of(1, "", 2, "", 3, "");
 
   /** A node as its files show it. */
@@ -45,6 +49,7 @@ public final class FakeQuorum {
     private Optional<MetadataCopy> log = Optional.empty();
     private Optional<MetadataFolder.Election> election = Optional.empty();
     private final Map<TopicPartition, String> replicas = new HashMap<>();
+    private final List<MetadataTraces.Log> traces = new ArrayList<>();
     private boolean running;
     private boolean starting;
     private boolean roleRemoved;
@@ -61,7 +66,9 @@ public final class FakeQuorum {
     /** A metadata log whose topics have one partition each, on the brokers 1 to 4. */
     public Node log(int epoch, long end, String... topics) {
       Map<TopicPartition, List<Integer>> assignments = new HashMap<>();
+      Map<TopicPartition, Integer> epochs = new HashMap<>();
       for (String topic : topics) {
+        epochs.put(new TopicPartition(topic, 0), LEADER_EPOCH);
         assignments.put(new TopicPartition(topic, 0), List.of(1, 2, 3, 4));
       }
       log =
@@ -76,6 +83,9 @@ public final class FakeQuorum {
                   Set.of(topics),
                   Set.of(topics),
                   assignments,
+                  epochs,
+                  NEXT_PRODUCER_ID,
+                  Optional.of(LOG_END),
                   VOTERS));
       election = Optional.of(new MetadataFolder.Election(epoch, /* hasLeader= */ true));
       return this;
@@ -92,7 +102,14 @@ public final class FakeQuorum {
     }
 
     public Node holds(String topic, String topicId) {
-      replicas.put(new TopicPartition(topic, 0), topicId);
+      return holds(
+          new MetadataTraces.Log(
+              new TopicPartition(topic, 0), topicId, LEADER_EPOCH, NEXT_PRODUCER_ID - 1, LOG_END));
+    }
+
+    public Node holds(MetadataTraces.Log trace) {
+      replicas.put(trace.id(), trace.topicId());
+      traces.add(trace);
       return this;
     }
 
@@ -167,6 +184,8 @@ public final class FakeQuorum {
           List.of(identity),
           replicas,
           topics,
+          new MetadataTraces(
+              traces, traces.stream().map(MetadataTraces.Log::lastWrite).max(Instant::compareTo)),
           roleRemoved);
     }
   }

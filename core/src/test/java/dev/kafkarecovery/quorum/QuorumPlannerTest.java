@@ -95,7 +95,8 @@ final class QuorumPlannerTest {
   @Test
   void a_namesake_of_a_topic_is_saved_and_does_not_count_as_its_log() {
     nodes.combined(1).log(3, 90, "orders").holds("orders");
-    nodes.combined(2).holds("orders", "created-again");
+    nodes.combined(2).log(1, 20, "created-again").holds("orders", "created-again");
+    keep = OptionalInt.of(1);
     nodes.combined(3);
     assertStep(plan(2, 3), Kind.SAVE, 2);
     nodes.saved(2, "created-again");

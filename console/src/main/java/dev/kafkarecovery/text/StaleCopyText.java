@@ -1,0 +1,101 @@
+package dev.kafkarecovery.text;
+
+import dev.kafkarecovery.quorum.MetadataCopy;
+import dev.kafkarecovery.quorum.QuorumAdvice;
+import dev.kafkarecovery.quorum.QuorumState;
+import dev.kafkarecovery.quorum.QuorumStep;
+import dev.kafkarecovery.quorum.StaleCopy;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+
+/** Why no quorum may run from the newest metadata log, and the way into a new cluster. */
+record StaleCopyText(QuorumAdvice advice, QuorumCommands printed) {
+  List<AdviceLine> lines() {
+    QuorumStep step = advice.plan().step();
+    QuorumState state = advice.plan().state().orElseThrow();
+    List<AdviceLine> lines = new ArrayList<>();
+    lines.add(
+        new AdviceLine(
+            AdviceLine.Kind.WARNING,
+            "Do not rebuild or start this quorum: %s.".formatted(step.reason())));
+    Map<StaleCopy.Kind, List<String>> places = new EnumMap<>(StaleCopy.Kind.class);
+    for (StaleCopy.Sign sign : StaleCopy.signs(state)) {
+      places.computeIfAbsent(sign.kind(), any -> new ArrayList<>()).add(place(sign));
+    }
+    places.forEach(
+        (kind, where) -> lines.add(AdviceLine.detail(sentence(kind, Words.few(where, 10), state))));
+    String unread =
+        state.unread().isEmpty()
+            ? ""
+            : " Not read: %s.".formatted(QuorumText.nodes(state.unread()));
+    lines.add(
+        AdviceLine.of(
+            "If another node or a backup has a newer metadata log, name it with --log-dirs."
+                + unread));
+    List<Integer> running =
+        step.nodes().stream().filter(advice.evidence().running()::contains).toList();
+    lines.add(
+        AdviceLine.of(
+            "Otherwise %ssave the whole logs, in a folder with room for every replica:"
+                .formatted(
+                    running.isEmpty()
+                        ? ""
+                        : "stop %s, and ".formatted(QuorumText.nodes(running)))));
+    String folder = Words.path(advice.wholeLogs());
+    lines.add(
+        AdviceLine.command(
+            Program.SALVAGE.command(
+                "collect %s --whole-logs %s"
+                    .formatted(folder, printed.withAllDirectories(step.nodes())))));
+    lines.add(
+        AdviceLine.of(
+            "Then set up a new cluster on other disks, create each topic with all its partitions, and restore it:"));
+    lines.add(
+        new AdviceLine(
+            AdviceLine.Kind.NEXT,
+            Program.SALVAGE.command(
+                "produce %s --topic TOPIC --to-topic TOPIC --bootstrap-server NEW_HOST:PORT"
+                    .formatted(folder))));
+    lines.add(
+        AdviceLine.detail(
+            "Settings, ACLs and the groups' offsets are not restored. See docs/incident/lost-quorum.md."));
+    return lines;
+  }
+
+  private String place(StaleCopy.Sign sign) {
+    if (sign.partition().isPresent()) {
+      return "%s on node %d".formatted(sign.partition().get(), sign.node());
+    }
+    Instant lastWrite =
+        advice.evidence().of(sign.node()).orElseThrow().traces().lastWrite().orElseThrow();
+    return "node %d (last write %s)".formatted(sign.node(), Words.moment(lastWrite));
+  }
+
+  private static String sentence(StaleCopy.Kind kind, String where, QuorumState state) {
+    return switch (kind) {
+      case TOPIC -> "It lacks the topics of %s. Kafka would set those logs aside.".formatted(where);
+      case PARTITION ->
+          "It lacks the partitions %s. Kafka would set those logs aside.".formatted(where);
+      case REPLICA ->
+          "It does not assign the replicas %s. Kafka would set those logs aside.".formatted(where);
+      case LEADER_EPOCH ->
+          "It lacks leader epochs of %s. Epochs would go backwards, and consumers stall."
+              .formatted(where);
+      case PRODUCER_ID ->
+          "It lacks producer IDs of %s. New producers would get them again, and their acknowledged writes be dropped as duplicates."
+              .formatted(where);
+      case LATER_RUN ->
+          "It ends at %s, and the quorum may have gone on: the data of %s have outlived the metadata log there."
+              .formatted(
+                  state
+                      .source()
+                      .flatMap(MetadataCopy::lastAppend)
+                      .map(Words::moment)
+                      .orElse("an unknown time"),
+                  where);
+    };
+  }
+}
