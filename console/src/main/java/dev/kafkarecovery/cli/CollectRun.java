@@ -67,6 +67,12 @@ final class CollectRun {
           "Save whole logs, of these topics or of all, and ask no cluster. For topics that it does not know.")
   private @Nullable Set<String> wholeLogs;
 
+  @Option(
+      names = "--differences",
+      description =
+          "Save the records that some of these disks have and others lack, and ask no cluster.")
+  private boolean differences;
+
   @Option(names = "--dry-run", description = "Show what would be saved; write nothing.")
   private boolean dryRun;
 
@@ -76,6 +82,14 @@ final class CollectRun {
   /** Does it; gives the exit status. */
   int call(Environment environment, Path directory) throws InterruptedException {
     Output output = new Output(environment, Output.Format.table);
+    if (differences) {
+      if (wholeLogs != null || segments != null) {
+        throw new UsageException(
+            "--differences cannot be combined with --whole-logs or --segments: run them one after the other");
+      }
+      return new WholeLogsRun(environment, connection, output)
+          .saveDifferences(Journals.store(journal, environment), directory, dryRun);
+    }
     if (wholeLogs != null) {
       if (segments != null) {
         throw new UsageException(

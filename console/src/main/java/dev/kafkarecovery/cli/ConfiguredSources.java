@@ -29,7 +29,7 @@ record ConfiguredSources(
 
   @Override
   public StoppedCluster stopped() throws InterruptedException {
-    return connection.stopped(disks);
+    return DownBrokers.stopped(environment, connection, disks);
   }
 
   @Override

@@ -7,14 +7,17 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.finding.OfflineBrokers;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.progress.RecoveryWatch;
+import dev.kafkarecovery.quorum.DifferingLogs;
 import dev.kafkarecovery.startup.LogSources;
 import dev.kafkarecovery.startup.StoppedCluster;
 import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.StartText;
+import dev.kafkarecovery.workflow.IncidentLog;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -83,12 +86,22 @@ record DownBrokers(
     return print(recovery, AdviceLine.plain(lines));
   }
 
+  /** The brokers that the options tell of, without the differences that are saved. Blocks. */
+  static StoppedCluster stopped(
+      Environment environment, ConnectionOptions connection, BrokerDisks disks)
+      throws InterruptedException {
+    StoppedCluster found = connection.stopped(disks);
+    JournalStore journals = Journals.store(/* asked= */ null, environment);
+    return found.with(
+        new DifferingLogs(id -> new IncidentLog(journals, id)).unsaved(found.differences()));
+  }
+
   /** When no broker answers, or none is named to ask. */
   Told alone() throws InterruptedException {
     if (!connection.tellsOfBrokers()) {
       return new Told(Map.of(), List.of());
     }
-    StoppedCluster stopped = connection.stopped(disks);
+    StoppedCluster stopped = stopped(environment, connection, disks);
     Map<Integer, BrokerRecovery> recovery =
         new TreeMap<>(read(stopped.brokers(), /* patient= */ true));
     List<AdviceLine> lines = new ArrayList<>();

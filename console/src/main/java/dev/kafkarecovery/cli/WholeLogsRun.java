@@ -2,16 +2,22 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.quorum.DifferingLogs;
 import dev.kafkarecovery.quorum.WholeLogs;
+import dev.kafkarecovery.startup.StoppedCluster;
 import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.IncidentLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** Saves whole logs for {@code collect --whole-logs}. */
+/**
+ * Saves from disks without a cluster, for {@code collect --whole-logs} and {@code --differences}.
+ */
 record WholeLogsRun(Environment environment, ConnectionOptions connection, Output output) {
   /**
    * Gives the exit status.
@@ -36,6 +42,51 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
     result.logs().forEach(log -> topics.remove(log.id().topic()));
     topics.forEach(
         topic -> output.error("No log of '%s' with records is on these disks.".formatted(topic)));
+    int saved = report(result, "whole log", directory, dryRun);
+    if (saved > 0 && !dryRun) {
+      output.line(
+          "To restore a topic, create it again, and then: "
+              + Program.SALVAGE.command(
+                  "produce %s --topic TOPIC --to-topic TOPIC --into-source-topic --bootstrap-server HOST:PORT"
+                      .formatted(Words.path(directory))));
+    }
+    return result.failed().isEmpty() && topics.isEmpty() && saved > 0
+        ? ExitStatus.FINE
+        : ExitStatus.FAILED;
+  }
+
+  /** Gives the exit status. */
+  int saveDifferences(JournalStore journals, Path directory, boolean dryRun)
+      throws InterruptedException {
+    BrokerDisks disks = connection.disksOfAnyNode(environment);
+    StoppedCluster stopped = connection.stopped(disks).named();
+    List<String> problems = new ArrayList<>(stopped.problems());
+    WholeLogs.Result result;
+    try {
+      result =
+          new DifferingLogs(id -> new IncidentLog(journals, id))
+              .save(
+                  disks,
+                  stopped.brokers(),
+                  directory,
+                  /* write= */ !dryRun,
+                  environment.stop()::requested,
+                  why -> problems.add("Not compared: %s.".formatted(why)));
+    } finally {
+      problems.forEach(output::error);
+    }
+    if (result.logs().isEmpty()) {
+      output.line("No unsaved record differs between the logs that were read.");
+    } else if (report(result, "differing range", directory, dryRun) > 0 && !dryRun) {
+      output.line(
+          "Once the cluster serves, %s leads to restoring what the leaders lack."
+              .formatted(Program.REPAIR.command("check")));
+    }
+    return result.failed().isEmpty() && problems.isEmpty() ? ExitStatus.FINE : ExitStatus.FAILED;
+  }
+
+  /** Gives how many are saved. */
+  private int report(WholeLogs.Result result, String noun, Path directory, boolean dryRun) {
     result
         .failed()
         .forEach(
@@ -46,18 +97,7 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
     output.line(
         "%s %s in %s."
             .formatted(
-                dryRun ? "Dry run: would save" : "Saved",
-                Words.count(saved, "whole log"),
-                directory));
-    if (saved > 0 && !dryRun) {
-      output.line(
-          "To restore a topic, create it again, and then: "
-              + Program.SALVAGE.command(
-                  "produce %s --topic TOPIC --into-source-topic --bootstrap-server HOST:PORT"
-                      .formatted(Words.path(directory))));
-    }
-    return result.failed().isEmpty() && topics.isEmpty() && saved > 0
-        ? ExitStatus.FINE
-        : ExitStatus.FAILED;
+                dryRun ? "Dry run: would save" : "Saved", Words.count(saved, noun), directory));
+    return saved;
   }
 }

@@ -50,6 +50,9 @@ public final class OutageText {
     if (quorumReplaced) {
       return Optional.of(START_NONE);
     }
+    if (savesFirst()) {
+      return Optional.of("save the records that differ between the disks (f)");
+    }
     if (!sequence.running().isEmpty() && !sequence.stoppedControllers().isEmpty()) {
       return Optional.of(controllerStep(sequence.stoppedControllers().get(0)));
     }
@@ -82,6 +85,17 @@ public final class OutageText {
       return Optional.of("wait until the disks have been read");
     }
     return Optional.of(clause(sequence.order().get(0)));
+  }
+
+  private boolean savesFirst() {
+    return !quorumReplaced && !stopped.differences().tails().isEmpty();
+  }
+
+  /** What has to be saved before any start, with its command; may be empty. */
+  List<AdviceLine> saveFirst(String connection) {
+    return savesFirst()
+        ? DifferencesText.saveFirst(stopped.differences(), connection, "go on below")
+        : List.of();
   }
 
   private String controllerStep(int node) {
@@ -168,6 +182,10 @@ public final class OutageText {
       lines.add(
           "Once the first broker serves, check the others again: only then can they be shown to be safe to start.");
     }
+    List<Integer> uncompared = sequence.order().stream().filter(broker -> !ranked(broker)).toList();
+    if (!uncompared.isEmpty() && uncompared.size() < order.size()) {
+      lines.add(DifferencesText.uncompared(uncompared));
+    }
     if (!sequence.running().isEmpty() && sequence.order().stream().anyMatch(this::ranked)) {
       lines.add(
           "Only the disks of stopped brokers were compared: %s may have newer logs."
@@ -183,10 +201,11 @@ public final class OutageText {
       starts =
           "the broker that stopped last, then the others. Their disks (--log-dirs) would show which has the newest logs";
     }
+    String when = savesFirst() ? ", after saving" : "";
     if (sequence.controllersNeeded()) {
-      return "Start order: %s; then %s.".formatted(CONTROLLERS, starts);
+      return "Start order%s: %s; then %s.".formatted(when, CONTROLLERS, starts);
     }
-    return "Start order of the rest: %s.".formatted(starts);
+    return "Start order of the rest%s: %s.".formatted(when, starts);
   }
 
   private boolean ranked(int broker) {

@@ -17,6 +17,9 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 
 /**
@@ -160,24 +163,41 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
                         connection))));
   }
 
-  String withDisks(int node) {
-    QuorumAdvice.Place place = advice.place(node);
-    List<Path> readable = new ArrayList<>(place.directories());
-    if (advice.evidence().running().contains(node) && readable.size() > 1) {
-      place.metadata().ifPresent(readable::remove);
-    }
-    String directories =
-        readable.stream().map(path -> node + "=" + path).collect(Collectors.joining(","));
-    return "%s --log-dirs %s".formatted(connection, Words.shell(directories));
+  /**
+   * The options that lead to the disks which a node's verdict has compared, unless they are locked.
+   */
+  String withComparedDisks(int node) {
+    Set<Integer> nodes = new TreeSet<>(advice.evidence().brokersRead());
+    nodes.removeIf(
+        other ->
+            advice.evidence().running().contains(other)
+                && !advice.evidence().verdicts().containsKey(other));
+    nodes.removeIf(other -> unlocked(other).isEmpty());
+    nodes.add(node);
+    return withLogDirs(
+        nodes, one -> unlocked(one).isEmpty() ? advice.place(one).directories() : unlocked(one));
   }
 
   /** The options for a command that asks no cluster, and takes locked directories too. */
   String withAllDirectories(Collection<Integer> nodes) {
-    List<String> directories = new ArrayList<>();
-    for (int node : nodes) {
-      advice.place(node).directories().forEach(path -> directories.add(node + "=" + path));
+    return withLogDirs(nodes, node -> advice.place(node).directories());
+  }
+
+  /** A controller locks the directory of its metadata log. */
+  private List<Path> unlocked(int node) {
+    List<Path> directories = new ArrayList<>(advice.place(node).directories());
+    if (advice.evidence().running().contains(node)) {
+      advice.place(node).metadata().ifPresent(directories::remove);
     }
-    return "%s --log-dirs %s".formatted(connection, Words.shell(String.join(",", directories)));
+    return directories;
+  }
+
+  private String withLogDirs(Collection<Integer> nodes, IntFunction<List<Path>> directories) {
+    List<String> named = new ArrayList<>();
+    for (int node : nodes) {
+      directories.apply(node).forEach(path -> named.add(node + "=" + path));
+    }
+    return "%s --log-dirs %s".formatted(connection, Words.shell(String.join(",", named)));
   }
 
   String again(QuorumChoices choices) {

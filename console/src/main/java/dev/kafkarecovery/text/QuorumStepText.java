@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.FileOperation;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.NodeConfig;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -91,22 +92,9 @@ public final class QuorumStepText {
       case STOP -> stop(step);
       case DECLARE -> declare(step);
       case SAVE ->
-          List.of(
-              AdviceLine.of(
-                  "Save the logs of %s on %s first: the metadata lacks them, so they are set aside."
-                      .formatted(
-                          Words.few(new TreeSet<>(state().unknownTopics(step.node()).values()), 20),
-                          nodes)),
-              command(
-                  Program.SALVAGE.command(
-                      "collect %s --whole-logs=%s %s"
-                          .formatted(
-                              Words.path(advice.wholeLogs()),
-                              Words.shell(
-                                  String.join(
-                                      ",",
-                                      new TreeSet<>(state().unknownTopics(step.node()).values()))),
-                              printed.withDisks(step.node())))));
+          state().hasWholeLogsToSave(step.node())
+              ? saveWholeLogs(step.node())
+              : saveDifferences(step);
       case CORRECT_VOTERS ->
           said(
               "Correct controller.quorum.voters on %s: the quorum that wrote its log has the voters %s."
@@ -128,6 +116,34 @@ public final class QuorumStepText {
       case ELECT -> printed.elect(step);
       case RESTORE_BROKER_ROLE -> restoreRole(step.node());
     };
+  }
+
+  private List<AdviceLine> saveWholeLogs(int node) {
+    Set<String> topics = new TreeSet<>(state().unknownTopics(node).values());
+    return List.of(
+        AdviceLine.of(
+            "Save the logs of %s on node %d first: the metadata lacks them, so they are set aside."
+                .formatted(Words.few(topics, 20), node)),
+        command(
+            Program.SALVAGE.command(
+                "collect %s --whole-logs=%s %s"
+                    .formatted(
+                        Words.path(advice.wholeLogs()),
+                        Words.shell(String.join(",", topics)),
+                        printed.withAllDirectories(List.of(node))))));
+  }
+
+  private List<AdviceLine> saveDifferences(QuorumStep step) {
+    String nodes = QuorumText.nodes(step.nodes());
+    String start =
+        advice.evidence().running().contains(step.node())
+            ? "restart %s from its configuration's copy that ends in .with-broker-role"
+                .formatted(nodes)
+            : "start " + nodes;
+    return DifferencesText.saveFirst(
+        advice.evidence().differences(),
+        printed.withAllDirectories(advice.evidence().brokersRead()),
+        start);
   }
 
   private QuorumState state() {
@@ -358,6 +374,11 @@ public final class QuorumStepText {
                     .formatted(node)));
       } else if (verdict(node).verdict().has(StartRisk.Kind.LEADS_EMPTY)) {
         lines.addAll(beginEmpty(node));
+      } else if (!state().active() && VerdictText.onlyUncompared(verdict(node))) {
+        lines.add(
+            AdviceLine.detail(
+                "The logs of node %d were compared with the other disks that were read: no unsaved record differs."
+                    .formatted(node)));
       } else {
         lines.add(AdviceLine.detail(VerdictText.sentence(verdict(node))));
       }
@@ -368,6 +389,12 @@ public final class QuorumStepText {
                       pod.state() == NodePod.State.HELD
                           ? PodText.start(pod)
                           : List.of(AdviceLine.detail(PodText.summary(pod)))));
+    }
+    boolean anyBroker = !Collections.disjoint(nodes, advice.evidence().brokersRead());
+    if (!state().active() && anyBroker && !state().uncompared().isEmpty()) {
+      lines.add(
+          new AdviceLine(
+              AdviceLine.Kind.WARNING, DifferencesText.uncompared(state().uncompared())));
     }
     List<Integer> unread =
         state().unread().stream().filter(advice.evidence().running()::contains).toList();
@@ -404,19 +431,30 @@ public final class QuorumStepText {
     List<AdviceLine> lines =
         new ArrayList<>(
             VerdictText.lines(
-                verdict(node), advice.unsaved(), /* hasDisk= */ true, printed.withDisks(node)));
+                verdict(node),
+                advice.unsaved(),
+                /* hasDisk= */ true,
+                printed.withComparedDisks(node)));
     if (advice.evidence().running().contains(node)
         && !verdict(node).verdict().unsaved().isEmpty()) {
       lines.add(
           AdviceLine.detail(
               "The quorum needs this node. If the directory of its metadata log also holds partitions, give a copy of it in --log-dirs, because the controller has locked it."));
     }
+    if (!state().active()
+        && !advice.evidence().running().contains(node)
+        && verdict(node).step() == StartAdvice.Step.CHECK) {
+      lines.add(
+          AdviceLine.detail(
+              "If that cannot be cleared up, copy the brokers' disks and start node %d at that risk: the quorum needs it."
+                  .formatted(node)));
+    }
     lines.addAll(holdStopped(List.of(node)));
     if (verdict(node).faulty()) {
       lines.add(
           next(
               "Next, for its faults and their remedy: "
-                  + Program.REPAIR.command("check " + printed.withDisks(node))));
+                  + Program.REPAIR.command("check " + printed.withComparedDisks(node))));
     }
     if (verdict(node).verdict().has(StartRisk.Kind.LEADS_EMPTY)) {
       lines.add(
@@ -442,7 +480,7 @@ public final class QuorumStepText {
     lines.add(
         AdviceLine.detail(
             state().active()
-                ? "Its broker was compared with the cluster: no other replica would truncate to it."
+                ? comparedBroker(node)
                 : "No other node that was read has any log that it lacks. Those partitions begin empty."));
     lines.addAll(beginEmpty(node));
     if (running
@@ -450,6 +488,15 @@ public final class QuorumStepText {
       lines.add(AdviceLine.detail("The quorum has no leader during the restart."));
     }
     return lines;
+  }
+
+  private String comparedBroker(int node) {
+    StartVerdict verdict = verdict(node).verdict().without(StartRisk.Kind.LEADS_EMPTY);
+    return verdict.kind() == StartVerdict.Kind.SAFE
+        ? "Its broker was compared with the cluster: no replica would truncate a record that is not saved."
+        : VerdictText.sentence(
+            new StartAdvice(
+                node, verdict, Optional.empty(), Optional.empty(), /* faulty= */ false));
   }
 
   static List<AdviceLine> said(String step, String detail) {

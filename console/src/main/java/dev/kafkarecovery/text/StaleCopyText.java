@@ -57,7 +57,7 @@ record StaleCopyText(QuorumAdvice advice, QuorumCommands printed) {
         new AdviceLine(
             AdviceLine.Kind.NEXT,
             Program.SALVAGE.command(
-                "produce %s --topic TOPIC --to-topic TOPIC --bootstrap-server NEW_HOST:PORT"
+                "produce %s --topic TOPIC --to-topic TOPIC --into-source-topic --bootstrap-server NEW_HOST:PORT"
                     .formatted(folder))));
     lines.add(
         AdviceLine.detail(

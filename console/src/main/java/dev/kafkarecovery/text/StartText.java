@@ -92,6 +92,7 @@ public record StartText(
                     AdviceLine.of(
                         "broker %d: %s".formatted(broker.broker(), stateWithoutCluster(broker)))));
     OutageText outage = new OutageText(stopped, recovery, advice);
+    lines.addAll(outage.saveFirst(connection));
     outage.details().forEach(sentence -> lines.add(AdviceLine.of(sentence)));
     lines.addAll(all());
     return lines;

@@ -7,13 +7,16 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.DiskFolder;
 import dev.kafkarecovery.files.SnapshotFile;
 import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.Words;
 import java.io.IOException;
@@ -53,6 +56,37 @@ final class DownBrokersTest {
     String output = new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     assertThat(shell.waitFor()).as(output).isZero();
     return output;
+  }
+
+  @Test
+  void without_a_cluster_only_what_differs_is_saved_and_then_counts_as_saved() throws IOException {
+    PartitionState ledger = partition("ledger", 0).dead(1).dead(2).isr(1).build();
+    new DiskFolder(folder.resolve("1"), 1, "c").log(ledger).fill(0, 50).fill(2, 60);
+    DiskFolder.Log longer = new DiskFolder(folder.resolve("2"), 2, "c").log(ledger).fill(0, 100);
+    String disks = "--log-dirs=1=%1$s/1,2=%1$s/2".formatted(folder);
+    Path saved = folder.resolve("saved");
+    rig.variables.put("BARE", "");
+    assertThat(rig.run(RepairCommand::new, "check", disks).out()).contains("--differences");
+
+    Rig.Run collect =
+        rig.run(
+            SalvageCommand::new,
+            "collect",
+            saved.toString(),
+            "--differences",
+            disks,
+            "--bootstrap-server",
+            "HOST:PORT");
+
+    assertThat(collect.status()).as(collect.err()).isZero();
+    assertThat(Salvage.read(saved).ranges())
+        .extracting(one -> List.of((long) one.range().broker(), one.range().from(), one.records()))
+        .containsExactly(List.of(1L, 50L, 10L), List.of(2L, 50L, 50L));
+    assertThat(rig.run(RepairCommand::new, "check", disks).out())
+        .contains("Start order")
+        .doesNotContain("--differences");
+    longer.fill(0, 110);
+    assertThat(rig.run(RepairCommand::new, "check", disks).out()).contains("--differences");
   }
 
   @Test

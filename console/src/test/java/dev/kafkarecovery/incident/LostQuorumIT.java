@@ -293,6 +293,38 @@ final class LostQuorumIT {
     }
   }
 
+  @Test
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
+  void a_stale_copy_leads_to_a_new_cluster_with_each_record_once() throws Exception {
+    QuorumOperator operator;
+    TopicPartition written;
+    String refusal;
+    try (QuorumLab cluster = new QuorumLab("4.4.0", /* dedicated= */ false, /* dynamic= */ false)) {
+      cluster.write("early", cluster.brokers());
+      operator = new QuorumOperator(cluster.lab, folder, QuorumOperator.allNodes(cluster.lab));
+      written =
+          new MetadataIncident(cluster, operator, "orders")
+              .leaveOldCopies(MetadataIncident.Gap.LEADER_EPOCH, /* everyNode= */ false);
+      refusal = operator.followUntil(any -> false);
+      assertThat(operator.started()).isEmpty();
+      operator.take();
+    }
+    try (Lab fresh = Lab.start(LabSpec.defaults().withBrokers(1), Progress.silent())) {
+      new Topics(fresh.admin()).create("orders", List.of(List.of(1)), Map.of());
+      String restore =
+          refusal
+              .lines()
+              .filter(line -> line.contains("kafka-salvage produce"))
+              .findFirst()
+              .orElseThrow()
+              .replace("TOPIC", "orders")
+              .replace("NEW_HOST:PORT", fresh.address(1));
+      assertThat(operator.shell(restore + " --yes").status()).as(operator.transcript()).isZero();
+      StockClients clients = new StockClients(fresh, List.of(1), Duration.ofSeconds(60));
+      assertThat(clients.read(Map.of(written, 0L)).get(written)).hasSize(50);
+    }
+  }
+
   private List<String> findings(Lab lab) {
     try {
       String json =

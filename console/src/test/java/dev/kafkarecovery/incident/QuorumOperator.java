@@ -29,6 +29,7 @@ final class QuorumOperator {
   private static final Pattern RESTART = Pattern.compile("and then restart node (\\d+)");
   private static final Pattern NEXT =
       Pattern.compile("(?m)^  Next(?:, [^:]*)?: (bin/kafka-(?:salvage|unclean).*)$");
+  private static final Pattern COLLECT = Pattern.compile("\\$ bin/kafka-salvage collect (\\S+)");
   private static final Pattern AGAIN =
       Pattern.compile("(?m)^  (?:Then, to verify it and get the next step|If so): (.*)$");
 
@@ -101,7 +102,19 @@ final class QuorumOperator {
     command += " " + options;
   }
 
-  private void take() throws Exception {
+  /** Restores what the steps had saved into its source topics. */
+  void restoreSaved() throws Exception {
+    for (MatchResult collect : COLLECT.matcher(transcript()).results().toList()) {
+      Tool.Run run =
+          shell(
+              "bin/kafka-salvage produce %s --into-source-topic --yes --bootstrap-server %s"
+                  .formatted(collect.group(1), lab.bootstrapServers()));
+      assertThat(run.status()).as(transcript()).isZero();
+    }
+  }
+
+  /** Takes the step at which it has stopped. */
+  void take() throws Exception {
     String script =
         printed
             .lines()

@@ -2,20 +2,23 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The random operator test for controllers: each voter draws a fault, and an operator does what
- * {@code kafka-repair quorum} prints. No record with a surviving replica may be lost, and no
- * healthy node may die. {@code -Dquorum.seed} and {@code -Dquorum.incidents} choose the incidents.
+ * The random operator test for controllers: each voter draws a fault, or the metadata a gap, and an
+ * operator does what {@code kafka-repair quorum} prints. No record with a surviving replica may be
+ * lost, and no healthy node may die. {@code -Dquorum.seed} and {@code -Dquorum.incidents} choose
+ * the incidents.
  */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
 final class RandomQuorumIT {
@@ -53,9 +56,15 @@ final class RandomQuorumIT {
         boolean usable = true;
         for (; usable && seed < end && seed / SEEDS_PER_CLUSTER == layout; seed++) {
           List<Fault> faults = draw(seed, cluster.brokers().contains(1));
+          Optional<MetadataIncident.Gap> gap = drawGap(seed);
           String result = "ok";
           try {
-            play(seed, cluster, faults, dynamic);
+            if (gap.isPresent()) {
+              play(seed, cluster, gap.get());
+              usable = gap.get() != MetadataIncident.Gap.UNCLEAN_IN_FILE;
+            } else {
+              play(seed, cluster, faults, dynamic);
+            }
           } catch (Exception | AssertionError e) {
             result = "FAILED: " + e;
             failed.add(seed);
@@ -64,12 +73,31 @@ final class RandomQuorumIT {
           Files.writeString(
               progress,
               "seed %d in %s %s: %s%n"
-                  .formatted(seed, cluster.lab.dir().getFileName(), faults, result),
+                  .formatted(
+                      seed,
+                      cluster.lab.dir().getFileName(),
+                      gap.isPresent() ? gap.get() : faults,
+                      result),
               StandardOpenOption.APPEND);
         }
       }
     }
     assertThat(failed).as("failing seeds, each explained in %s", progress).isEmpty();
+  }
+
+  /** Every third incident has one. */
+  private static Optional<MetadataIncident.Gap> drawGap(long seed) {
+    MetadataIncident.Gap[] gaps = MetadataIncident.Gap.values();
+    return seed % 3 == 1
+        ? Optional.of(gaps[new SplittableRandom(seed).nextInt(gaps.length)])
+        : Optional.empty();
+  }
+
+  private void play(long seed, QuorumLab cluster, MetadataIncident.Gap gap) throws Exception {
+    cluster.write("before-" + seed, cluster.brokers());
+    new MetadataIncident(cluster, operator(seed, cluster), "late-" + seed)
+        .play(gap, /* everyNode= */ seed % 2 == 0);
+    cluster.assertWorks("after-" + seed);
   }
 
   /** Some voter has a fault, and some node keeps the metadata and the records. */
@@ -113,12 +141,15 @@ final class RandomQuorumIT {
     }
     // The leader takes five seconds to miss a voter.
     Thread.sleep(5_000);
-    new QuorumOperator(
-            cluster.lab,
-            Files.createDirectory(folder.resolve("seed-" + seed)),
-            QuorumOperator.allNodes(cluster.lab))
-        .finish();
+    operator(seed, cluster).finish();
     assertThat(healthy).as("nodes that had no fault").allMatch(cluster.lab::isRunning);
     cluster.assertWorks("after-" + seed);
+  }
+
+  private QuorumOperator operator(long seed, QuorumLab cluster) throws IOException {
+    return new QuorumOperator(
+        cluster.lab,
+        Files.createDirectory(folder.resolve("seed-" + seed)),
+        QuorumOperator.allNodes(cluster.lab));
   }
 }

@@ -9,11 +9,14 @@ import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterException.Attempt;
 import dev.kafkarecovery.cluster.ClusterException.Result;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.progress.LoadingRate;
+import dev.kafkarecovery.startup.DiskDifferences;
 import dev.kafkarecovery.startup.StoppedCluster;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -36,6 +39,7 @@ final class TotalOutageTest {
   private final List<Attempt> attempts = new ArrayList<>();
   private final Map<Integer, Integer> behind = new TreeMap<>();
   private Set<Integer> controllers = Set.of();
+  private List<LogTail> unsaved = List.of();
   private List<String> notes = List.of();
 
   @BeforeEach
@@ -79,7 +83,8 @@ final class TotalOutageTest {
                 .toList(),
             behind,
             controllers,
-            List.of());
+            List.of(),
+            DiskDifferences.NONE.withTails(unsaved));
     console.cluster.before(
         FakeCluster.Call.SNAPSHOT,
         () -> {
@@ -235,6 +240,20 @@ final class TotalOutageTest {
 
     assertThat(console.row("│ 1")).contains("runs").doesNotContain("down");
     assertThat(console.row("Start order")).contains("broker 2").doesNotContain("1");
+  }
+
+  @Test
+  void records_that_differ_are_saved_before_the_first_start() {
+    down(1, 1);
+    down(2, 0);
+    unsaved = List.of(new LogTail(new TopicPartition("ledger", 0), "id", 2, 50, 100));
+    look();
+    assertThat(console.row("Next:")).contains("save");
+    assertThat(console.press("f").text()).contains("ledger-0", "--differences");
+
+    unsaved = List.of();
+    look();
+    assertThat(console.text()).doesNotContain("--differences");
   }
 
   @Test

@@ -520,6 +520,40 @@ public final class BrokerDisks {
     return sites;
   }
 
+  /** The cluster ID that is written in each directory with logs. */
+  public List<String> writtenClusterIds() {
+    return disks().filter(disk -> !disk.logs().isEmpty()).map(BrokerDisk::clusterId).toList();
+  }
+
+  /** The topic ID of a log that {@link #addLogs} has read; all zero if it has none. */
+  public String topicId(int broker, TopicPartition id) {
+    return Optional.ofNullable(byBroker.get(broker))
+        .flatMap(disks -> disks.all.newest(id, DiskLog.NO_TOPIC_ID))
+        .map(DiskLog::topicId)
+        .orElse(DiskLog.NO_TOPIC_ID);
+  }
+
+  /** The brokers with a log of each partition, other than a stray one. */
+  public Map<TopicPartition, Set<Integer>> holders() {
+    Map<TopicPartition, Set<Integer>> holders = new TreeMap<>();
+    byBroker.forEach(
+        (broker, disks) ->
+            disks
+                .all
+                .logs()
+                .filter(log -> log.role() != DiskLog.Role.STRAY)
+                .forEach(
+                    log -> holders.computeIfAbsent(log.id(), any -> new TreeSet<>()).add(broker)));
+    return holders;
+  }
+
+  /** Only these disks, whatever cluster they say they belong to. */
+  public static BrokerDisks of(Collection<NodeDisk> nodes) {
+    BrokerDisks view = new BrokerDisks(List.of());
+    nodes.forEach(disk -> view.byBroker.put(disk.node(), new Disks(disk.stopped())));
+    return view;
+  }
+
   /** When a broker last wrote its high watermarks. */
   public Optional<Instant> lastCheckpoint(int broker) {
     return disks()

@@ -5,6 +5,7 @@ import static dev.kafkarecovery.quorum.QuorumState.where;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.NodeConfig;
 import dev.kafkarecovery.quorum.QuorumStep.Kind;
 import java.util.List;
 import java.util.Optional;
@@ -26,6 +27,22 @@ final class NodeStarts {
     return state
         .saveFirst(node)
         .orElse(QuorumStep.of(mayStart(node) ? Kind.START : Kind.HOLD, node));
+  }
+
+  /** The step, unless it lets a broker register while records that differ are not saved. */
+  QuorumStep afterSavingDifferences(QuorumStep step) {
+    boolean anyBroker = false;
+    for (int node : evidence.read()) {
+      boolean waitsForLeader = state.running(node) && !evidence.serves(node);
+      anyBroker |=
+          state.config(node).map(NodeConfig::broker).orElse(true)
+              && (waitsForLeader || step.nodes().contains(node));
+    }
+    boolean registers =
+        step.kind() == Kind.RESTORE_BROKER_ROLE || (step.kind() == Kind.START && anyBroker);
+    return registers && !evidence.differences().tails().isEmpty()
+        ? new QuorumStep(Kind.SAVE, step.nodes(), "")
+        : step;
   }
 
   QuorumStep correctVoters(int node) {
@@ -113,10 +130,10 @@ final class NodeStarts {
   boolean mayRestoreBroker(int node) {
     StartVerdict verdict = evidence.verdict(node).verdict();
     if (!state.lost().contains(node)) {
-      return verdict.kind() == StartVerdict.Kind.SAFE;
+      return verdict.startable();
     }
     if (state.active()) {
-      return verdict.without(StartRisk.Kind.LEADS_EMPTY).kind() == StartVerdict.Kind.SAFE;
+      return verdict.without(StartRisk.Kind.LEADS_EMPTY).startable();
     }
     MetadataCopy source = state.source().orElseThrow();
     for (TopicPartition id : state.files(node).lacks(node, source)) {
@@ -147,6 +164,6 @@ final class NodeStarts {
     } else if (state.lost().contains(node)) {
       verdict = verdict.without(StartRisk.Kind.LEADS_EMPTY);
     }
-    return verdict.kind() == StartVerdict.Kind.SAFE;
+    return verdict.startable();
   }
 }

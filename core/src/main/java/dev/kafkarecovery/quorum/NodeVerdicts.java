@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartRisk;
@@ -33,7 +32,6 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.UnaryOperator;
 
 /** Gives the nodes whose brokers do not run the same start verdict as a check does. */
 final class NodeVerdicts {
@@ -55,7 +53,7 @@ final class NodeVerdicts {
       QuorumEvidence seen,
       Map<Integer, NodeDisk> read,
       Optional<ClusterHealth> health,
-      QuorumChoices choices)
+      Set<Integer> lost)
       throws InterruptedException {
     List<NodeDisk> withoutBroker = new ArrayList<>();
     Map<Integer, Boolean> asBroker = new TreeMap<>();
@@ -71,28 +69,25 @@ final class NodeVerdicts {
         }
       }
     }
-    Set<Integer> gone = new HashSet<>(choices.lost());
-    gone.removeAll(read.keySet());
+
     boolean needsCluster = health.isPresent() && asBroker.containsValue(true);
     Optional<ClusterView> view =
-        needsCluster ? view(clusters, health.orElseThrow(), withoutBroker, gone) : Optional.empty();
+        needsCluster ? view(clusters, health.orElseThrow(), withoutBroker) : Optional.empty();
     Map<Integer, StartAdvice> verdicts = new TreeMap<>();
     asBroker.forEach(
         (node, broker) ->
-            verdicts.put(node, judge(Objects.requireNonNull(read.get(node)), view, broker)));
+            verdicts.put(
+                node,
+                judge(
+                    Objects.requireNonNull(read.get(node)),
+                    view.map(all -> withoutLost(all, node, lost)),
+                    broker)));
     return verdicts;
   }
 
-  /**
-   * The cluster with these disks in place of their brokers; empty if no broker answers.
-   *
-   * @param gone nodes that were not read, and have lost their logs
-   */
+  /** The cluster with these disks in place of their brokers; empty if no broker answers. */
   private static Optional<ClusterView> view(
-      StartInspector.Clusters clusters,
-      ClusterHealth health,
-      List<NodeDisk> stopped,
-      Set<Integer> gone)
+      StartInspector.Clusters clusters, ClusterHealth health, List<NodeDisk> stopped)
       throws InterruptedException {
     BrokerDisks disks = new BrokerDisks(List.of());
     disks.check(health.cluster().clusterId());
@@ -110,15 +105,9 @@ final class NodeVerdicts {
       for (NodeDisk disk : stopped) {
         partitions = disk.describe(partitions);
       }
-      UnaryOperator<Replica> declared =
-          replica ->
-              gone.contains(replica.broker()) && !replica.online()
-                  ? replica.withLog(
-                      Observed.unknown(Observed.Reason.NO_REPLICA, "it was declared lost"))
-                  : replica;
       return Optional.of(
           new ClusterView(
-              seen.with(partitions.stream().map(one -> one.mapReplicas(declared)).toList()),
+              seen.with(partitions),
               cluster.retention(),
               seen.controllers(),
               any -> Optional.empty()));
@@ -128,6 +117,27 @@ final class NodeVerdicts {
       }
       return Optional.empty();
     }
+  }
+
+  /**
+   * Leaves out the logs that other nodes have lost for good. Nobody has to read them or wait for
+   * them, and such a node gets its broker back only by its own verdict.
+   */
+  private static ClusterView withoutLost(ClusterView cluster, int node, Set<Integer> lost) {
+    ClusterSnapshot seen = cluster.snapshot();
+    List<PartitionState> partitions = new ArrayList<>();
+    for (PartitionState partition : seen.partitions()) {
+      List<Replica> left = new ArrayList<>(partition.replicas());
+      left.removeIf(
+          replica ->
+              replica.broker() != node
+                  && lost.contains(replica.broker())
+                  && !replica.online()
+                  && !replica.log().isKnown());
+      partitions.add(left.isEmpty() ? partition : partition.withReplicas(left));
+    }
+    return new ClusterView(
+        seen.with(partitions), cluster.retention(), seen.controllers(), any -> Optional.empty());
   }
 
   /**

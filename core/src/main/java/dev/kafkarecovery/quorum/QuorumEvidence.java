@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.startup.DiskDifferences;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -22,6 +23,8 @@ import java.util.SortedMap;
  * @param verdicts on the start of each stopped node that has a metadata log. A node whose broker
  *     role is removed is judged with that role, also while it runs
  * @param saved for each node, the IDs of the topics whose whole logs are in the salvage directory
+ * @param differences those that are not saved, of partitions that no broker serves; none while the
+ *     quorum has a leader
  */
 public record QuorumEvidence(
     Optional<ClusterSnapshot> cluster,
@@ -29,7 +32,8 @@ public record QuorumEvidence(
     SortedMap<Integer, Observed<NodeFiles>> files,
     Set<Integer> running,
     Map<Integer, StartAdvice> verdicts,
-    Map<Integer, Set<String>> saved) {
+    Map<Integer, Set<String>> saved,
+    DiskDifferences differences) {
   public Optional<Controllers> controllers() {
     return cluster.flatMap(ClusterSnapshot::controllers);
   }
@@ -49,6 +53,18 @@ public record QuorumEvidence(
   /** The nodes whose files were read. */
   List<Integer> read() {
     return files.keySet().stream().filter(node -> of(node).isPresent()).toList();
+  }
+
+  /** The nodes whose logs are compared with each other while the quorum has no leader. */
+  public List<Integer> brokersRead() {
+    return QuorumState.where(
+        read(),
+        node ->
+            of(node)
+                .filter(
+                    found ->
+                        !found.replicas().isEmpty() || (found.broker() && found.log().isPresent()))
+                .isPresent());
   }
 
   boolean serves(int node) {

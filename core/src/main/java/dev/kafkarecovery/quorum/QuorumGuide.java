@@ -11,6 +11,7 @@ import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Remedy;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.disk.MetadataFolder;
 import dev.kafkarecovery.disk.MetadataTraces;
@@ -25,6 +26,8 @@ import dev.kafkarecovery.host.ShellHost;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.PrivateFiles;
+import dev.kafkarecovery.startup.DiskDifferences;
+import dev.kafkarecovery.startup.DiskReplicas;
 import dev.kafkarecovery.startup.StartInspector;
 import dev.kafkarecovery.time.Ahead;
 import dev.kafkarecovery.workflow.IncidentLog;
@@ -115,10 +118,13 @@ public record QuorumGuide(
                 .partitions()
                 .values()
                 .forEach(one -> served.put(one.topicId(), one.id().topic())));
-    QuorumEvidence seen = new QuorumEvidence(cluster, served, files, running, Map.of(), Map.of());
+    QuorumEvidence seen =
+        new QuorumEvidence(
+            cluster, served, files, running, Map.of(), Map.of(), DiskDifferences.NONE);
     String clusterId = clusterId(seen, choices);
     Path folder = folders.apply(clusterId);
-    Map<Integer, StartAdvice> verdicts = NodeVerdicts.of(clusters, seen, read, health, choices);
+    Map<Integer, StartAdvice> verdicts =
+        NodeVerdicts.of(clusters, seen, read, health, choices.lost());
     UnsavedRecords unsaved = unsaved(clusterId, verdicts, notJournalled);
     verdicts.replaceAll(
         (node, one) ->
@@ -135,7 +141,8 @@ public record QuorumGuide(
             files,
             running,
             verdicts,
-            WholeLogs.saved(QuorumAdvice.wholeLogs(folder), read.values()));
+            WholeLogs.saved(QuorumAdvice.wholeLogs(folder), read.values()),
+            hasLeader ? DiskDifferences.NONE : differences(seen, read, health));
 
     QuorumPlanner.Plan plan = QuorumPlanner.plan(evidence, choices);
     Optional<Remedy> remedy = Optional.empty();
@@ -152,6 +159,22 @@ public record QuorumGuide(
     }
     return new QuorumAdvice(
         evidence, choices, plan, remedy, places, unsaved, folder, needReaders());
+  }
+
+  /** A start verdict compares the partitions whose leader still serves. */
+  private DiskDifferences differences(
+      QuorumEvidence seen, Map<Integer, NodeDisk> read, Optional<ClusterHealth> health)
+      throws InterruptedException {
+    Set<TopicPartition> led = new HashSet<>();
+    health.ifPresent(
+        known ->
+            known
+                .where(partition -> seen.serves(partition.leader()))
+                .forEach(partition -> led.add(partition.id())));
+    Map<Integer, NodeDisk> brokers = new TreeMap<>(read);
+    brokers.keySet().retainAll(seen.brokersRead());
+    return new DifferingLogs(logs)
+        .unsaved(DiskReplicas.of(brokers.values(), id -> !led.contains(id)).differences());
   }
 
   /** Writes the list that an election reads, and refuses a copy that would reach the wrong path. */

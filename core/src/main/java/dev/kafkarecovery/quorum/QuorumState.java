@@ -194,13 +194,26 @@ public record QuorumState(QuorumEvidence evidence, MetadataHistory history, Set<
    * saved.
    */
   Optional<QuorumStep> saveFirst(int node) {
-    if (evidence.saved().getOrDefault(node, Set.of()).containsAll(unknownTopics(node).keySet())) {
+    if (!hasWholeLogsToSave(node)) {
       return Optional.empty();
     }
     return Optional.of(
         running(node)
             ? QuorumStep.of(Kind.STOP, node, "it has logs to save first")
             : QuorumStep.of(Kind.SAVE, node));
+  }
+
+  public boolean hasWholeLogsToSave(int node) {
+    return !evidence.saved().getOrDefault(node, Set.of()).containsAll(unknownTopics(node).keySet());
+  }
+
+  /** The brokers whose replicas were neither compared with the other disks nor declared lost. */
+  public Set<Integer> uncompared() {
+    Set<Integer> brokers = new TreeSet<>();
+    source().ifPresent(log -> log.assignments().values().forEach(brokers::addAll));
+    brokers.removeIf(node -> evidence.of(node).isPresent() || lost.contains(node));
+    brokers.addAll(evidence.differences().unread());
+    return brokers;
   }
 
   /** The partitions whose other replicas would truncate to these nodes. */

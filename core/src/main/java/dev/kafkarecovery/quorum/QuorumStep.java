@@ -25,7 +25,7 @@ public record QuorumStep(Kind kind, List<Integer> nodes, String reason) {
     STOP,
     /** The operator has to say that these nodes' metadata logs are lost. */
     DECLARE,
-    /** Logs of topics that the metadata lacks. */
+    /** Logs of topics that the metadata lacks, or else the records in which replicas differ. */
     SAVE,
     CORRECT_VOTERS,
     /**

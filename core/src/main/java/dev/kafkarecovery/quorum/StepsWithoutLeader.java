@@ -27,6 +27,10 @@ final class StepsWithoutLeader {
   }
 
   QuorumStep next() {
+    return starts.afterSavingDifferences(towardsLeader());
+  }
+
+  private QuorumStep towardsLeader() {
     if (voters.isEmpty()) {
       return new QuorumStep(
           Kind.READ, state.unread(), "no log or configuration that was read names the voters");

@@ -58,43 +58,50 @@ public final class WholeLogs {
       boolean write,
       BooleanSupplier stop)
       throws InterruptedException {
-    BrokerDisks view = new BrokerDisks(List.of());
+    List<NodeDisk> read = new ArrayList<>();
     List<LogTail> logs = new ArrayList<>();
     String clusterId = "";
     for (Broker node : nodes) {
       NodeDisk disk = read(disks, node);
-      view = view.with(disk);
+      if (disk.running() || !disk.unread().isEmpty()) {
+        throw unreadable(node, disk.running() ? "a process runs on it" : disk.unread().get(0));
+      }
+      read.add(disk);
       logs.addAll(disk.wholeLogs(any -> true));
       for (StorageDirectory one : disk.directories()) {
         clusterId = clusterId.isEmpty() ? one.meta().clusterId() : clusterId;
       }
     }
     logs.removeIf(log -> !topics.isEmpty() && !topics.contains(log.id().topic()));
+    try (Salvager salvager = new Salvager(directory, clusterId, BrokerDisks.of(read)::readLog)) {
+      return copy(logs, salvager, write, stop);
+    }
+  }
+
+  static Result copy(List<LogTail> logs, Salvager salvager, boolean write, BooleanSupplier stop)
+      throws InterruptedException {
     Map<LogTail, String> failed = new LinkedHashMap<>();
-    try (Salvager salvager = new Salvager(directory, clusterId, view::readLog)) {
-      salvager.check();
-      for (LogTail log : write ? logs : List.<LogTail>of()) {
-        if (log.to() == Long.MAX_VALUE) {
-          failed.put(log, "its end cannot be read");
-        } else {
-          TruncatedRange range =
-              new TruncatedRange(
-                  log.id(),
-                  log.topicId(),
-                  log.broker(),
-                  log.broker(),
-                  log.from(),
-                  log.to(),
-                  log.from());
-          salvager.save(range, Optional.empty(), stop).ifPresent(why -> failed.put(log, why));
-        }
+    salvager.check();
+    for (LogTail log : write ? logs : List.<LogTail>of()) {
+      if (log.to() == Long.MAX_VALUE) {
+        failed.put(log, "its end cannot be read");
+      } else {
+        TruncatedRange range =
+            new TruncatedRange(
+                log.id(),
+                log.topicId(),
+                log.broker(),
+                log.broker(),
+                log.from(),
+                log.to(),
+                log.from());
+        salvager.save(range, Optional.empty(), stop).ifPresent(why -> failed.put(log, why));
       }
     }
     return new Result(logs, failed);
   }
 
-  private static NodeDisk read(BrokerDisks disks, Broker node) throws InterruptedException {
-    String problem;
+  static NodeDisk read(BrokerDisks disks, Broker node) throws InterruptedException {
     try {
       BrokerSite site = disks.site(node).get();
       NodeDisk disk =
@@ -104,19 +111,19 @@ public final class WholeLogs {
               NodeLayout.of(site, node.id(), List.of()),
               Optional.empty(),
               disks);
-      if (disk.running()) {
-        problem = "a process runs on it";
-      } else if (!disk.unread().isEmpty()) {
-        problem = disk.unread().get(0);
-      } else if (disk.directories().isEmpty()) {
-        problem = "no directory of it was found";
-      } else {
-        return disk;
+      if (disk.directories().isEmpty()) {
+        throw unreadable(
+            node, disk.unread().stream().findFirst().orElse("no directory of it was found"));
       }
+      return disk;
     } catch (ExecutionException | IOException | HostException e) {
-      problem = String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage());
+      throw unreadable(
+          node, String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
     }
-    throw new SalvageException(
+  }
+
+  private static SalvageException unreadable(Broker node, String problem) {
+    return new SalvageException(
         "the disk of broker %d cannot be read: %s".formatted(node.id(), problem));
   }
 

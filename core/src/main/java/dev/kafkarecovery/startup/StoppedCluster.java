@@ -20,7 +20,7 @@ import java.util.stream.Stream;
 /**
  * The brokers that the options tell of, when none serves.
  *
- * @param behind see {@link StartOrder#behind}
+ * @param behind see {@link DiskReplicas#behind}
  * @param controllers those that are known to be KRaft controllers too
  * @param problems hosts that could not be asked which brokers they have
  */
@@ -28,9 +28,14 @@ public record StoppedCluster(
     List<Broker> brokers,
     Map<Integer, Integer> behind,
     Set<Integer> controllers,
-    List<String> problems) {
+    List<String> problems,
+    DiskDifferences differences) {
   public static final StoppedCluster NONE =
-      new StoppedCluster(List.of(), Map.of(), Set.of(), List.of());
+      new StoppedCluster(List.of(), Map.of(), Set.of(), List.of(), DiskDifferences.NONE);
+
+  public StoppedCluster with(DiskDifferences others) {
+    return new StoppedCluster(brokers, behind, controllers, problems, others);
+  }
 
   /** Without the node whose log does not give its ID. */
   public StoppedCluster named() {
@@ -38,7 +43,8 @@ public record StoppedCluster(
         brokers.stream().filter(one -> one.id() != LogSources.UNNAMED).toList(),
         behind,
         controllers,
-        problems);
+        problems,
+        differences);
   }
 
   /**
@@ -78,10 +84,12 @@ public record StoppedCluster(
             .map(one -> new Broker(one.getKey(), one.getValue(), 0, "", Broker.State.FENCED))
             .toList();
     disks.locate(brokers, end.remaining());
+    DiskReplicas replicas = DiskReplicas.of(disks, timeLimit);
     return new StoppedCluster(
         brokers,
-        brokers.size() < 2 ? Map.of() : StartOrder.behind(disks, timeLimit),
+        brokers.size() < 2 ? Map.of() : replicas.behind(),
         disks.controllers(),
-        problems);
+        problems,
+        replicas.differences());
   }
 }

@@ -186,7 +186,8 @@ public record UnsavedCheck(
     return brokers.stream().filter(broker -> !history.salvage().collected(id, broker)).toList();
   }
 
-  private Path inStateFolder() {
+  /** A new salvage directory beside the journals. */
+  public Path inStateFolder() {
     return log.journals()
         .folder()
         .resolve("salvage")

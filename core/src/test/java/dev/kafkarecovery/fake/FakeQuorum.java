@@ -17,6 +17,7 @@ import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.quorum.MetadataCopy;
 import dev.kafkarecovery.quorum.NodeFiles;
 import dev.kafkarecovery.quorum.QuorumEvidence;
+import dev.kafkarecovery.startup.DiskDifferences;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -194,6 +195,7 @@ public final class FakeQuorum {
   private final Map<Integer, Set<String>> saved = new HashMap<>();
   private final Map<String, String> served = new HashMap<>();
   private int leader = -1;
+  private DiskDifferences differences = DiskDifferences.NONE;
 
   public Node controller(int id) {
     return put(id, "controller");
@@ -211,6 +213,10 @@ public final class FakeQuorum {
     Node node = new Node(id, roles);
     nodes.put(id, node);
     return node;
+  }
+
+  public void unsavedDifferences(LogTail... tails) {
+    differences = differences.withTails(List.of(tails));
   }
 
   public void ledBy(int node) {
@@ -265,6 +271,7 @@ public final class FakeQuorum {
                     ? Optional.empty()
                     : Optional.of(
                         new Controllers(/* zooKeeper= */ false, leader, 1, members, List.of())));
-    return new QuorumEvidence(Optional.of(cluster), served, files, running, verdicts, saved);
+    return new QuorumEvidence(
+        Optional.of(cluster), served, files, running, verdicts, saved, differences);
   }
 }

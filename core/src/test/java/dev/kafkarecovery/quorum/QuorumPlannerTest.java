@@ -2,6 +2,7 @@ package dev.kafkarecovery.quorum;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.fake.FakeQuorum;
 import dev.kafkarecovery.host.PerBroker;
@@ -31,6 +32,19 @@ final class QuorumPlannerTest {
     nodes.controller(2).log(3, 90, "orders");
     nodes.controller(3).log(3, 95, "orders");
     assertStep(plan(), Kind.START, 3);
+  }
+
+  @Test
+  void what_differs_is_saved_before_any_broker_can_register() {
+    List.of(1, 2, 3).forEach(id -> nodes.combined(id).log(3, 90, "orders").holds("orders"));
+    assertStep(plan(), Kind.START, 1, 2);
+    nodes.unsavedDifferences(new LogTail(FakeQuorum.ORDERS, "orders", 2, 50, 100));
+    assertStep(plan(), Kind.SAVE, 1, 2);
+
+    List.of(1, 2, 3).forEach(id -> nodes.controller(id).log(3, 90, "orders"));
+    assertStep(plan(), Kind.START, 1, 2);
+    nodes.broker(4).log(3, 90, "orders").holds("orders").starts();
+    assertStep(plan(), Kind.SAVE, 1, 2);
   }
 
   @Test
