@@ -152,7 +152,10 @@ final class FailedStartTest {
         "[2025-01-10 08:00:00,000] WARN Reporter is off: java.net.BindException"
       })
   void line_after_which_kafka_carries_on_is_no_cause(String lines) {
-    assertThat(faults(lines, "[2025-01-10 08:02:00,000] " + DIRECTORY_FAILED))
+    assertThat(
+            faults(
+                lines.startsWith("[") ? lines : "[2025-01-10 08:01:59,000] " + lines,
+                "[2025-01-10 08:02:00,000] " + DIRECTORY_FAILED))
         .extracting(StartFault::cause)
         .containsExactly("unknown");
   }
