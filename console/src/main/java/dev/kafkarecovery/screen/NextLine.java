@@ -143,10 +143,6 @@ record NextLine(
     Situation cause = group.cause();
     if (cause.elects()) {
       int electable = group.count(PartitionIndex.Profile::electable);
-      List<Integer> guessed = group.loss().none() ? guessedDisks(group) : List.of();
-      if (!guessed.isEmpty()) {
-        return NextText.startOrElect(guessed, electable, keys + "c");
-      }
       String first =
           !remoteSettled && group.count(PartitionIndex.Profile::risksRemote) > 0
               ? NextText.COPY_FIRST
@@ -161,18 +157,6 @@ record NextLine(
       partitions += other == group || sameStep(cause, other.cause()) ? other.entries().size() : 0;
     }
     return NextText.other(cause, partitions, keys, incident.recovery());
-  }
-
-  /** The brokers that were last in sync for these partitions, and whose disks are a guess. */
-  private List<Integer> guessedDisks(PartitionGroup group) {
-    List<Integer> brokers = new ArrayList<>();
-    for (Gap gap : incident.snapshot().orElseThrow().gaps(Gap.Kind.GUESSED_LOG_DIRS)) {
-      Integer broker = Integer.valueOf(gap.subject());
-      if (group.entries().stream().anyMatch(one -> one.decision.brokers().contains(broker))) {
-        brokers.add(broker);
-      }
-    }
-    return brokers;
   }
 
   /** Whether one action on brokers serves both, with the same outcome. */

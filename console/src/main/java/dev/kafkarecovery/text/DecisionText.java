@@ -144,14 +144,29 @@ public final class DecisionText {
     int leader = decision.leader().orElseThrow();
     if (decision.loss().none()) {
       sentences.add(
-          "Broker %d is up and was in sync: electing it loses nothing.".formatted(leader));
+          "Broker %d is up, was in sync and has the newest log: electing it loses nothing."
+              .formatted(leader));
       return;
     }
-    sentences.add("Broker %d was in sync, but restarted with records missing.".formatted(leader));
-    sentences.add(
-        "If it becomes leader, other replicas truncate the records it lacks. Data loss: %s."
-            .formatted(loss(decision.loss())));
-    sentences.add("Stop broker %d to keep them, and elect another replica.".formatted(leader));
+    if (decision.loss().unreadBrokers().contains(leader)) {
+      sentences.add(
+          "Broker %d was in sync, but its log is empty or lacks committed records. Check that its volumes are mounted."
+              .formatted(leader));
+    } else {
+      sentences.add(
+          "Broker %d was in sync, which does not prove that it has every record."
+              .formatted(leader));
+    }
+    boolean alone = decision.partition().replicas().size() == 1;
+    if (!alone) {
+      sentences.add(
+          "If it becomes leader, other replicas truncate the records it lacks. Data loss: %s."
+              .formatted(loss(decision.loss())));
+      sentences.add(
+          decision.loss().removed() > 0
+              ? "Stop broker %d to keep them, and elect another replica.".formatted(leader)
+              : "Read the disks of any stopped replicas first.");
+    }
   }
 
   private static void awaited(
@@ -169,8 +184,8 @@ public final class DecisionText {
                     .map(time -> ", ready in " + Words.about(time))
                     .orElse("")));
     sentences.add(
-        decision.committedOnlyOnLeader() > 0
-            ? RestartAdvice.diverged(decision)
+        decision.committedOnlyOnLeader() > 0 || !decision.damaged().isEmpty()
+            ? RestartAdvice.comesBack(decision)
             : "The partition then comes back online automatically, and nothing is lost if the"
                 + " data is intact.");
     for (int broker : decision.brokers()) {
@@ -230,6 +245,12 @@ public final class DecisionText {
 
     List<Integer> unread = new ArrayList<>(loss.unseen());
     unread.removeAll(emptied);
+    List<Integer> guessed = decision.partition().brokers(Replica::guessed);
+    if (unread.removeAll(guessed)) {
+      sentences.add(
+          "The disk of %s was guessed and may be an old copy, so more may be lost: name it with --log-dirs."
+              .formatted(Words.brokers(guessed)));
+    }
     if (!unread.isEmpty()) {
 
       sentences.add(

@@ -69,10 +69,12 @@ public final class NextText {
     String count = Words.count(partitions, "partition");
     String its = situation.actOn().size() == 1 ? "its" : "their";
     String whole = "no loss in " + count;
+    String outcome =
+        situation.logFaulty() ? " may lack records" : " can then be elected, with an unknown loss";
     String stale =
         situation.cause() == Situation.Cause.DIVERGED
             ? "the live replicas of %s then truncate committed records".formatted(count)
-            : count + " can then be elected, with an unknown loss";
+            : count + outcome;
     String ifIntact =
         situation.returnsWhole() ? "%s if %s data is intact".formatted(whole, its) : stale;
     String wait = SituationText.waitFor(situation.actOn(), recovery) + " for " + brokers;
@@ -128,12 +130,6 @@ public final class NextText {
                 ? "start " + names
                 : "bring back %s once f says that a start is safe".formatted(names),
             keys);
-  }
-
-  /** An election that loses nothing only if the right disks were read. */
-  public static String startOrElect(List<Integer> guessed, int partitions, String keys) {
-    return "start %s if f allows it. Otherwise %s elects %s: no loss if the guessed disk is right (d)."
-        .formatted(Words.brokers(guessed), keys, Words.count(partitions, "partition"));
   }
 
   public static String checking(List<Integer> brokers) {

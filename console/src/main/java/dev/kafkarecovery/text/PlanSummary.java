@@ -101,8 +101,8 @@ public final class PlanSummary {
   public String loss() {
     if (lossy == 0) {
       return abandoned > 0
-          ? "No current record is lost: every new leader was in sync, or has them all."
-          : "Nothing is lost: every new leader was in sync, or has all records.";
+          ? "No current record is lost: every new leader has them all."
+          : "Nothing is lost: every new leader has all records.";
     }
     List<String> what = new ArrayList<>();
     if (lost > 0) {

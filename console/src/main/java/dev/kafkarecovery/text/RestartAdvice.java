@@ -84,7 +84,7 @@ final class RestartAdvice {
         .formatted(broker);
   }
 
-  static String diverged(Decision decision) {
+  private static String diverged(Decision decision) {
     return "Each log lacks records of the other: with the return of %s, broker %d truncates %s. Salvage first, whichever is to lead."
         .formatted(
             Words.brokers(decision.brokers()),
@@ -107,17 +107,17 @@ final class RestartAdvice {
       return "Salvage before you start %s (kafka-salvage collect): a start truncates records that are not saved."
           .formatted(brokers);
     }
-    if (decision.start() != StartAdvice.Step.START
-        && !awaited(decision, Evidence.DAMAGED).isEmpty()) {
-      return "The log on %s is damaged, and Kafka may truncate it at the damage when it starts: salvage it first."
-          .formatted(Words.brokers(awaited(decision, Evidence.DAMAGED)));
+    if (!decision.damaged().isEmpty()) {
+      return "The log on %s is damaged or unusual, and may lack records after a start%s."
+          .formatted(
+              Words.brokers(decision.damaged()),
+              decision.start() == StartAdvice.Step.START ? "" : ": salvage it first");
     }
     if (!decision.heldBack().isEmpty()) {
       return "This partition can wait: it loses nothing if %s %s afterwards with this log intact."
           .formatted(brokers, one ? "returns" : "return");
     }
     return decision.start() == StartAdvice.Step.START
-            || awaited(decision, Evidence.READ).size() == decision.brokers().size()
         ? "If %s %s back with %s data, this partition loses nothing."
             .formatted(brokers, one ? "comes" : "come", one ? "its" : "their")
         : "Nothing is lost if %s %s, but only with %s data intact: an empty or replaced disk truncates the other replicas."

@@ -18,7 +18,7 @@ public final class SituationText {
     String cause =
         switch (situation.cause()) {
           case IN_SYNC_UP -> "An in-sync replica is up";
-          case IN_SYNC_WITH_LESS -> "The in-sync replica lost records";
+          case IN_SYNC_WITH_LESS -> "The in-sync replica may lack records";
           case LAST_IN_SYNC -> "%s %s last in sync".formatted(brokers, one ? "was" : "were");
           case NEWER_ON_DISK -> "%s %s newer records".formatted(brokers, one ? "has" : "have");
           case DIVERGED -> "%s and the live replicas have different records".formatted(brokers);

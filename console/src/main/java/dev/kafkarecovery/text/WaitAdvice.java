@@ -81,7 +81,9 @@ final class WaitAdvice {
           decision.loss().none() || Situation.of(decision).evidence() != Situation.Evidence.READ
               ? 0
               : 1;
-    } else if (!decision.loss().none() && decision.committedOnlyOnLeader() == 0) {
+    } else if (!decision.loss().none()
+        && decision.committedOnlyOnLeader() == 0
+        && decision.damaged().isEmpty()) {
       partly.add(
           decision.partly().stream().filter(id -> !decision.keepDown().contains(id)).toList(),
           decision);

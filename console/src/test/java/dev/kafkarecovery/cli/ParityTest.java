@@ -47,7 +47,7 @@ final class ParityTest {
           partition("orders", 0).dead(3).alive(1, "0:90").alive(2, "0:100").isr(3),
           partition("orders", 1).onDisk(4, "0:130").alive(1, "0:100").isr(4),
           partition("diverged", 0).gone(5).alive(1, "0:150").alive(2, "0:100 2:120").isr(5),
-          partition("safe", 0).alive(1, "0:10").dead(3).elr(1),
+          partition("safe", 0).alive(1, "0:10").elr(1),
           partition("refused", 0).alive(1, "0:10").dead(3).isr(3),
           partition("stranded", 0).onDisk(4, "0:665").isr(4));
       rig.cluster.refuse(new TopicPartition("refused", 0), "INVALID_REQUEST");

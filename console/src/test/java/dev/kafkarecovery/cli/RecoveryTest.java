@@ -49,7 +49,7 @@ final class RecoveryTest {
   void set_up() {
     rig = new Rig(folder);
     rig.fake.put(
-        partition("safe", 0).alive(2, "0:100").alive(3, "0:90").dead(1).elr(2),
+        partition("safe", 0).alive(2, "0:100").alive(3, "0:90").elr(2),
         // Broker 3 has the newest log and stands last.
         partition("lossy", 0).dead(1).alive(2, "0:90").alive(3, "0:100").isr(1));
   }
@@ -459,6 +459,7 @@ final class RecoveryTest {
 
   @Test
   void broker_that_freezes_before_the_election_costs_only_its_own_partition() {
+    rig.fake.put(partition("safe", 0).alive(2, "0:100").elr(2));
     rig.recovery("--all-offline-partitions", "--manual-recovery-output-file", "@plan.json");
     rig.fake.freeze(3);
     Rig.Run run = rig.elect("--path-to-json-file", "@plan.json", "--yes");

@@ -246,8 +246,8 @@ class ConsoleRig implements Display {
               .elr(102));
     }
     cluster.put(
-        partition("billing.invoices", 0).alive(101, "3:5200").dead(106).elr(101),
-        partition("billing.invoices", 1).alive(103, "3:4100").dead(106).elr(103),
+        partition("billing.invoices", 0).alive(101, "3:5200").alive(105, "3:5100").elr(101),
+        partition("billing.invoices", 1).alive(103, "3:4100").alive(105, "3:4000").elr(103),
         partition("audit", 0).alive(103, "5:900").alive(101, "5:880").dead(106).isr(106),
         partition("archive", 0).dead(104).dead(106).isr(106),
         partition("sessions", 0).frozen(103).dead(106).isr(106),

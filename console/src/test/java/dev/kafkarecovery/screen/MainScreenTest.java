@@ -9,6 +9,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.Situation;
@@ -165,13 +166,18 @@ final class MainScreenTest {
   void the_review_warns_of_a_disk_that_was_guessed() {
     ConsoleRig console = show(Scene.ALL_LED);
     PartitionState partition =
-        partition("pay", 0).alive(1, "0:100").onDisk(4, "0:100").isr(4).build();
+        partition("pay", 0)
+            .alive(1, "0:100")
+            .onDisk(4, "0:100")
+            .with(Replica::asGuessed)
+            .isr(4)
+            .build();
     Gap guessed = new Gap(Gap.Kind.GUESSED_LOG_DIRS, "4", "/old/logs");
     ClusterSnapshot seen =
         new ClusterSnapshot("id", console.now, List.of(), 1, List.of(partition), List.of(guessed));
     console.session.see(new Watcher.Look(seen, Map.of()));
-    assertThat(console.row("Next:")).startsWith(" Next: start broker 4");
-    assertThat(console.press("c").row("▲")).contains("broker 4", "guessed");
+    assertThat(console.row("Next:")).startsWith(" Next: check and start broker 4");
+    assertThat(console.press("c").row("was guessed:")).contains("broker 4");
   }
 
   @Test

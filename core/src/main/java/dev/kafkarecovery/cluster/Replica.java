@@ -38,9 +38,22 @@ public record Replica(
    *
    * @param notLoadable why its stopped broker would not load this log, although it can be read
    * @param flaws present if the log is on a disk and not plain
+   * @param guessed present if nobody named the directory, and it may be an old copy
    */
   public record Storage(
-      String logDir, long sizeBytes, Optional<String> notLoadable, Optional<List<LogFlaw>> flaws) {
+      String logDir,
+      long sizeBytes,
+      Optional<String> notLoadable,
+      Optional<List<LogFlaw>> flaws,
+      Optional<Boolean> guessed) {
+    public Storage(
+        String logDir,
+        long sizeBytes,
+        Optional<String> notLoadable,
+        Optional<List<LogFlaw>> flaws) {
+      this(logDir, sizeBytes, notLoadable, flaws, Optional.empty());
+    }
+
     public Storage(String logDir, long sizeBytes, Optional<String> notLoadable) {
       this(logDir, sizeBytes, notLoadable, Optional.empty());
     }
@@ -119,7 +132,28 @@ public record Replica(
     return withStorage(
         Optional.of(
             new Storage(
-                place.logDir, place.sizeBytes, place.notLoadable, Optional.of(List.copyOf(all)))));
+                place.logDir,
+                place.sizeBytes,
+                place.notLoadable,
+                Optional.of(List.copyOf(all)),
+                place.guessed)));
+  }
+
+  /** Whether its log was read from a directory that may be an old copy. */
+  public boolean guessed() {
+    return storage.flatMap(Storage::guessed).orElse(false);
+  }
+
+  public Replica asGuessed() {
+    return withStorage(
+        storage.map(
+            place ->
+                new Storage(
+                    place.logDir(),
+                    place.sizeBytes(),
+                    place.notLoadable(),
+                    place.flaws(),
+                    Optional.of(true))));
   }
 
   public Replica withRestriction(Optional<Restriction> newRestriction) {

@@ -96,6 +96,9 @@ public final class BrokerDisks {
     /** The last reading did not end in its time, and is not waited for again. */
     private boolean hangs;
 
+    /** Nobody named them, and nothing shows that the broker last ran on them. */
+    private boolean unconfirmed;
+
     Disks(StoppedBroker all) {
       this.all = all;
     }
@@ -706,14 +709,15 @@ public final class BrokerDisks {
     }
     boolean decidesLoss =
         partitions.stream().anyMatch(one -> one.offline() && one.lastInSync().contains(broker));
-    if (decidesLoss && disksWith(LastUse.CONFIRMED, disks).isEmpty()) {
+    disks.unconfirmed =
+        disksWith(LastUse.CONFIRMED, disks).isEmpty()
+            && !disksWith(LastUse.UNKNOWN, disks).isEmpty();
+    if (decidesLoss && disks.unconfirmed) {
       String paths =
           disksWith(LastUse.UNKNOWN, disks).stream()
               .map(disk -> disk.directory().path().toString())
               .collect(Collectors.joining(", "));
-      if (!paths.isEmpty()) {
-        gaps.add(new Gap(Gap.Kind.GUESSED_LOG_DIRS, "" + broker, paths));
-      }
+      gaps.add(new Gap(Gap.Kind.GUESSED_LOG_DIRS, "" + broker, paths));
     }
     return true;
   }
@@ -743,7 +747,9 @@ public final class BrokerDisks {
     List<Replica> replicas = new ArrayList<>();
     for (Replica replica : partition.replicas()) {
       Disks disks = stopped.get(replica.broker());
-      replicas.add(disks == null ? replica : disks.all.describe(replica, partition, hints));
+      Replica read = disks == null ? replica : disks.all.describe(replica, partition, hints);
+      replicas.add(
+          disks != null && disks.unconfirmed && partition.offline() ? read.asGuessed() : read);
     }
     stopped.forEach(
         (broker, disks) -> {

@@ -168,7 +168,12 @@ public record DataLoss(
 
   private static DataLoss counted(
       PartitionState partition, int broker, Set<Integer> declaredLost, boolean remembered) {
-    List<Integer> unseen = unread(partition, broker, declaredLost);
+    // No election of ours takes a broker that is down: this counts what its return was seen to
+    // lose.
+    boolean returned =
+        partition.lastInSync().contains(broker)
+            && partition.replica(broker).filter(Replica::online).isEmpty();
+    List<Integer> unseen = returned ? new ArrayList<>() : unread(partition, broker, declaredLost);
     List<Integer> gone = new ArrayList<>(unseen);
     gone.retainAll(declaredLost);
     unseen.removeAll(declaredLost);
@@ -178,12 +183,9 @@ public record DataLoss(
     }
     ReplicaLog leader = elected.get();
     boolean inSync = partition.inSync(broker);
-    boolean eligible =
-        !leader.empty() && partition.elr().asOptional().orElse(List.of()).contains(broker);
     List<ReplicaLog> logs = new ArrayList<>();
     for (Replica replica : partition.replicas()) {
       (remembered ? replica.latestLog() : replica.log().asOptional())
-          .map(log -> eligible && !log.equals(leader) ? committed(log) : log)
           .filter(log -> !log.empty())
           .ifPresent(logs::add);
     }
@@ -275,46 +277,59 @@ public record DataLoss(
     return count + Math.max(0, to - at);
   }
 
-  /**
-   * What a log holds of committed records, as far as its replica knows. An eligible leader has them
-   * all, so that of the others no more can be missed. That cannot be said of an empty log, nor of a
-   * member of the ISR: one that crashed stays in it.
-   */
-  private static ReplicaLog committed(ReplicaLog log) {
-    return new ReplicaLog(
-        log.startOffset(),
-        Math.max(log.startOffset(), Math.min(log.endOffset(), log.highWatermark())),
-        log.epochs(),
-        log.highWatermark(),
-        log.lastTimestampMs());
+  /** Where a log's committed records end, as far as its replica knows. */
+  private static long committedEnd(ReplicaLog log) {
+    return Math.max(log.startOffset(), Math.min(log.endOffset(), log.highWatermark()));
   }
 
   /**
-   * The other replicas with an unknown log that may hold records that no other has: those that were
-   * in sync last, and those whose brokers are live and do not answer; all, once nobody who was in
-   * sync can come back. An in-sync replica has all that was committed, whatever the others hold.
+   * The replicas that may hold, or have held, records that no log shows. A loss is certain only if
+   * every log was read and can be trusted, or is a stale one that was declared lost. Stale replicas
+   * that are down are named only if no likelier one is.
    */
   private static List<Integer> unread(
       PartitionState partition, int broker, Set<Integer> declaredLost) {
-    if (partition.inSync(broker)) {
-      return new ArrayList<>();
-    }
     List<Integer> inSync = partition.lastInSync();
-    List<Integer> unread = new ArrayList<>();
+    List<Integer> likely = new ArrayList<>();
+    List<Integer> stale = new ArrayList<>();
     for (Replica replica : partition.replicas()) {
-      if (replica.broker() != broker
-          && (!replica.log().isKnown()
-              || damaged(partition, broker, replica)
-              || lostRecords(partition, replica))
-          && (!replica.log().isUnknown(Reason.NO_REPLICA) || lostRecords(partition, replica))
-          && (inSync.contains(replica.broker())
-              || replica.online()
-              || allLost(partition, inSync, declaredLost))) {
-        unread.add(replica.broker());
+      int id = replica.broker();
+      if (id == broker) {
+        if (restartedWithLess(partition, replica)) {
+          likely.add(id);
+        }
+      } else if (uncertain(partition, broker, replica)) {
+        boolean answeredEarlier = replica.lastSeen().filter(seen -> !seen.onDisk()).isPresent();
+        if (inSync.contains(id) || replica.online() || allLost(partition, inSync, declaredLost)) {
+          likely.add(id);
+        } else if (!declaredLost.contains(id) && !answeredEarlier) {
+          stale.add(id);
+        }
       }
     }
+    List<Integer> unread = likely.isEmpty() ? stale : likely;
     Collections.sort(unread);
     return unread;
+  }
+
+  private static boolean uncertain(PartitionState partition, int broker, Replica replica) {
+    boolean unread = !replica.log().isKnown() && !replica.log().isUnknown(Reason.NO_REPLICA);
+    return unread
+        || replica.guessed()
+        || damaged(partition, broker, replica)
+        || lostRecords(partition, replica);
+  }
+
+  /**
+   * Whether a live replica that was in sync lacks committed records, or has a log that was never
+   * written to. A broker that starts on a new disk stays in the ISR, and looks like that.
+   */
+  private static boolean restartedWithLess(PartitionState partition, Replica replica) {
+    Optional<ReplicaLog> log = replica.log().asOptional();
+    return replica.online()
+        && log.isPresent()
+        && partition.lastInSync().contains(replica.broker())
+        && (log.get().endOffset() == 0 || lacksCommitted(partition, log.get()));
   }
 
   private static boolean allLost(
@@ -385,6 +400,6 @@ public record DataLoss(
     return log.endsBefore(other.lastEpoch(), other.endOffset())
 
         // A high watermark can be 0 after a crash, which must not excuse a log without any offset.
-        && (log.endOffset() == 0 || log.endOffset() < committed(other).endOffset());
+        && (log.endOffset() == 0 || log.endOffset() < committedEnd(other));
   }
 }

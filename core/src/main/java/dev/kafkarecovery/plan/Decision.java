@@ -42,7 +42,7 @@ public record Decision(
     StartAdvice.Step start) {
   /** The kinds of decisions, in the order in which they are best dealt with. */
   public enum Kind {
-    /** An in-sync replica is online. Electing it loses nothing, unless its log lost records. */
+    /** An in-sync replica is online. The controller takes it, whatever its log holds. */
     ELECT_IN_SYNC,
     /** Brokers that were in sync are starting. When they serve, the controller elects by itself. */
     AWAIT_BROKER,
@@ -124,6 +124,13 @@ public record Decision(
   /** Brokers whose return would help this partition, but truncate another. */
   public List<Integer> heldBack() {
     return keepDown.isEmpty() ? keepDown : keepDown.stream().filter(brokers::contains).toList();
+  }
+
+  /** Those of {@code brokers} whose logs are not plain, so that their return may lose records. */
+  public List<Integer> damaged() {
+    return partition.brokers(
+        replica ->
+            replica.state() == Replica.State.ON_DISK_DAMAGED && brokers.contains(replica.broker()));
   }
 
   public TopicPartition id() {

@@ -111,9 +111,15 @@ public record Situation(
 
   /** Whether the partitions lose nothing if the brokers of the step return with their data. */
   public boolean returnsWhole() {
-    return cause == Cause.LAST_IN_SYNC
-        || cause == Cause.NEWER_ON_DISK
-        || cause == Cause.NEEDS_BROKER;
+    return !logFaulty()
+        && (cause == Cause.LAST_IN_SYNC
+            || cause == Cause.NEWER_ON_DISK
+            || cause == Cause.NEEDS_BROKER);
+  }
+
+  /** Whether a log that the partitions wait for is known not to be plain. */
+  public boolean logFaulty() {
+    return evidence == Evidence.DAMAGED || evidence == Evidence.NOT_LOADABLE;
   }
 
   /** Whether the step is an election and nothing else. */
@@ -266,6 +272,9 @@ public record Situation(
     if (evidence == Evidence.NOT_LOADABLE && decision.start() != StartAdvice.Step.REPAIR) {
       return next.apply(Step.FIX_LOG, worst);
     }
+    if (prefersLiveReplica(decision)) {
+      return next.apply(Step.KEEP_DOWN_AND_ELECT, decision.brokers());
+    }
     if (!decision.heldBack().isEmpty()) {
       return next.apply(Step.KEEP_DOWN, decision.heldBack().stream().sorted().toList());
     }
@@ -291,6 +300,15 @@ public record Situation(
     // Nobody can start or fix a broker that is starting.
     boolean onlyStopped = step != Step.SAVE_FIRST && !decision.stopped().isEmpty();
     return next.apply(step, onlyStopped ? decision.stopped() : decision.brokers());
+  }
+
+  /** Whether only damaged logs could return, and they add no record or must not be started. */
+  private static boolean prefersLiveReplica(Decision decision) {
+    boolean addsNothing = decision.loss().lost().orElse(-1) == 0;
+    return decision.kind() == Decision.Kind.ELECT_NEWEST
+        && decision.start() != StartAdvice.Step.REPAIR
+        && decision.damaged().containsAll(decision.brokers())
+        && (addsNothing || !decision.heldBack().isEmpty());
   }
 
   private static Cause undecided(PartitionState partition) {

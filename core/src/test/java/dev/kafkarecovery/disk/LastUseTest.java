@@ -116,4 +116,15 @@ final class LastUseTest {
     NodeDisk disk = NodeDisk.read(site.host(), 903, layout, Optional.empty(), disks);
     assertThat(disk.outdated(disk.describe(List.of(PAY))).orElseThrow()).contains("d903");
   }
+
+  @ParameterizedTest
+  @CsvSource({"4, false", "3, true"})
+  void replica_is_marked_unless_its_directory_is_confirmed(int epoch, boolean guessed)
+      throws Exception {
+    List<PartitionState> read =
+        disks(epoch, /* clean= */ false)
+            .addLogs(List.of(PAY), Set.of(902), DiskHints.NONE, gaps, LIMIT);
+
+    assertThat(read.get(0).replica(903).orElseThrow().guessed()).isEqualTo(guessed);
+  }
 }

@@ -89,11 +89,6 @@ final class PreconditionsTest {
     assertThat(planned(2, before, foo())).as("3 answers now").hasValue(ResultCode.LOSS_GREW);
     assertThat(planned(2, foo(), before)).as("3 answers no more").hasValue(ResultCode.LOSS_GREW);
     assertThat(planned(2, before, before)).isEmpty();
-
-    Partitions clean = partition("foo", 0).alive(1, "4:100").alive(2, "4:200").elr(1);
-    assertThat(planned(1, clean, partition("foo", 0).alive(1, "4:100").alive(2, "4:200")))
-        .as("no eligible leader any more")
-        .hasValue(ResultCode.LOSS_GREW);
   }
 
   @Test

@@ -175,11 +175,11 @@ final class RecoveryPlannerTest {
   // In-sync replicas.
 
   @Test
-  void in_sync_replica_is_elected_without_a_loss_although_another_log_is_longer() {
+  void in_sync_replica_is_elected_and_loses_what_a_longer_log_has() {
     Partitions partition = foo().alive(1, "4:100").dead(2).alive(3, "4:120").elr(1);
     Decision decision = decide(partition);
     assertElects(decision, Kind.ELECT_IN_SYNC, 1);
-    assertThat(decision.loss()).isEqualTo(DataLoss.NONE);
+    assertThat(decision.loss()).isEqualTo(lost(20, 2));
     assertThat(
             Truncation.offset(decision.partition().log(1).get(), decision.partition().log(3).get()))
         .hasValue(100);
@@ -189,11 +189,11 @@ final class RecoveryPlannerTest {
   void in_sync_replica_that_lost_its_log_is_an_alarm() {
     Partitions emptied = foo().alive(1, "").alive(2, "3:100").elr(1);
     assertElects(decide(emptied), Kind.ELECT_IN_SYNC, 1);
-    assertThat(decide(emptied).loss()).isEqualTo(lost(100));
+    assertThat(decide(emptied).loss()).isEqualTo(lost(100, 1));
     assertThat(decide(foo().alive(1, 100, "").alive(2, "3:100").elr(1)).loss())
         .isEqualTo(lost(100));
     Partitions shorter = foo().alive(1, "3:60").alive(2, "3:100").highWatermark(2, 90).elr(1);
-    assertThat(decide(shorter).loss()).isEqualTo(lost(30));
+    assertThat(decide(shorter).loss()).isEqualTo(lost(40, 1));
   }
 
   @Test
@@ -214,7 +214,7 @@ final class RecoveryPlannerTest {
   void former_eligible_leader_is_not_safe_and_still_the_one_whom_the_controller_takes() {
     Partitions former = foo().alive(1, "4:90").alive(2, "4:100").lastKnownElr(1);
     assertElects(decide(former), Kind.ELECT_IN_SYNC, 1);
-    assertThat(decide(former).loss()).isEqualTo(lost(10));
+    assertThat(decide(former).loss()).isEqualTo(lost(10, 1));
   }
 
   @Test
@@ -399,5 +399,37 @@ final class RecoveryPlannerTest {
         }
       }
     }
+  }
+
+  @Test
+  void live_in_sync_replica_on_an_empty_disk_has_an_unknown_loss() {
+    assertThat(loss(foo().alive(3, "").isr(3), 3)).isEqualTo(lost(0, 3));
+    assertThat(loss(foo().alive(3, "").lastKnownElr(3), 3)).isEqualTo(lost(0, 3));
+    assertThat(loss(foo().alive(3, "").alive(2, "0:100").isr(3), 3)).isEqualTo(lost(100, 3));
+  }
+
+  @Test
+  void no_election_is_without_loss_beside_a_log_that_cannot_be_trusted() {
+    assertThat(loss(foo().alive(2, "0:9").dead(4).isr(2), 2)).isEqualTo(lost(0, 4));
+    assertThat(loss(caughtUp().dead(4), 2)).isEqualTo(lost(0, 4));
+    assertThat(loss(caughtUp().damagedDisk(4, "0:5"), 2)).isEqualTo(lost(0, 4));
+    assertThat(loss(caughtUp().with(Replica::asGuessed), 2)).isEqualTo(lost(0, 3));
+
+    assertThat(loss(caughtUp().onDisk(4, "0:5"), 2)).isEqualTo(DataLoss.NONE);
+    assertThat(DataLoss.of(caughtUp().dead(4).build(), 2, Set.of(4))).isEqualTo(DataLoss.NONE);
+  }
+
+  private static Partitions caughtUp() {
+    return foo().alive(2, "0:9").onDisk(3, "0:9").isr(3);
+  }
+
+  @Test
+  void live_replica_is_preferred_to_a_damaged_log_that_adds_nothing() {
+    Situation same = Situation.of(decide(foo().alive(2, "0:9").damagedDisk(3, "0:9").isr(3)));
+    Situation more = Situation.of(decide(foo().alive(2, "0:5").damagedDisk(3, "0:9").isr(3)));
+
+    assertThat(same.step()).isEqualTo(Situation.Step.KEEP_DOWN_AND_ELECT);
+    assertThat(more.step()).isEqualTo(Situation.Step.SAVE_FIRST);
+    assertThat(more.returnsWhole()).isFalse();
   }
 }
