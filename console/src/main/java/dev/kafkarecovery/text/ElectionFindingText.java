@@ -2,7 +2,10 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.elections.ElectionCheck.OldLeader;
+import dev.kafkarecovery.check.elections.StorageCheck;
 import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.StorageTraces.NewDisk;
+import dev.kafkarecovery.cluster.StorageTraces.Stray;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
@@ -15,7 +18,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** The words for findings about elections that others made. */
+/** The words for findings about elections that others made, and about losses without one. */
 final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
 
   private static final String TIMES = " Times are by the nodes' clocks.";
@@ -46,7 +49,19 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
             "offsets partition",
             "led from an empty log",
             "A partition of `__consumer_offsets` got a leader without any record, so any group that was stored there has lost all its commits.",
-            ElectionFindingText::destroyed));
+            ElectionFindingText::destroyed),
+        new Entry<>(
+            StorageCheck.STRAY_LOGS,
+            "partition",
+            "in stray folders",
+            "A live broker has [set aside a log](foreign-elections.md#losses-without-an-election) whose partition is offline, or whose topic the cluster has forgotten.",
+            ElectionFindingText::strays),
+        new Entry<>(
+            StorageCheck.LED_FROM_NEW_DISK,
+            "partition",
+            "led from a new disk",
+            "The only in-sync replica returned with [another log directory](foreign-elections.md#losses-without-an-election), and the partition began again at offset 0.",
+            ElectionFindingText::newDisks));
   }
 
   @Override
@@ -58,6 +73,14 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
   public StepWords words(ElectionCheck.Step action, NextStep step, Findings all) {
     return switch (action) {
       case READ_DISKS -> readDisks(all);
+      case SAVE_STRAYS ->
+          new StepWords(
+              "save the stray logs",
+              "Next, with DISKS set to the log directories of those brokers, stopped or copied",
+              Optional.of(
+                  Program.SALVAGE.command(
+                      "collect stray-logs --whole-logs --log-dirs \"${DISKS:?}\"")));
+      case FIND_OLD_DISK -> new StepWords("find the old disk", "", Optional.empty());
       case REPORT ->
           new StepWords(
               "tell the owners",
@@ -157,5 +180,32 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
   private static Description destroyed(Finding<TopicPartition> finding, Findings all) {
     return new Description(
         "their commits are lost", ForeignText.COMMITS_DESTROYED, Words.byTopic(finding.evidence()));
+  }
+
+  private static Description strays(Finding<Stray> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (Stray stray : finding.evidence()) {
+      lines.add("broker %d: %s".formatted(stray.broker(), stray.folder()));
+    }
+    return new Description(
+        "records not served",
+        "These folders may have the only copy of their records. A broker sets its logs aside when it starts under another ID, or when the controllers have lost their metadata. Save them with kafka-salvage collect --whole-logs. Once they are saved or not needed, move them out of the log directory.",
+        lines);
+  }
+
+  private static Description newDisks(Finding<NewDisk> finding, Findings all) {
+    List<String> lines = new ArrayList<>();
+    for (NewDisk disk : finding.evidence()) {
+      lines.add(
+          "%s: broker %d, at %sZ"
+              .formatted(
+                  disk.id(),
+                  disk.broker(),
+                  Words.time(disk.at(), all.health().cluster().takenAt())));
+    }
+    return new Description(
+        "loss unknown",
+        "The only in-sync replica returned with another log directory, and these began again at offset 0. Any earlier records are missing. If the old disk exists, save them with kafka-salvage collect --whole-logs.",
+        lines);
   }
 }

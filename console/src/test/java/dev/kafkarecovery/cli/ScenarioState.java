@@ -14,6 +14,7 @@ import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.TieredReplicas;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.DiskFolder;
+import dev.kafkarecovery.disk.MetadataLogWriter;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.fake.Partitions;
@@ -95,6 +96,8 @@ final class ScenarioState {
       case "deleted-before-upload" -> deletedBeforeUpload(id(name), options);
       case "corrupt" -> corrupt(id(name), options);
       case "disk" -> disk(id(name), options);
+      case "stray" -> stray(id(name), options);
+      case "metadata-log" -> metadataLog(words.subList(1, words.size()));
       case "log" -> log(name, line.substring(line.indexOf(words.get(2), 5 + name.length())));
       case "epoch" ->
           cluster.change(id(name), state -> inEpoch(state, Integer.parseInt(words.get(2))));
@@ -243,6 +246,25 @@ final class ScenarioState {
           disks.check(FakeCluster.ID);
           return cluster;
         };
+  }
+
+  private void stray(TopicPartition id, Map<String, String> options) throws IOException {
+    disk(id, options);
+    Path log = folder.resolve("disk").resolve(id.toString());
+    Files.move(log, log.resolveSibling(id + "." + "0".repeat(32) + "-stray"));
+  }
+
+  private void metadataLog(List<String> events) throws IOException {
+    try (MetadataLogWriter log = new MetadataLogWriter(folder.resolve("metadata"))) {
+      for (String event : events) {
+        String[] parts = event.split(":", 2);
+        switch (parts[0]) {
+          case "create" -> log.create(parts[1], 1);
+          case "register" -> log.register(3, parts[1]);
+          default -> log.change(parts[0], 0, parts[1]);
+        }
+      }
+    }
   }
 
   private void log(String node, String text) throws IOException {

@@ -2,6 +2,9 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
 import java.util.Set;
 import org.apache.kafka.common.TopicPartition;
 
@@ -56,6 +59,46 @@ final class ElectionFindings {
     assertThat(run.status()).as(run.err()).isZero();
     checks.expect("COMMITS_DESTROYED", FindingCluster.OFFSETS);
     assertThat(cluster.topics().committed("billing")).isEmpty();
+  }
+
+  static void diskReplaced(FindingCluster cluster, FindingChecks checks) throws Exception {
+    TopicPartition lost = cluster.create("lost", 3);
+    TopicPartition copied = cluster.create("copied", 3);
+    cluster.create("unused", 3, 1);
+    cluster.write(lost, 10);
+    cluster.write(copied, 10);
+    cluster.stop(3);
+    Path disk = cluster.lab().logDirs(3).get(0);
+    Files.move(disk.resolve("lost-0"), disk.resolveSibling("lost-0"));
+    Path meta = disk.resolve("meta.properties");
+    Files.writeString(meta, Files.readString(meta).replaceAll("directory.id=.*", ""));
+    cluster.start(3);
+    cluster.awaitIsr(lost, 3);
+    cluster.write(lost, 3);
+
+    checks
+        .await("LED_FROM_NEW_DISK", "--metadata-log=" + cluster.lab().metadataLog(1))
+        .expect("LED_FROM_NEW_DISK", lost);
+    assertThat(cluster.readableOffsets(lost)).hasSize(3);
+  }
+
+  static void logSetAside(FindingCluster cluster, FindingChecks checks) throws Exception {
+    TopicPartition parcels = cluster.create("parcels", 3);
+    TopicPartition deleted = cluster.create("deleted", 2, 1);
+    TopicPartition moved = cluster.create("moved", 2, 1);
+    List.of(parcels, deleted, moved).forEach(id -> cluster.write(id, 10));
+    cluster.stop(3);
+    cluster.stop(2);
+    cluster.lab().admin().deleteTopics(List.of("deleted")).all().get();
+    cluster.move(moved, 1);
+    Path disk = cluster.lab().logDirs(2).get(0);
+    Files.move(cluster.lab().logDirs(3).get(0).resolve("parcels-0"), disk.resolve("parcels-0"));
+    cluster.start(2);
+
+    checks
+        .await(
+            "STRAY_LOGS", "--log-dirs=2=" + disk, "--metadata-log=" + cluster.lab().metadataLog(1))
+        .expect("STRAY_LOGS", parcels);
   }
 
   private static void electStaleReplica(FindingCluster cluster, TopicPartition id) {

@@ -66,6 +66,8 @@ public enum FindingCase {
   ELECTION_SHOWN_BY_DISK(
       SHARED, ElectionFindings::onlyTheDiskShowsTheElection, "COMMITTED_RECORDS_DROPPED"),
   OFFSETS_DESTROYED(THREE_BROKERS, ElectionFindings::offsetsDestroyed, "COMMITS_DESTROYED"),
+  DISK_REPLACED(THREE_BROKERS, ElectionFindings::diskReplaced, "LED_FROM_NEW_DISK"),
+  LOG_SET_ASIDE(THREE_BROKERS, ElectionFindings::logSetAside, "STRAY_LOGS"),
   APPLICATIONS_LOSE_RECORDS(
       SHARED,
       ApplicationFindings::applicationsLoseRecords,

@@ -103,7 +103,8 @@ final class EvidenceReader {
         producers,
         transactions.judge(producers, incident.repairs(), salvaged(incident)),
         offline,
-        search.searched());
+        search.searched(),
+        traces.storage());
   }
 
   /** The logs that the stopped brokers would truncate, where a verdict has compared their disks. */

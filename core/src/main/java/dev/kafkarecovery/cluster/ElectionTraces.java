@@ -19,11 +19,12 @@ public record ElectionTraces(
     List<Elected> elections,
     List<Truncated> truncations,
     List<Searched> searched,
-    Set<TopicPartition> outages) {
+    Set<TopicPartition> outages,
+    StorageTraces storage) {
 
   public ElectionTraces(
       List<Elected> elections, List<Truncated> truncations, List<Searched> searched) {
-    this(elections, truncations, searched, Set.of());
+    this(elections, truncations, searched, Set.of(), StorageTraces.NONE);
   }
 
   public static final ElectionTraces NONE = new ElectionTraces(List.of(), List.of(), List.of());
@@ -111,10 +112,18 @@ public record ElectionTraces(
     return new ElectionTraces(List.of(), List.of(), List.of(only));
   }
 
+  public static ElectionTraces of(StorageTraces only) {
+    return new ElectionTraces(List.of(), List.of(), List.of(), Set.of(), only);
+  }
+
   public static ElectionTraces join(List<ElectionTraces> parts) {
     ElectionTraces all =
         new ElectionTraces(
-            new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new HashSet<>());
+            new ArrayList<>(),
+            new ArrayList<>(),
+            new ArrayList<>(),
+            new HashSet<>(),
+            StorageTraces.join(parts.stream().map(ElectionTraces::storage).toList()));
     for (ElectionTraces part : parts) {
       all.elections.addAll(part.elections);
       all.truncations.addAll(part.truncations);

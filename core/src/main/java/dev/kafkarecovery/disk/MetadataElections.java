@@ -7,6 +7,8 @@ import dev.kafkarecovery.cluster.ElectionTraces.Source;
 import dev.kafkarecovery.cluster.ElectionTraces.Time;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.StorageTraces;
+import dev.kafkarecovery.cluster.StorageTraces.NewDisk;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.host.Host;
 import java.nio.ByteBuffer;
@@ -25,8 +27,8 @@ import org.apache.kafka.common.record.internal.RecordBatch;
 import org.apache.kafka.common.utils.internals.ByteUtils;
 
 /**
- * Finds the unclean elections in a KRaft metadata log, by following each partition's changes. The
- * fields are read by position, as in {@link MetadataRecords}.
+ * Finds the unclean elections and the replaced disks in a KRaft metadata log, by following each
+ * partition's changes. The fields are read by position, as in {@link MetadataRecords}.
  */
 public final class MetadataElections {
 
@@ -34,6 +36,7 @@ public final class MetadataElections {
   private static final long LOCAL_HISTORY = 3_000_000;
 
   private static final long REMOTE_HISTORY = 400_000;
+  private static final int REGISTER_BROKER = 0;
   private static final int NO_LEADER = -1;
   private static final int SAME_LEADER = -2;
   private static final int RECOVERING = 1;
@@ -55,6 +58,8 @@ public final class MetadataElections {
   private final Map<Key, Partition> partitions = new HashMap<>();
   private final List<Elected> elections = new ArrayList<>();
   private final Set<TopicPartition> outages = new HashSet<>();
+  private final Map<Integer, Set<Uuid>> logDirs = new HashMap<>();
+  private final List<NewDisk> newDisks = new ArrayList<>();
   private long first = RecordBatch.NO_TIMESTAMP;
   private long last = RecordBatch.NO_TIMESTAMP;
 
@@ -106,12 +111,14 @@ public final class MetadataElections {
               new Key(ids.getOrDefault(one.topicId(), Uuid.ZERO_UUID), one.id().partition()));
       behind |= one.leaderEpoch() > (logged == null ? 0 : logged.epoch);
     }
+    boolean sinceCreation = scan.snapshotOffset() == 0 && problem.isEmpty() && !behind;
     Optional<Time> until = behind ? time(found.last).or(() -> time(0)) : Optional.empty();
     return new ElectionTraces(
         found.elections,
         List.of(),
         List.of(new Searched(Source.METADATA_LOG, node, time(found.first), until, problem)),
-        found.outages);
+        found.outages,
+        new StorageTraces(found.newDisks, ids.keySet(), sinceCreation, List.of(), Set.of()));
   }
 
   private static Optional<Time> time(long timestamp) {
@@ -127,6 +134,9 @@ public final class MetadataElections {
     if (type == MetadataRecords.TOPIC) {
       String name = MetadataRecords.string(value);
       names.put(MetadataRecords.uuid(value), name);
+    } else if (type == REGISTER_BROKER && version >= 3) {
+      int broker = value.getInt();
+      register(broker, registeredDirectories(value), timestamp);
     } else if (type == MetadataRecords.PARTITION) {
       partitions.put(key(value), partition(version, value));
     } else if (type == MetadataRecords.PARTITION_CHANGE) {
@@ -136,6 +146,61 @@ public final class MetadataElections {
         change(key, partition, tags(value), timestamp);
       }
     }
+  }
+
+  private void register(int broker, Set<Uuid> directories, long timestamp) {
+    Set<Uuid> before = logDirs.put(broker, directories);
+    boolean replaced =
+        before != null && !before.containsAll(directories) && !directories.containsAll(before);
+    if (!replaced) {
+      return;
+    }
+    partitions.forEach(
+        (key, partition) -> {
+          List<Integer> inSync =
+              ElectionTraces.lastInSync(partition.isr, partition.elr, partition.lastKnownElr);
+          if (inSync.equals(List.of(broker))) {
+            newDisks.add(
+                new NewDisk(
+                    id(key),
+                    key.topicId().toString(),
+                    broker,
+                    partition.epoch,
+                    Instant.ofEpochMilli(timestamp)));
+          }
+        });
+  }
+
+  /** Reads a broker's registration from behind its ID. */
+  private static Set<Uuid> registeredDirectories(ByteBuffer value) {
+    byte unusedMigrating = value.get();
+    var unusedIncarnation = MetadataRecords.uuid(value);
+    long unusedEpoch = value.getLong();
+    for (int endpoints = MetadataRecords.length(value); endpoints > 0; endpoints--) {
+      var unusedName = MetadataRecords.string(value);
+      var unusedHost = MetadataRecords.string(value);
+      int unusedPortAndProtocol = value.getInt();
+      var unusedTags = tags(value);
+    }
+    for (int features = MetadataRecords.length(value); features > 0; features--) {
+      var unusedName = MetadataRecords.string(value);
+      int unusedVersions = value.getInt();
+      var unusedTags = tags(value);
+    }
+    var unusedRack = MetadataRecords.string(value);
+    short unusedFencedAndStopping = value.getShort();
+    Set<Uuid> directories = new HashSet<>();
+    ByteBuffer field = tags(value).get(0);
+    if (field != null) {
+      for (int left = MetadataRecords.length(field); left > 0; left--) {
+        directories.add(MetadataRecords.uuid(field));
+      }
+    }
+    return directories;
+  }
+
+  private TopicPartition id(Key key) {
+    return new TopicPartition(names.getOrDefault(key.topicId(), ""), key.partition());
   }
 
   private static Partition partition(int version, ByteBuffer value) {
@@ -181,7 +246,7 @@ public final class MetadataElections {
     if (leader == SAME_LEADER) {
       return;
     }
-    TopicPartition id = new TopicPartition(names.getOrDefault(key.topicId(), ""), key.partition());
+    TopicPartition id = id(key);
     if (partition.leader == NO_LEADER && leader != NO_LEADER) {
       outages.add(id);
     }

@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.OpenTransactions;
+import dev.kafkarecovery.cluster.StorageTraces;
 import dev.kafkarecovery.history.IncidentHistory;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.RepairHistory;
@@ -25,7 +26,8 @@ public record Evidence(
     OpenTransactions producers,
     List<BlockingTransaction> transactions,
     OfflineBrokers offline,
-    List<ElectionTraces.Searched> searched) {
+    List<ElectionTraces.Searched> searched,
+    StorageTraces storage) {
   public RepairHistory history() {
     return incident.repairs();
   }

@@ -8,11 +8,13 @@ import dev.kafkarecovery.cluster.ElectionTraces.Searched;
 import dev.kafkarecovery.cluster.ElectionTraces.Source;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.StorageTraces;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.disk.BrokerSite;
 import dev.kafkarecovery.disk.MetadataElections;
+import dev.kafkarecovery.disk.StrayLogs;
 import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.time.Ahead;
@@ -59,6 +61,9 @@ public final class NodeSources implements ElectionSources {
   /** A slow search is followed by a pause of this many times its duration. */
   private static final int REST = 3;
 
+  /** The operator may move strays away, which changes nothing in the cluster. */
+  private static final Duration LIST_STRAYS_AGAIN = Duration.ofMinutes(1);
+
   private record Search(Source source, int node, Ahead<ElectionTraces> result) {}
 
   private record Reading(List<Object> state, ElectionTraces traces, Deadline rest) {}
@@ -69,6 +74,8 @@ public final class NodeSources implements ElectionSources {
   private final boolean throughShells;
 
   private Optional<Reading> last = Optional.empty();
+  private StorageTraces directories = StorageTraces.NONE;
+  private Deadline nextListing = Deadline.after(Duration.ZERO);
 
   /**
    * Reads nothing yet. The console can change the logs' sources.
@@ -119,7 +126,9 @@ public final class NodeSources implements ElectionSources {
             disks.shells());
     if (last.isEmpty() || (!last.get().state().equals(state) && last.get().rest().passed())) {
       long begun = Ticker.SYSTEM.nanoTime();
+      List<Search> listings = startListings(health);
       ElectionTraces traces = search(health);
+      takeListings(listings);
       Duration took = Ticker.SYSTEM.since(begun);
       last =
           Optional.of(
@@ -127,8 +136,31 @@ public final class NodeSources implements ElectionSources {
                   state,
                   traces,
                   Deadline.after(took.toSeconds() < 1 ? Duration.ZERO : took.multipliedBy(REST))));
+    } else if (!directories.strays().isEmpty() && nextListing.passed()) {
+      takeListings(startListings(health));
     }
-    return last.get().traces();
+    return ElectionTraces.join(List.of(last.get().traces(), ElectionTraces.of(directories)));
+  }
+
+  private List<Search> startListings(ClusterHealth health) {
+    List<Search> listings = new ArrayList<>();
+    for (Broker broker : health.cluster().brokers()) {
+      int node = broker.id();
+      boolean readable = disks.hasShell(node) ? throughShells : disks.nodes().contains(node);
+      if (readable && broker.live() && !health.silent().contains(node)) {
+        listings.add(
+            start(
+                Source.DISK,
+                node,
+                () -> ElectionTraces.of(StrayLogs.find(site(broker), node, health))));
+      }
+    }
+    return listings;
+  }
+
+  private void takeListings(List<Search> listings) throws InterruptedException {
+    directories = await(listings).storage();
+    nextListing = Deadline.after(LIST_STRAYS_AGAIN);
   }
 
   private ElectionTraces search(ClusterHealth health) throws InterruptedException {

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.disk;
 
+import dev.kafkarecovery.fake.Partitions;
 import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -41,7 +42,7 @@ public final class MetadataLogWriter implements AutoCloseable {
   }
 
   public static Uuid id(String topic) {
-    return new Uuid(1, topic.hashCode());
+    return Uuid.fromString(Partitions.partition(topic, 0).build().topicId());
   }
 
   static ByteBuffer topic(String name) {
@@ -144,5 +145,12 @@ public final class MetadataLogWriter implements AutoCloseable {
   @Override
   public void close() throws IOException {
     out.close();
+  }
+
+  /** Registers a broker with one log directory, whose ID is made from this name. */
+  public void register(int broker, String directory) throws IOException {
+    ByteBuffer value =
+        record(0, 3).putInt(broker).put(new byte[25]).put(new byte[] {1, 1, 0, 0, 0});
+    append(tags(value, Map.of(0, uuid(ByteBuffer.allocate(17).put((byte) 2), directory).array())));
   }
 }

@@ -42,6 +42,8 @@ public final class ElectionCheck implements Check {
   /** The next steps of this family. */
   public enum Step implements NextStep.Action {
     READ_DISKS(Mode.IF_POSSIBLE),
+    SAVE_STRAYS(Mode.IF_POSSIBLE),
+    FIND_OLD_DISK(Mode.IN_ORDER),
     REPORT(Mode.IN_ORDER),
     SET_OFFSETS(Mode.IN_ORDER);
 

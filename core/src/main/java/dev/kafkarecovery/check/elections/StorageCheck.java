@@ -1,0 +1,124 @@
+package dev.kafkarecovery.check.elections;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.StorageTraces;
+import dev.kafkarecovery.cluster.StorageTraces.NewDisk;
+import dev.kafkarecovery.cluster.StorageTraces.Stray;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Check;
+import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.finding.FindingList;
+import dev.kafkarecovery.finding.Kind;
+import dev.kafkarecovery.finding.Severity;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/** Finds the records that live brokers lost without an election, and says where it cannot. */
+public final class StorageCheck implements Check {
+  public static final Kind<Stray> STRAY_LOGS =
+      new Kind<>("STRAY_LOGS", Severity.PENDING, Stage.UNSAVED_RECORDS, Stray::id);
+  public static final Kind<NewDisk> LED_FROM_NEW_DISK =
+      new Kind<>("LED_FROM_NEW_DISK", Severity.NOTICE, Stage.NOTICES, NewDisk::id);
+
+  private final RecoveryContext context;
+
+  public StorageCheck(RecoveryContext context) {
+    this.context = context;
+  }
+
+  @Override
+  public void run(Evidence evidence, FindingList found) throws InterruptedException {
+    StorageTraces storage = evidence.storage();
+    addStrays(storage, evidence.health(), found);
+    addNewDisks(storage, evidence.health(), found);
+    boolean allListed = storage.listed().containsAll(evidence.health().liveBrokers());
+    found.limit(
+        "Not checked: whether every topic still exists and has its earlier records."
+            + (allListed
+                ? ""
+                : " Stray logs are found only on brokers whose files can be read (--broker-shell)."));
+  }
+
+  /** A broker also sets aside what was deleted or reassigned while it was down. */
+  private static void addStrays(StorageTraces storage, ClusterHealth health, FindingList found) {
+    if (storage.strays().isEmpty()) {
+      return;
+    }
+    Set<Integer> withReplicas = new HashSet<>();
+    health.partitions().values().forEach(partition -> withReplicas.addAll(partition.replicas()));
+    List<Stray> unserved = new ArrayList<>();
+    Set<TopicPartition> others = new TreeSet<>();
+    for (Stray stray : storage.strays()) {
+      Optional<PartitionHealth> partition = current(health, stray.id(), stray.topicId());
+      boolean forgotten =
+          !storage.topicIds().contains(stray.topicId())
+              && (storage.sinceCreation() || !withReplicas.contains(stray.broker()));
+      if (partition.map(PartitionHealth::offline).orElse(forgotten)) {
+        unserved.add(stray);
+      } else {
+        others.add(stray.id());
+      }
+    }
+    found.add(STRAY_LOGS, unserved, ElectionCheck.Step.SAVE_STRAYS);
+    found.limit(
+        "Not read, since a deletion or a reassignment leaves them too: the stray logs of", others);
+  }
+
+  /** The logs may have been copied to the new disk, so the leader is asked what it has. */
+  private void addNewDisks(StorageTraces storage, ClusterHealth health, FindingList found)
+      throws InterruptedException {
+    Instant since = health.cluster().takenAt().minus(RepairHistory.EVIDENCE);
+    Map<TopicPartition, NewDisk> latest = new TreeMap<>();
+    Map<TopicPartition, Set<Integer>> epochs = new TreeMap<>();
+    for (NewDisk disk : storage.newDisks()) {
+      boolean served =
+          current(health, disk.id(), disk.topicId()).filter(PartitionHealth::served).isPresent();
+      if (served && disk.at().isAfter(since)) {
+        latest.put(disk.id(), disk);
+        epochs.put(disk.id(), Set.of(disk.epoch()));
+      }
+    }
+    if (latest.isEmpty()) {
+      return;
+    }
+    Map<TopicPartition, LeaderLog> leaders =
+        context.cluster().repairs().logs(health, epochs, context.settings().checkTimeout());
+    List<NewDisk> emptied = new ArrayList<>();
+    List<TopicPartition> unknown = new ArrayList<>();
+    for (NewDisk disk : latest.values()) {
+      LeaderLog log = leaders.get(disk.id());
+      if (log == null) {
+        unknown.add(disk.id());
+        continue;
+      }
+      Optional<Long> inherited = log.endOf(disk.epoch()).map(EpochEnd::endOffset);
+      if (inherited.orElse(log.endOffset()) == 0) {
+        emptied.add(disk);
+      } else if (inherited.isEmpty() || inherited.get() <= log.startOffset()) {
+        unknown.add(disk.id());
+      }
+    }
+    found.add(LED_FROM_NEW_DISK, emptied, ElectionCheck.Step.FIND_OLD_DISK);
+    found.limit("It is unknown whether a replaced log directory lost records of", unknown);
+  }
+
+  private static Optional<PartitionHealth> current(
+      ClusterHealth health, TopicPartition id, String topicId) {
+    return health
+        .partition(id)
+        .filter(partition -> topicId.isEmpty() || partition.topicId().equals(topicId));
+  }
+}
