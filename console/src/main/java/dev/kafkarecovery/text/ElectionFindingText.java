@@ -76,7 +76,7 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
       case SAVE_STRAYS ->
           new StepWords(
               "save the stray logs",
-              "Next, with DISKS set to the log directories of those brokers, stopped or copied",
+              "Next, while such a broker is stopped, with DISKS set to its log directories",
               Optional.of(
                   Program.SALVAGE.command(
                       "collect stray-logs --whole-logs --log-dirs \"${DISKS:?}\"")));

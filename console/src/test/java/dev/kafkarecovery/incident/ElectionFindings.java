@@ -97,7 +97,10 @@ final class ElectionFindings {
 
     checks
         .await(
-            "STRAY_LOGS", "--log-dirs=2=" + disk, "--metadata-log=" + cluster.lab().metadataLog(1))
+            "STRAY_LOGS",
+            "--broker-shell=2=env",
+            "--log-dirs=2=" + disk,
+            "--metadata-log=" + cluster.lab().metadataLog(1))
         .expect("STRAY_LOGS", parcels);
   }
 

@@ -46,10 +46,8 @@ public final class StorageCheck implements Check {
     addNewDisks(storage, evidence.health(), found);
     boolean allListed = storage.listed().containsAll(evidence.health().liveBrokers());
     found.limit(
-        "Not checked: whether every topic still exists and has its earlier records."
-            + (allListed
-                ? ""
-                : " Stray logs are found only on brokers whose files can be read (--broker-shell)."));
+        "Not checked: %swhether all earlier records still exist."
+            .formatted(allListed ? "" : "stray logs, and "));
   }
 
   /** A broker also sets aside what was deleted or reassigned while it was down. */
