@@ -26,7 +26,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
             UnfinishedCheck.UNSAVED_RECORDS,
             "log",
             "with unsaved records",
-            "A stopped broker has records that no leader has and that are not salvaged. Its [start](../incident/down-brokers.md#the-verdict) would truncate them.",
+            "A stopped broker has records that no leader has and that are not salvaged. Its [start](../incident/down-brokers.md#the-verdict) can truncate them.",
             UnfinishedFindingText::unsaved),
         new Entry<>(
             UnfinishedCheck.NOT_RESTORED,

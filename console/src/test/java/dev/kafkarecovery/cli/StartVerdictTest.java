@@ -302,8 +302,9 @@ final class StartVerdictTest {
         FileChannel.open(
             broker.file(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       var unused = file.lock();
+      Path log = Files.writeString(folder.resolve("server.log"), "[2026-11-30 04:04:00,000] INFO starting (kafka.server.BrokerServer)\n");
 
-      assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
+      assertThat(broker.verdict("--broker-log=3=" + log)).isEqualTo("SAVE_FIRST");
     }
   }
 }
