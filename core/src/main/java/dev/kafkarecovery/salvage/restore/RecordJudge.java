@@ -116,9 +116,7 @@ final class RecordJudge implements AutoCloseable {
     if (head) {
       return log.split.orElseThrow().hides(record) ? Fate.PENDING : Fate.NOT_TRUNCATED;
     }
-    if (home
-        && position.leaderEpoch() >= 0
-        && position.offset() < log.epochEnds.getOrDefault(position.leaderEpoch(), 0L)) {
+    if (home && log.hasOriginal(position)) {
       return Fate.NOT_TRUNCATED;
     }
     return duplicate(record) ? Fate.DUPLICATE : resent;

@@ -14,6 +14,7 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.OptionalLong;
@@ -57,6 +58,9 @@ final class TargetLog implements AutoCloseable {
 
   /** Records from this offset on may have been written after the election. */
   private final long elected;
+
+  /** The end of each run of offsets that is missing although the topic is not compacted. */
+  private final TreeMap<Long, Long> holes = new TreeMap<>();
 
   private long logStart;
   private long end;
@@ -219,6 +223,9 @@ final class TargetLog implements AutoCloseable {
         batch.baseOffset() > Math.max(end, elected)
             || (batch.lastOffset() >= elected
                 && (count == null || count < batch.nextOffset() - batch.baseOffset()));
+    if (batch.baseOffset() > end && !rules.compacted()) {
+      holes.put(end, batch.baseOffset());
+    }
     end = batch.nextOffset();
     epochEnds.put(batch.partitionLeaderEpoch(), end);
     outcomes.add(batch);
@@ -262,6 +269,16 @@ final class TargetLog implements AutoCloseable {
     boolean next = baseOffset == end;
     end += next ? records : 0;
     return next;
+  }
+
+  /** Whether the leader has a record where it was first written, or had it until it expired. */
+  boolean hasOriginal(Position position) {
+    long offset = position.offset();
+    Map.Entry<Long, Long> hole = holes.floorEntry(offset);
+    boolean inHole = hole != null && offset < hole.getValue() && offset >= logStart;
+    return position.leaderEpoch() >= 0
+        && offset < epochEnds.getOrDefault(position.leaderEpoch(), 0L)
+        && !inHole;
   }
 
   long end() {
