@@ -43,7 +43,11 @@ public final class VerdictText {
     return !advice.faulty()
         && verdict.has(StartRisk.Kind.NO_CLUSTER)
         && verdict.unsaved().isEmpty()
-        && verdict.without(StartRisk.Kind.NO_CLUSTER).risks().isEmpty();
+        && verdict
+            .without(StartRisk.Kind.NO_CLUSTER)
+            .without(StartRisk.Kind.SEGMENTS_NOT_VERIFIED)
+            .risks()
+            .isEmpty();
   }
 
   /** The verdict in a few words, for a broker's row while no broker answers. */
@@ -330,12 +334,12 @@ public final class VerdictText {
           "the directories that were read may not be those that it uses: %s. Name exactly its log.dirs and metadata.log.dir, as in --log-dirs ID=DIR,ID=DIR."
               .formatted(risk.detail());
       case LOGS_NOT_FOUND ->
-          "its logs of %s are in none of the directories that were read. Name its other directories. If it has none, those logs are gone: add --broker-log, which shows that."
+          "its logs of %s are in none of the directories that were read. Name its other directories. If it has none, those logs are gone: add a --broker-log with a start in it, which shows that. Where those partitions have leaders, a start copies them again."
               .formatted(partitions);
       case NOT_COMPARED ->
           risk.partitions().isEmpty()
               ? risk.detail() + ", so a start could truncate records unseen."
-              : "its logs of %s are damaged or could not be compared%s, so a start could truncate records. Run this again, or copy those folders first."
+              : "its logs of %s are damaged or could not be compared%s, so a start could truncate records. Run this again. If it stays so, copy those folders on each of the brokers, and then start it."
                   .formatted(
                       partitions, risk.brokers().isEmpty() ? "" : " with those on " + brokers);
       case REPAIR_NOT_VISIBLE ->
@@ -347,6 +351,9 @@ public final class VerdictText {
       case REPLICAS_UNREAD ->
           "the logs of %s on %s were not read, and may have records that the next leader lacks. Keep %s down until its own verdict. To rule this out, add its disk, or declare it lost."
               .formatted(partitions, brokers, brokers);
+      case HOLE_BESIDE_UNREAD ->
+          "records are missing within its logs of %s, and %s, which was not read, may have them. Add that disk, or declare it lost. If you start this broker without, consumers skip those records, and no later check can tell."
+              .formatted(partitions, brokers);
       case UNUSUAL_LOG ->
           "its logs of %s are unusual (%s), so records may be missing from them."
               .formatted(partitions, risk.detail());
@@ -359,7 +366,7 @@ public final class VerdictText {
           "it truncates records of %s that were dismissed and never saved. Until it starts, kafka-salvage collect can still save them."
               .formatted(partitions);
       case SEGMENTS_NOT_VERIFIED ->
-          "the segments that it will recover are too large to be verified here. After a power failure or disk errors, run kafka-salvage collect first: Kafka truncates a log at the first damage.";
+          "the segments that it will recover are too large to be verified here. That matters only after a power failure or disk errors. Then copy its disk first: Kafka truncates a log at the first damage.";
     };
   }
 

@@ -302,9 +302,36 @@ final class StartVerdictTest {
         FileChannel.open(
             broker.file(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       var unused = file.lock();
-      Path log = Files.writeString(folder.resolve("server.log"), "[2026-11-30 04:04:00,000] INFO starting (kafka.server.BrokerServer)\n");
+      Path log =
+          Files.writeString(
+              folder.resolve("server.log"),
+              "[2026-11-30 04:04:00,000] INFO starting (kafka.server.BrokerServer)\n");
 
       assertThat(broker.verdict("--broker-log=3=" + log)).isEqualTo("SAVE_FIRST");
     }
+  }
+
+  @Test
+  void dismissal_does_not_cover_later_records_at_the_same_offsets() throws IOException {
+    Path log = electedWithout50Records().folder;
+    assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
+    assertThat(broker.repair("dismiss", "unsaved", "--yes").status()).isZero();
+    Files.move(log, folder.resolve("truncated"));
+    broker
+        .put(partition("orders", 0).alive(2, "0:100 6:200").dead(3).leader(2).isr(2))
+        .fill(0, 100)
+        .fill(4, 150);
+
+    assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
+  }
+
+  @Test
+  void hole_beside_an_unread_replica_withholds_the_start() throws IOException {
+    logWithHole(partition("orders", 0).dead(2).dead(3).isr(3));
+    Files.write(broker.file("replication-offset-checkpoint"), new byte[40]);
+    assertThat(broker.advice().has("remedy")).isFalse();
+
+    broker.rig.fake.put(partition("orders", 0).dead(3).isr(3));
+    assertThat(broker.advice().at("/remedy/verdict").asText()).isEqualTo("UNKNOWN");
   }
 }

@@ -14,7 +14,7 @@ import java.util.Set;
  *
  * @param from the first offset that may be removed
  * @param to the log end offset
- * @param epoch that of its last record; present if the next leader may keep these records
+ * @param epoch that of its last record, if it is known
  * @param bytes an estimate of its size
  */
 public record LogTail(
@@ -30,8 +30,7 @@ public record LogTail(
   }
 
   /** Of a replica whose log is known. */
-  public static LogTail of(
-      PartitionState partition, Replica replica, long from, OptionalInt epoch) {
+  public static LogTail of(PartitionState partition, Replica replica, long from) {
     ReplicaLog log = replica.log().asOptional().orElseThrow();
     long local = log.endOffset() - log.localStartOffset().orElse(log.startOffset());
     double share = Math.min(1, (double) (log.endOffset() - from) / Math.max(1, local));
@@ -41,12 +40,23 @@ public record LogTail(
             .map(storage -> OptionalLong.of(Math.round(share * storage.sizeBytes())))
             .orElse(OptionalLong.empty());
     return new LogTail(
-        partition.id(), partition.topicId(), replica.broker(), from, log.endOffset(), epoch, bytes);
+        partition.id(),
+        partition.topicId(),
+        replica.broker(),
+        from,
+        log.endOffset(),
+        OptionalInt.of(log.lastEpoch()),
+        bytes);
   }
 
   /** Only the log and the offsets, by which tails from different sources are compared. */
   public LogTail range() {
     return new LogTail(id, topicId, broker, from, to);
+  }
+
+  /** After a truncation, other records can come to have the same offsets. */
+  public boolean mayEndIn(OptionalInt other) {
+    return epoch.isEmpty() || other.isEmpty() || epoch.equals(other);
   }
 
   /** Of the tails of the same log with the same end, the one that begins first. */

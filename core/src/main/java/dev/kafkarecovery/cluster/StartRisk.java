@@ -60,19 +60,23 @@ public record StartRisk(
     REPAIR_NOT_VISIBLE(StartVerdict.Kind.UNKNOWN),
     /** No broker answers, or no controller does. */
     NO_CLUSTER(StartVerdict.Kind.UNKNOWN),
+    /**
+     * Its logs have holes that unread replicas may fill. No comparison shows a live leader's hole.
+     */
+    HOLE_BESIDE_UNREAD(StartVerdict.Kind.UNKNOWN),
     /** Stopped replicas of its offline partitions were neither read nor declared lost. */
     REPLICAS_UNREAD(StartVerdict.Kind.UNKNOWN),
     /** Logs of it are not plain. */
     UNUSUAL_LOG(StartVerdict.Kind.UNKNOWN),
+    /** Segments that Kafka will recover were too large to be read in full. */
+    SEGMENTS_NOT_VERIFIED(StartVerdict.Kind.UNKNOWN),
     /** The last leader is stopped and has all records, so it had better be started first. */
     OTHERS_ARE_NEWER(StartVerdict.Kind.SAFE),
 
     /** It is not in sync for offline partitions, so its start does not end their outage. */
     NOT_IN_SYNC(StartVerdict.Kind.SAFE),
     /** It truncates records that somebody chose not to save. */
-    TRUNCATES_DISMISSED(StartVerdict.Kind.SAFE),
-    /** Segments that Kafka will recover were too large to be read in full. */
-    SEGMENTS_NOT_VERIFIED(StartVerdict.Kind.SAFE);
+    TRUNCATES_DISMISSED(StartVerdict.Kind.SAFE);
 
     private final StartVerdict.Kind verdict;
 

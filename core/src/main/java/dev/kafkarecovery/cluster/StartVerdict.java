@@ -65,15 +65,19 @@ public record StartVerdict(
    * risk is left that waiting does not remove.
    */
   public boolean startable() {
-    return without(StartRisk.Kind.REPLICAS_UNREAD).without(StartRisk.Kind.UNUSUAL_LOG).kind()
+    return without(StartRisk.Kind.REPLICAS_UNREAD)
+            .without(StartRisk.Kind.UNUSUAL_LOG)
+            .without(StartRisk.Kind.SEGMENTS_NOT_VERIFIED)
+            .kind()
         == Kind.SAFE;
   }
 
   /** The replicas of brokers that were declared lost need not be read. */
   public StartVerdict withLost(Set<Integer> lost) {
+    Set<StartRisk.Kind> unread =
+        Set.of(StartRisk.Kind.REPLICAS_UNREAD, StartRisk.Kind.HOLE_BESIDE_UNREAD);
     List<StartRisk> left = new ArrayList<>(risks);
-    left.removeIf(
-        risk -> risk.kind() == StartRisk.Kind.REPLICAS_UNREAD && lost.containsAll(risk.brokers()));
+    left.removeIf(risk -> unread.contains(risk.kind()) && lost.containsAll(risk.brokers()));
     return new StartVerdict(left, unsaved, offline);
   }
 

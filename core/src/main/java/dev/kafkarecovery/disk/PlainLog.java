@@ -127,10 +127,11 @@ final class PlainLog {
             checkpoints.recoveryPoints().offset(id).orElse(0L),
             checkpoints.highWatermarks().offset(id).orElse(0L));
     long start = checkpoints.logStarts().offset(id).orElse(0L);
-    if (start > end) {
+    if (start > log.startOffset()) {
       damage(
           log.startOffset(),
-          "%s ends before its checkpointed start, offset %d".formatted(folder, start));
+          "%s would begin at offset %d, by a checkpoint that its files contradict"
+              .formatted(folder, start));
     }
     if (!epochStarts.isEmpty()) {
       reached = Math.max(reached, epochStarts.lastEntry().getValue());
@@ -159,6 +160,8 @@ final class PlainLog {
       boolean zeroed = end < next && (last == null ? 0 : last.end()) < file.stat().size();
       if (segment.damaged() || zeroed) {
         damage(Math.min(end, segment.firstDamage()), file + " is damaged");
+      } else if (end > next && !file.name().endsWith(".swap")) {
+        damage(next, file + " overlaps the next segment");
       } else if (end < next && !compacted) {
         flaws.add(new LogFlaw(LogFlaw.Kind.GAP, end, next, lacks(end, next)));
       }

@@ -4,14 +4,18 @@ import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.repair.Unfinished;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /** The records on stopped brokers that were seen to be unsaved. They outlast their incident. */
 public final class UnsavedLedger {
   private final Set<LogTail> open = new LinkedHashSet<>();
-  private final Set<LogTail> dismissed = new LinkedHashSet<>();
+
+  /** By their ranges. */
+  private final Map<LogTail, LogTail> dismissed = new LinkedHashMap<>();
 
   UnsavedLedger() {}
 
@@ -22,7 +26,7 @@ public final class UnsavedLedger {
     } else if (event instanceof IncidentEvent.Dismissed done && done.work() == Unfinished.UNSAVED) {
       open.stream()
           .filter(tail -> tail.subject().equals(done.subject()))
-          .forEach(tail -> dismissed.add(tail.range()));
+          .forEach(tail -> dismissed.put(tail.range(), tail));
       open.removeIf(this::isDismissed);
     }
   }
@@ -33,19 +37,22 @@ public final class UnsavedLedger {
   }
 
   public boolean isDismissed(LogTail tail) {
-    return dismissed.contains(tail.range());
+    LogTail known = dismissed.get(tail.range());
+    return known != null && tail.mayEndIn(known.epoch());
   }
 
   /** The events that give the same state. */
   List<IncidentEvent> events() {
     List<LogTail> all = new ArrayList<>(open);
-    all.addAll(dismissed);
+    all.addAll(dismissed.values());
     List<IncidentEvent> events = new ArrayList<>();
     if (!all.isEmpty()) {
       events.add(new IncidentEvent.Unsaved(all, List.of()));
     }
-    dismissed.forEach(
-        tail -> events.add(new IncidentEvent.Dismissed(Unfinished.UNSAVED, tail.subject())));
+    dismissed
+        .values()
+        .forEach(
+            tail -> events.add(new IncidentEvent.Dismissed(Unfinished.UNSAVED, tail.subject())));
     return events;
   }
 }

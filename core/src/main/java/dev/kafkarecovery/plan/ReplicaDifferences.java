@@ -10,7 +10,6 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
  * The records that some replicas of a partition have and others lack. Once they are saved, it does
@@ -35,12 +34,12 @@ public record ReplicaDifferences(List<LogTail> tails, List<Integer> unread) {
   static ReplicaDifferences of(PartitionState partition, Expiry expiry) {
     List<Replica> read = new ArrayList<>();
     List<Integer> unread = new ArrayList<>();
-    boolean allPlain = true;
+
     for (Replica replica : partition.replicas()) {
       if ((replica.readable() && replica.log().isKnown())
           || replica.log().isUnknown(Reason.NO_REPLICA)) {
         read.add(replica);
-        allPlain &= replica.flaws().isEmpty();
+
       } else {
         unread.add(replica.broker());
       }
@@ -56,9 +55,7 @@ public record ReplicaDifferences(List<LogTail> tails, List<Integer> unread) {
         from = Math.min(from, firstLacking(leader, replica, expiry));
       }
       if (from < log.get().endOffset()) {
-        // The epochs of a leader with a hole would not show what it lacks.
-        OptionalInt epoch = allPlain ? OptionalInt.of(log.get().lastEpoch()) : OptionalInt.empty();
-        tails.add(LogTail.of(partition, replica, from, epoch));
+        tails.add(LogTail.of(partition, replica, from));
       }
     }
     return new ReplicaDifferences(tails, unread);

@@ -20,7 +20,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalInt;
 
 /**
  * Decides what has to be saved before a node starts, without predicting whom Kafka elects.
@@ -139,7 +138,7 @@ public final class StartRisks {
       return;
     }
     if (from < log.endOffset()) {
-      unsaved.add(LogTail.of(partition, own, from, OptionalInt.empty()));
+      unsaved.add(LogTail.of(partition, own, from));
     }
     checkFollower(partition, own, log, led.get());
   }
@@ -234,13 +233,16 @@ public final class StartRisks {
 
   private void saveDifferences(PartitionState partition, Replica own) {
     ReplicaDifferences differences = ReplicaDifferences.of(partition, expiry(partition));
+    long end = own.latestLog().map(ReplicaLog::endOffset).orElse(0L);
+    boolean hasHole =
+        own.flaws().stream()
+            .anyMatch(flaw -> flaw.kind() != LogFlaw.Kind.FOLDER && flaw.from() < end);
+    StartRisk.Kind stopped =
+        hasHole ? StartRisk.Kind.HOLE_BESIDE_UNREAD : StartRisk.Kind.REPLICAS_UNREAD;
     for (int broker : differences.unread()) {
       // A live replica cannot be kept down: it truncates as soon as there is a leader.
       boolean live = partition.replica(broker).orElseThrow().online();
-      add(
-          live ? StartRisk.Kind.NOT_COMPARED : StartRisk.Kind.REPLICAS_UNREAD,
-          partition,
-          List.of(broker));
+      add(live ? StartRisk.Kind.NOT_COMPARED : stopped, partition, List.of(broker));
     }
     if (differences.tails().isEmpty() || lastLeaderHasAll(partition, own)) {
       return;

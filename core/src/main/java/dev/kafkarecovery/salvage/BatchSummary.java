@@ -119,4 +119,8 @@ final class BatchSummary {
     String checksum = String.format(Locale.ROOT, "%08x", crc.getValue());
     return new SavedFile(bytes, records, firstOffset, lastOffset, checksum);
   }
+
+  int lastEpoch() {
+    return lastEpoch;
+  }
 }

@@ -13,6 +13,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
@@ -151,6 +152,12 @@ final class ReplicaFiles implements AutoCloseable {
   /** The finished file with the highest offsets. */
   Optional<BatchSummary> last() {
     return Optional.ofNullable(finished.lastEntry()).map(Map.Entry::getValue);
+  }
+
+  /** The leader epoch of the last batch, if that ends at this offset. */
+  OptionalInt epochBefore(long end) {
+    Optional<BatchSummary> last = last().filter(summary -> summary.file().lastOffset() == end - 1);
+    return last.isPresent() ? OptionalInt.of(last.get().lastEpoch()) : OptionalInt.empty();
   }
 
   /**

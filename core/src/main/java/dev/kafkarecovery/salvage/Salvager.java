@@ -326,7 +326,13 @@ public final class Salvager implements RecordSaver, AutoCloseable {
       String now = Instant.now().truncatedTo(ChronoUnit.SECONDS).toString();
       SavedRange done =
           new SavedRange(
-              range, now, deleted, files.of(range), truncatingElection(range), Optional.empty());
+              range,
+              now,
+              deleted,
+              files.of(range),
+              truncatingElection(range),
+              Optional.empty(),
+              files.epochBefore(range.to()));
       TransactionHeads.save(directory, done, saver.reader(range));
       manifest().add(done);
       listener.accept(SavedContent.read(directory, done));

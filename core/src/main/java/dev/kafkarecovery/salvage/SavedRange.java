@@ -7,6 +7,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * A truncated range whose records are on disk: a line of the manifest.
@@ -17,6 +18,7 @@ import java.util.Optional;
  *     because batches are saved whole
  * @param election what was known at the election; empty if the partition already had a leader
  * @param folder where its manifest is, if not in the directory that was asked for
+ * @param lastEpoch the leader epoch of its last record, if that is known
  */
 public record SavedRange(
     TruncatedRange range,
@@ -24,7 +26,8 @@ public record SavedRange(
     List<Offsets> deleted,
     List<SavedFile> files,
     Optional<Election> election,
-    Optional<String> folder) {
+    Optional<String> folder,
+    OptionalInt lastEpoch) {
   /**
    * The election that truncates a range.
    *
@@ -100,6 +103,6 @@ public record SavedRange(
   }
 
   SavedRange in(Optional<String> other) {
-    return new SavedRange(range, savedAt, deleted, files, election, other);
+    return new SavedRange(range, savedAt, deleted, files, election, other, lastEpoch);
   }
 }

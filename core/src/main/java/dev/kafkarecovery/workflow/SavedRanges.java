@@ -59,7 +59,10 @@ public final class SavedRanges {
     for (SavedRange saved : of(tail.id())) {
       TruncatedRange range = saved.range();
       boolean sameLog = range.broker() == tail.broker() && range.topicId().equals(tail.topicId());
-      if (sameLog && range.from() <= tail.from() && range.to() == tail.to()) {
+      if (sameLog
+          && range.from() <= tail.from()
+          && range.to() == tail.to()
+          && tail.mayEndIn(saved.lastEpoch())) {
         return true;
       }
     }

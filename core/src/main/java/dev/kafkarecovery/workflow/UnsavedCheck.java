@@ -110,6 +110,7 @@ public record UnsavedCheck(
         unsettled.add(tail);
       }
     }
+    unsettled.forEach(tail -> settled.remove(tail.range()));
     Set<LogTail> open = LogTail.longest(unsettled.stream().filter(tails::contains).toList());
     List<LogTail> found = open.stream().filter(tail -> !ledger.open().contains(tail)).toList();
     List<LogTail> closed = ledger.open().stream().filter(tail -> !open.contains(tail)).toList();
@@ -132,7 +133,7 @@ public record UnsavedCheck(
         Salvager.cannotTake(directory, bytes));
   }
 
-  /** Those of the records that were at risk without a leader which the present leader has. */
+  /** Those of the tails that the present leader has after all. */
   private Set<LogTail> keptByLeaders(Set<LogTail> open) {
     Map<TopicPartition, List<LogTail>> undecided =
         open.stream()

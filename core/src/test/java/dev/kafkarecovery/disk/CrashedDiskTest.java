@@ -5,7 +5,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LogChunk;
-import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
@@ -149,11 +148,11 @@ class CrashedDiskTest {
   void checkpoints_from_before_a_truncation_move_no_offset() throws Exception {
     disk.log(P).fill(4, 130);
     write(STARTS, "0\n1\nt 0 110\n", -30);
-    ReplicaLog log = sound(0, 130);
-
     write(COMMITTED, "0\n1\nt 0 500\n", -3);
-    assertThat(replica().log().asOptional()).hasValue(log);
-    assertThat(replica().flaws()).extracting(LogFlaw::from).containsExactly(130L);
+
+    ReplicaLog log = replica().log().asOptional().orElseThrow();
+    assertThat(List.of(log.startOffset(), log.endOffset())).containsExactly(0L, 130L);
+    assertThat(flaws()).containsExactly("DAMAGE 0", "DAMAGE 130");
   }
 
   @Test

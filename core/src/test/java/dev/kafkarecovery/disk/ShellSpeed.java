@@ -9,7 +9,6 @@ import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
-import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.host.BrokerShells;
@@ -161,9 +160,7 @@ final class ShellSpeed {
                     new Evidence(
                         node, Optional.of(cluster), Set.of(), OptionalLong.empty(), "aside");
                 Remedy remedy = Diagnosis.of(evidence, List.of()).remedy().orElseThrow();
-                require(
-                    remedy.operations().size() == 2
-                        && remedy.after().kind() == StartVerdict.Kind.SAFE);
+                require(remedy.operations().size() == 2 && remedy.after().startable());
               });
     }
     print("3000 logs, verdict and rehearsal against reading", advising, reading);

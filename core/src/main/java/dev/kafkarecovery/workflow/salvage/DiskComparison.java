@@ -93,8 +93,8 @@ public record DiskComparison(RecoveryContext context) {
             OptionalLong from = tail.get().from();
             if (from.isEmpty()
                 || !saved.hold(
-                    new LogTail(
-                        id, partition.topicId(), broker, from.getAsLong(), tail.get().to()))) {
+                    LogTail.of(
+                        partition, partition.replica(broker).orElseThrow(), from.getAsLong()))) {
               unsaved.add(tail.get());
             }
           }
@@ -176,7 +176,8 @@ public record DiskComparison(RecoveryContext context) {
     return partition != null
         && partition.topicId().equals(tail.topicId())
         && partition.replica(tail.broker()).filter(Replica::onDisk).isPresent()
-        && partition.log(tail.broker()).orElseThrow().endOffset() == tail.to();
+        && partition.log(tail.broker()).orElseThrow().endOffset() == tail.to()
+        && tail.mayEndIn(OptionalInt.of(partition.log(tail.broker()).orElseThrow().lastEpoch()));
   }
 
   /** The removal that saves this tail too. Without a next leader, the tail's broker stands in. */

@@ -77,7 +77,8 @@ public final class RemoteComparison {
                       one.deleted(),
                       one.files(),
                       one.election(),
-                      Optional.of(directory.toString())));
+                      Optional.of(directory.toString()),
+                      one.lastEpoch()));
         }
       }
     } catch (SalvageException e) {
