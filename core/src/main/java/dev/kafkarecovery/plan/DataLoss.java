@@ -316,6 +316,7 @@ public record DataLoss(
     boolean unread = !replica.log().isKnown() && !replica.log().isUnknown(Reason.NO_REPLICA);
     return unread
         || replica.guessed()
+        || !replica.flaws().isEmpty()
         || damaged(partition, broker, replica)
         || lostRecords(partition, replica);
   }

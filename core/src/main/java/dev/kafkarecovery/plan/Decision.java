@@ -130,7 +130,8 @@ public record Decision(
   public List<Integer> damaged() {
     return partition.brokers(
         replica ->
-            replica.state() == Replica.State.ON_DISK_DAMAGED && brokers.contains(replica.broker()));
+            (replica.state() == Replica.State.ON_DISK_DAMAGED || !replica.flaws().isEmpty())
+                && brokers.contains(replica.broker()));
   }
 
   public TopicPartition id() {

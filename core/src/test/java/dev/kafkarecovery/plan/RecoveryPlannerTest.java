@@ -4,6 +4,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -414,6 +415,8 @@ final class RecoveryPlannerTest {
     assertThat(loss(caughtUp().dead(4), 2)).isEqualTo(lost(0, 4));
     assertThat(loss(caughtUp().damagedDisk(4, "0:5"), 2)).isEqualTo(lost(0, 4));
     assertThat(loss(caughtUp().with(Replica::asGuessed), 2)).isEqualTo(lost(0, 3));
+    LogFlaw stray = new LogFlaw(LogFlaw.Kind.FOLDER, 0, 9, "it is stray");
+    assertThat(loss(caughtUp().with(replica -> replica.withFlaw(stray)), 2)).isEqualTo(lost(0, 3));
 
     assertThat(loss(caughtUp().onDisk(4, "0:5"), 2)).isEqualTo(DataLoss.NONE);
     assertThat(DataLoss.of(caughtUp().dead(4).build(), 2, Set.of(4))).isEqualTo(DataLoss.NONE);
