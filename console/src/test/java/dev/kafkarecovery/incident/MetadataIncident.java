@@ -125,19 +125,30 @@ final class MetadataIncident {
   /** Only a replica outside the ISR keeps all records, and the controllers may elect any. */
   private void cutPowerOfLastLeader() throws Exception {
     topics.create(id.topic(), List.of(List.of(first, second)), Map.of());
+    TopicPartition kept = new TopicPartition(id.topic() + "-kept", 0);
+    topics.create(kept.topic(), List.of(List.of(first, second)), Map.of());
     Path segment = lab.serverLog(first).resolveSibling("logs-1/%s/%020d.log".formatted(id, 0));
     var unused = clients.write(List.of(id), RECORDS);
     byte[] flushed = Files.readAllBytes(segment);
     unused = clients.write(List.of(id), RECORDS);
     lab.stopBroker(second);
+    unused = clients.write(List.of(kept), RECORDS);
     lab.brokerIds().stream().filter(lab::isRunning).forEach(lab::killBroker);
     Files.write(segment, flushed);
     onEachNode(
         "! grep -q '^process.roles=.*controller' server.properties || printf '\\nunclean.leader.election.enable=true\\n' >>server.properties");
 
     operator.finish();
+    assertThat(
+            operator
+                .shell("bin/kafka-repair check --bootstrap-server " + lab.bootstrapServers())
+                .out())
+        .contains("kafka-salvage produce");
     operator.restoreSaved();
     assertThat(clients.read(Map.of(id, 0L)).get(id)).hasSize(2 * RECORDS);
+    assertThat(clients.read(Map.of(kept, 0L)).get(kept))
+        .as("saved records that the leader may have kept")
+        .hasSize(RECORDS);
   }
 
   private void onEachNode(String command) throws Exception {
