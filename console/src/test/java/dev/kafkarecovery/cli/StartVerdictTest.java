@@ -19,6 +19,8 @@ import java.util.OptionalLong;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The verdict on broker 3, by its disk and the cluster. */
 final class StartVerdictTest {
@@ -175,10 +177,10 @@ final class StartVerdictTest {
     log.roll().fill(0, 150);
     Files.delete(offloaded);
     Files.delete(offloaded.resolveSibling("00000000000000000000.index"));
-    Files.delete(log.folder.resolve("leader-epoch-checkpoint"));
+    Files.createDirectory(broker.file("remote-log-index-cache"));
     assertThat(broker.verdict()).isEqualTo("SAFE");
 
-    Files.createDirectory(broker.file("remote-log-index-cache"));
+    Files.delete(log.folder.resolve("leader-epoch-checkpoint"));
 
     assertThat(broker.verdict()).isEqualTo("UNKNOWN");
   }
@@ -248,10 +250,12 @@ final class StartVerdictTest {
     assertThat(unsaved(broker.check())).isEmpty();
   }
 
-  @Test
-  void records_before_the_leaders_start_are_expired_only_by_retention() throws IOException {
+  @ParameterizedTest
+  @CsvSource({"200, 0:200 2:300", "50, 0:300"})
+  void records_before_the_leaders_start_are_expired_only_by_retention(long start, String epochs)
+      throws IOException {
     broker
-        .put(partition("orders", 0).alive(2, 200, "0:200 2:300").dead(3).leader(2).isr(2))
+        .put(partition("orders", 0).alive(2, start, epochs).dead(3).leader(2).isr(2))
         .fill(0, 150);
     broker.rig.fake.retention.put(
         "orders", new TopicRetention(false, false, OptionalLong.of(60_000), OptionalLong.empty()));

@@ -71,15 +71,18 @@ public record LogTail(
     return new LinkedHashSet<>(byEnd.values());
   }
 
-  /** Whether the partition's leader has its last record, and so those before it. */
+  /** Whether the partition's leader has these records. */
   public boolean keptByLeaderOf(PartitionState partition) {
     Optional<ReplicaLog> led = partition.log(partition.leader().orElse(-1));
-    if (led.isEmpty() || epoch.isEmpty() || !topicId.equals(partition.topicId())) {
+    if (led.isEmpty()
+        || led.get().startOffset() > from
+        || epoch.isEmpty()
+        || !topicId.equals(partition.topicId())) {
       return false;
     }
-    long needed = Math.max(to, led.get().startOffset() + 1);
+
     return led.get().epochs().stream()
-        .anyMatch(end -> end.epoch() == epoch.getAsInt() && end.endOffset() >= needed);
+        .anyMatch(end -> end.epoch() == epoch.getAsInt() && end.endOffset() >= to);
   }
 
   /** Its name in findings and in dismissals. */

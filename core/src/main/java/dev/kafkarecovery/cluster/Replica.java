@@ -3,6 +3,7 @@ package dev.kafkarecovery.cluster;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /**
  * A replica of a partition.
@@ -39,23 +40,23 @@ public record Replica(
    * @param notLoadable why its stopped broker would not load this log, although it can be read
    * @param flaws present if the log is on a disk and not plain
    * @param guessed present if nobody named the directory, and it may be an old copy
+   * @param deletedTimestampMs the newest that was read among its records before a live replica's
+   *     log start
    */
   public record Storage(
       String logDir,
       long sizeBytes,
       Optional<String> notLoadable,
       Optional<List<LogFlaw>> flaws,
-      Optional<Boolean> guessed) {
-    public Storage(
-        String logDir,
-        long sizeBytes,
-        Optional<String> notLoadable,
-        Optional<List<LogFlaw>> flaws) {
-      this(logDir, sizeBytes, notLoadable, flaws, Optional.empty());
+      Optional<Boolean> guessed,
+      OptionalLong deletedTimestampMs) {
+    public Storage(String logDir, long sizeBytes, Optional<String> notLoadable) {
+      this(
+          logDir, sizeBytes, notLoadable, Optional.empty(), Optional.empty(), OptionalLong.empty());
     }
 
-    public Storage(String logDir, long sizeBytes, Optional<String> notLoadable) {
-      this(logDir, sizeBytes, notLoadable, Optional.empty());
+    public Storage withDeletedTimestamp(OptionalLong ms) {
+      return new Storage(logDir, sizeBytes, notLoadable, flaws, guessed, ms);
     }
 
     public Storage(String logDir, long sizeBytes) {
@@ -136,7 +137,8 @@ public record Replica(
                 place.sizeBytes,
                 place.notLoadable,
                 Optional.of(List.copyOf(all)),
-                place.guessed)));
+                place.guessed,
+                place.deletedTimestampMs)));
   }
 
   /** Whether its log was read from a directory that may be an old copy. */
@@ -153,7 +155,8 @@ public record Replica(
                     place.sizeBytes(),
                     place.notLoadable(),
                     place.flaws(),
-                    Optional.of(true))));
+                    Optional.of(true),
+                    place.deletedTimestampMs())));
   }
 
   public Replica withRestriction(Optional<Restriction> newRestriction) {

@@ -116,6 +116,7 @@ final class LogScan {
               segment, file.getValue(), file.getKey().equals(segments.present().lastKey()));
         }
         if (found != null) {
+          plain.sample(found.batch());
           return found.batch();
         }
       }

@@ -3,8 +3,10 @@ package dev.kafkarecovery.disk;
 import dev.kafkarecovery.cluster.LogFlaw;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
@@ -13,11 +15,14 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.regex.Pattern;
 import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.record.internal.RecordBatch;
 
 /**
  * Collects what keeps one folder from being a plain log (docs/reference/disks.md#plain-logs). Each
@@ -37,6 +42,7 @@ final class PlainLog {
   private final DirectoryCheckpoints checkpoints;
   private final Set<LogFlaw> flaws = new ConcurrentSkipListSet<>(ORDER);
   private final Map<Long, Runnable> unchecked = new ConcurrentHashMap<>();
+  private final NavigableMap<Long, Long> timestamps = new ConcurrentSkipListMap<>();
   private volatile Optional<LogFlaw> missingStart = Optional.empty();
 
   PlainLog(TopicPartition id, DiskFile folder, DirectoryCheckpoints checkpoints) {
@@ -54,6 +60,18 @@ final class PlainLog {
     return all;
   }
 
+  /** Keeps the time of a batch that was read. */
+  void sample(RecordBatch batch) {
+    timestamps.put(batch.baseOffset(), batch.maxTimestamp());
+  }
+
+  /** Of the batches that were read between two offsets. */
+  OptionalLong newestTimestamp(long from, long to) {
+    return timestamps.subMap(from, Math.max(from, to)).values().stream()
+        .mapToLong(Long::longValue)
+        .max();
+  }
+
   /** A check for the end of each closed segment that was not read yet. */
   Collection<Runnable> uncheckedSegments() {
     return unchecked.values();
@@ -61,8 +79,7 @@ final class PlainLog {
 
   /** A kill can tear the last write, and Kafka then removes it during recovery. */
   void damaged(Segment segment, DiskFile file, boolean active) {
-    boolean leftByKill =
-        active && segment.onlyTorn() && !folder.sibling(StorageDirectory.CLEAN_SHUTDOWN).exists();
+    boolean leftByKill = active && segment.onlyTorn() && !closedCleanly();
     if (!leftByKill) {
       damage(segment.firstDamage(), file + " is damaged");
     }
@@ -75,6 +92,12 @@ final class PlainLog {
   /** Checks what the listing and the checkpoints show. */
   void check(ReplicaLog log, SegmentFiles segments, Checkpoint epochs) throws IOException {
     checkFiles(log, segments);
+    if (epochs.offsets().isEmpty() && !log.epochs().isEmpty()) {
+      checkWithoutEpochs(log, segments);
+    }
+    if (closedCleanly()) {
+      checkActiveIndex(segments.present().lastKey(), segments.present().lastEntry().getValue());
+    }
     checkCheckpoints(log, segments.present().firstKey(), epochs.epochStarts());
     for (Map.Entry<Long, DiskFile> gone : segments.missing().entrySet()) {
       long next =
@@ -137,11 +160,12 @@ final class PlainLog {
       reached = Math.max(reached, epochStarts.lastEntry().getValue());
       // Kafka moves the first entry along whenever it deletes segments.
       start = Math.max(start, epochStarts.firstEntry().getValue());
-      if (start < firstSegment) {
-        missingStart =
-            Optional.of(
-                new LogFlaw(LogFlaw.Kind.HOLE, start, firstSegment, lacks(start, firstSegment)));
-      }
+    }
+    boolean hadEpochs = !epochStarts.isEmpty() || !log.epochs().isEmpty();
+    if (hadEpochs && start < firstSegment) {
+      missingStart =
+          Optional.of(
+              new LogFlaw(LogFlaw.Kind.HOLE, start, firstSegment, lacks(start, firstSegment)));
     }
     if (reached > end) {
       damage(end, "%s ends at offset %d, and a checkpoint has %d".formatted(folder, end, reached));
@@ -165,10 +189,59 @@ final class PlainLog {
       } else if (end < next && !compacted) {
         flaws.add(new LogFlaw(LogFlaw.Kind.GAP, end, next, lacks(end, next)));
       }
+      if (last != null) {
+        sample(last.batch());
+        checkTimeIndex(base, next, last.batch());
+      }
     } catch (IOException | UncheckedIOException | KafkaException e) {
       damage(base, BrokerDisk.reason(e));
     }
     unchecked.remove(base);
+  }
+
+  /** Kafka rebuilds epochs only from the segments that it recovers, and truncates by them. */
+  private void checkWithoutEpochs(ReplicaLog log, SegmentFiles segments) {
+    boolean unindexed = !SegmentFiles.file(folder, segments.present().firstKey(), "index").exists();
+    boolean activeHasAll = log.epochs().size() == 1 || segments.present().size() == 1;
+    if (!unindexed && (closedCleanly() || !activeHasAll)) {
+      damage(log.startOffset(), folder.resolve(DiskLog.EPOCH_FILE) + " has no epochs");
+    }
+  }
+
+  /** Without a recovery, Kafka looks for the log end from the last entry of this index on. */
+  private void checkActiveIndex(long base, DiskFile segment) throws IOException {
+    DiskFile index = SegmentFiles.file(folder, base, "index");
+    int position = lastEntry(index, 8).map(entry -> entry.getInt(4)).orElse(0);
+    if (position < 0 || position >= Math.max(1, segment.stat().size())) {
+      damage(base, index + " points beyond its segment");
+    }
+  }
+
+  /**
+   * Retention takes the age of a segment that is not recovered from the last entry of this index.
+   */
+  private void checkTimeIndex(long base, long next, RecordBatch last) throws IOException {
+    DiskFile index = SegmentFiles.file(folder, base, "timeindex");
+    boolean flushed = closedCleanly() || checkpoints.recoveryPoints().offset(id).orElse(0L) >= next;
+    if (flushed
+        && last.maxTimestamp() > 0
+        && lastEntry(index, 12).filter(entry -> entry.getLong(0) == 0).isPresent()) {
+      damage(base, index + " ends in zeros");
+    }
+  }
+
+  private static Optional<ByteBuffer> lastEntry(DiskFile index, int bytes) throws IOException {
+    if (!index.exists()) {
+      return Optional.empty();
+    }
+    try (Host.Reader file = index.open()) {
+      long entries = file.size() / bytes;
+      return entries == 0 ? Optional.empty() : Optional.of(file.read((entries - 1) * bytes, bytes));
+    }
+  }
+
+  private boolean closedCleanly() {
+    return folder.sibling(StorageDirectory.CLEAN_SHUTDOWN).exists();
   }
 
   private String lacks(long from, long to) {

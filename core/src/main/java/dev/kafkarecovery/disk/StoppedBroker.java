@@ -14,6 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /** The supplied log directories of one broker, and what they hold together. */
@@ -87,10 +88,16 @@ record StoppedBroker(List<BrokerDisk> disks) {
     // A log that Kafka would not load says so in its storage, and lacks no record for that.
     boolean mayLackRecords = flaws.size() > (folder.storage().notLoadable().isPresent() ? 1 : 0);
     boolean intact = folder.damage().isEmpty() && !(mayLackRecords && partition.offline());
+    long liveStart = 0;
+    for (int broker : partition.brokers(Replica::online)) {
+      liveStart =
+          Math.max(liveStart, partition.log(broker).map(ReplicaLog::startOffset).orElse(0L));
+    }
+    OptionalLong deleted = folder.plain().newestTimestamp(known.value().startOffset(), liveStart);
     Replica described =
         replica
             .withLog(intact ? Replica.State.ON_DISK : Replica.State.ON_DISK_DAMAGED, log)
-            .withStorage(Optional.of(folder.storage()));
+            .withStorage(Optional.of(folder.storage().withDeletedTimestamp(deleted)));
     for (LogFlaw flaw : flaws) {
       described = described.withFlaw(flaw);
     }

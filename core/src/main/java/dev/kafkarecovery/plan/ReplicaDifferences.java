@@ -19,16 +19,9 @@ import java.util.Optional;
  * @param unread the brokers of the others, unless they are known to have no log
  */
 public record ReplicaDifferences(List<LogTail> tails, List<Integer> unread) {
-  /** Whether retention would have deleted a log that ends before another replica's begins. */
-  interface Expiry {
-    Expiry NEVER = (log, later) -> false;
-
-    boolean expired(ReplicaLog log, Replica later);
-  }
-
   /** Takes the partition as leaderless, and no record as expired. */
   public static ReplicaDifferences of(PartitionState partition) {
-    return of(partition, Expiry.NEVER);
+    return of(partition, Expiry.UNKNOWN);
   }
 
   static ReplicaDifferences of(PartitionState partition, Expiry expiry) {
@@ -68,11 +61,12 @@ public record ReplicaDifferences(List<LogTail> tails, List<Integer> unread) {
   static long firstLacking(Replica leader, Replica replica, Expiry expiry) {
     ReplicaLog log = replica.log().asOptional().orElseThrow();
     Optional<ReplicaLog> led = leader.log().asOptional();
-    if (led.isEmpty()) {
+    if (led.isEmpty()
+        || (led.get().startOffset() > log.startOffset() && expiry.refuted(replica, leader))) {
       return log.startOffset();
     }
     boolean itself = leader.broker() == replica.broker();
-    boolean expired = log.endOffset() <= led.get().startOffset() && expiry.expired(log, leader);
+    boolean expired = log.endOffset() <= led.get().startOffset() && expiry.proven(replica, leader);
     long first = itself || expired ? log.endOffset() : sharedEnd(led.get(), log);
     for (LogFlaw flaw : leader.flaws()) {
       if (flaw.overlaps(log) && (!itself || flaw.endangersOwnRecords())) {

@@ -276,9 +276,9 @@ public final class StartRisks {
     return true;
   }
 
-  private ReplicaDifferences.Expiry expiry(PartitionState partition) {
-    TopicRetention topic = retention.get(partition.id().topic());
-    return (log, later) -> topic != null && topic.expired(log, later, snapshot.takenAt());
+  private Expiry expiry(PartitionState partition) {
+    return new Expiry(
+        Optional.ofNullable(retention.get(partition.id().topic())), snapshot.takenAt());
   }
 
   private void add(StartRisk.Kind kind, PartitionState partition, LogFlaw flaw) {

@@ -285,6 +285,18 @@ class CrashedDiskTest {
   }
 
   @Test
+  void side_files_count_where_no_recovery_rebuilds_them() throws Exception {
+    DiskFolder.Log log = disk.log(P).fill(0, 20).roll().fill(0, 40).roll().fill(0, 60);
+    Files.delete(disk.directory.resolve(EPOCHS));
+    Files.write(log.folder.resolve("00000000000000000020.timeindex"), new byte[24]);
+    Files.write(log.index(), new byte[] {0, 0, 0, 19, 1, 0, 0, 0});
+    assertThat(flaws()).isEmpty();
+
+    write(".kafka_cleanshutdown", "", 0);
+    assertThat(flaws()).containsExactly("DAMAGE 0", "DAMAGE 20", "DAMAGE 40");
+  }
+
+  @Test
   void deleted_segment_is_named() throws Exception {
     DiskFolder.Log log = disk.log(P).fill(0, 20).roll().fill(0, 30);
     Files.delete(log.segment());
