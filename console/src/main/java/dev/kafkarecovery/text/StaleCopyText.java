@@ -87,6 +87,9 @@ record StaleCopyText(QuorumAdvice advice, QuorumCommands printed) {
       case PRODUCER_ID ->
           "It lacks producer IDs of %s. New producers would get them again, and their acknowledged writes be dropped as duplicates."
               .formatted(where);
+      case MAJORITY_RAN_ON ->
+          "A majority of the voters wrote data after it ends: %s. That is so if their metadata was restored from a backup. If it was not, because they only could not reach each other or you copied their disks without the file times, save what differs with kafka-salvage collect --differences, and start them as they are."
+              .formatted(where);
       case LATER_RUN ->
           "It ends at %s, and the quorum may have gone on: the data of %s have outlived the metadata log there."
               .formatted(

@@ -17,6 +17,7 @@ import dev.kafkarecovery.disk.DiskFolder;
 import dev.kafkarecovery.files.SnapshotFile;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.Words;
 import java.io.IOException;
@@ -87,6 +88,25 @@ final class DownBrokersTest {
         .doesNotContain("--differences");
     longer.fill(0, 110);
     assertThat(rig.run(RepairCommand::new, "check", disks).out()).contains("--differences");
+  }
+
+  @Test
+  void without_a_cluster_what_a_lost_oldest_segment_endangers_is_saved() throws IOException {
+    PartitionState ledger = partition("ledger", 0).dead(1).dead(2).isr(1).build();
+    DiskFolder.Log headless = new DiskFolder(folder.resolve("1"), 1, "c").log(ledger).fill(0, 50);
+    Files.delete(headless.segment());
+    headless.roll().fill(0, 100);
+    new DiskFolder(folder.resolve("2"), 2, "c").log(ledger).fill(0, 100);
+    Path saved = folder.resolve("saved");
+
+    rig.run(
+        SalvageCommand::new,
+        "collect",
+        saved.toString(),
+        "--differences",
+        "--log-dirs=1=%1$s/1,2=%1$s/2".formatted(folder));
+
+    assertThat(Salvage.read(saved).ranges()).extracting(SavedRange::records).containsExactly(100L);
   }
 
   @Test

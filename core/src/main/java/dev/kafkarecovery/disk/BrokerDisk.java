@@ -35,6 +35,7 @@ record BrokerDisk(
     List<String> ignored,
     Contents contents,
     boolean closedCleanly,
+    boolean usesTieredStorage,
     boolean running) {
   /** Whether it is one of {@code log.dirs}, the {@code metadata.log.dir}, or both. */
   enum Contents {
@@ -103,6 +104,7 @@ record BrokerDisk(
           ignored,
           contents,
           listed.resolve(StorageDirectory.CLEAN_SHUTDOWN).exists(),
+          listed.resolve(StorageDirectory.REMOTE_INDEX_CACHE).exists(),
           running);
     } catch (NoSuchFileException e) {
       throw refused(

@@ -557,6 +557,11 @@ public final class BrokerDisks {
     return view;
   }
 
+  /** Whether any of the brokers has run with tiered storage. */
+  public boolean usesTieredStorage() {
+    return disks().anyMatch(BrokerDisk::usesTieredStorage);
+  }
+
   /** When a broker last wrote its high watermarks. */
   public Optional<Instant> lastCheckpoint(int broker) {
     return disks()

@@ -22,7 +22,7 @@ import java.util.TreeSet;
  * changed since an earlier reading is taken from that.
  */
 public final class StorageDirectory {
-  private static final String REMOTE_INDEX_CACHE = "remote-log-index-cache";
+  static final String REMOTE_INDEX_CACHE = "remote-log-index-cache";
   private static final int MAX_TEXT = 32 << 20;
   static final String CLEAN_SHUTDOWN = ".kafka_cleanshutdown";
 
@@ -217,6 +217,7 @@ public final class StorageDirectory {
         List.of(),
         BrokerDisk.Contents.PARTITIONS,
         entries().containsKey(CLEAN_SHUTDOWN),
+        usesTieredStorage(),
         /* running= */ false);
   }
 

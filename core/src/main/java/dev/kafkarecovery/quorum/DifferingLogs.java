@@ -67,11 +67,12 @@ public record DifferingLogs(Function<String, IncidentLog> logs) {
         notCompared.accept(String.valueOf(e.getMessage()));
       }
     }
-    if (read.size() < 2) {
+    DiskDifferences all = DiskReplicas.of(read, any -> true).differences();
+    if (read.size() < 2 && all.tails().isEmpty()) {
       throw new SalvageException(
           "the disks of at least two brokers are needed: name them with --log-dirs");
     }
-    DiskDifferences found = unsaved(DiskReplicas.of(read, any -> true).differences());
+    DiskDifferences found = unsaved(all);
     found
         .unread()
         .forEach(

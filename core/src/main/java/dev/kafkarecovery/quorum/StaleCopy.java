@@ -27,7 +27,9 @@ public final class StaleCopy {
     LEADER_EPOCH,
     PRODUCER_ID,
     /** The time in which a node ran that has lost its own metadata log. */
-    LATER_RUN
+    LATER_RUN,
+    /** The time in which a majority of the voters ran, whose own logs may be from a backup. */
+    MAJORITY_RAN_ON
   }
 
   /**
@@ -67,6 +69,10 @@ public final class StaleCopy {
       if (mayHaveGoneOn && check.hasData(node) && !check.accountedFor(node)) {
         signs.add(new Sign(Kind.LATER_RUN, node, Optional.empty()));
       }
+    }
+    List<Integer> ranOn = QuorumState.where(state.voters().keySet(), check::outlivedOwnLog);
+    if (signs.isEmpty() && ranOn.size() >= state.majority()) {
+      ranOn.forEach(node -> signs.add(new Sign(Kind.MAJORITY_RAN_ON, node, Optional.empty())));
     }
     return signs;
   }
@@ -114,11 +120,23 @@ public final class StaleCopy {
    * by the copy's end.
    */
   private boolean accountedFor(int node) {
-    NodeFiles files = state.files(node);
-    if (state.history().has(node) && !files.copied()) {
-      return true;
-    }
-    Optional<Instant> stopped = files.traces().lastWrite();
+    return hasOwnLog(node) || stoppedByCopysEnd(node);
+  }
+
+  private boolean outlivedOwnLog(int voter) {
+    return state.evidence().of(voter).isPresent()
+        && !state.running(voter)
+        && hasOwnLog(voter)
+        && hasData(voter)
+        && !stoppedByCopysEnd(voter);
+  }
+
+  private boolean hasOwnLog(int node) {
+    return state.history().has(node) && !state.files(node).copied();
+  }
+
+  private boolean stoppedByCopysEnd(int node) {
+    Optional<Instant> stopped = state.files(node).traces().lastWrite();
     return hasData(node)
         && stopped.isPresent()
         && copy.lastAppend()

@@ -49,18 +49,22 @@ public final class DiskReplicas {
       throws InterruptedException {
     this.disks = disks;
     this.clusterIds = clusterIds;
-    List<PartitionState> shared = new ArrayList<>();
+    List<PartitionState> held = new ArrayList<>();
     disks
         .holders()
         .forEach(
             (id, brokers) -> {
-              if (wanted.test(id) && (brokers.size() > 1 || newcomers.containsKey(id))) {
-                shared.add(
+              if (wanted.test(id)) {
+                held.add(
                     leaderless(id, ANY_TOPIC_ID, withoutLogs(brokers, Observed.Reason.NOT_LIVE)));
               }
             });
+    Map<String, Boolean> tiered = new HashMap<>();
+    if (!disks.usesTieredStorage()) {
+      held.forEach(partition -> tiered.put(partition.id().topic(), false));
+    }
     for (PartitionState read :
-        disks.addLogs(shared, Set.of(), DiskHints.NONE, new ArrayList<>(), timeLimit)) {
+        disks.addLogs(held, Set.of(), new DiskHints(tiered, 0), new ArrayList<>(), timeLimit)) {
       List<Replica> replicas = new ArrayList<>(read.replicas());
       replicas.addAll(
           withoutLogs(newcomers.getOrDefault(read.id(), List.of()), Observed.Reason.NO_REPLICA));

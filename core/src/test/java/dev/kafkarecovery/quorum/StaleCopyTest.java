@@ -92,4 +92,15 @@ final class StaleCopyTest {
     nodes.broker(5).holds(written(60));
     assertSigns(StaleCopy.Kind.REPLICA);
   }
+
+  @Test
+  void own_logs_prove_nothing_once_a_majority_has_outlived_them() {
+    nodes.combined(1).log(3, 90, "orders").holds(written(600));
+    nodes.combined(2).log(3, 90, "orders").holds(written(1));
+    nodes.combined(3).log(3, 90, "orders").holds(written(0));
+    assertSigns();
+
+    nodes.combined(2).log(3, 90, "orders").holds(written(60));
+    assertSigns(StaleCopy.Kind.MAJORITY_RAN_ON, StaleCopy.Kind.MAJORITY_RAN_ON);
+  }
 }
