@@ -235,7 +235,8 @@ public final class VerdictText {
     } else if (!verdict.unsaved().isEmpty()) {
       reasons.add("it also " + truncation(advice.node(), verdict));
     } else if (verdict.kind() == StartVerdict.Kind.SAFE
-        && !verdict.has(StartRisk.Kind.TRUNCATES_DISMISSED)) {
+        && !verdict.has(StartRisk.Kind.TRUNCATES_DISMISSED)
+        && !verdict.has(StartRisk.Kind.TRUNCATES_IN_FLIGHT)) {
       reasons.add(
           0,
           advice.remedy().isPresent()
@@ -362,6 +363,9 @@ public final class VerdictText {
               .formatted(brokers, partitions);
       case NOT_IN_SYNC ->
           "it is not in sync for %s, so they may stay offline.".formatted(partitions);
+      case TRUNCATES_IN_FLIGHT ->
+          "as after any controlled shutdown, it truncates only the writes to %s that were under way and never committed. Producers with acks=1 may have taken them for written; kafka-salvage collect can save them."
+              .formatted(partitions);
       case TRUNCATES_DISMISSED ->
           "it truncates records of %s that were dismissed and never saved. Until it starts, kafka-salvage collect can still save them."
               .formatted(partitions);

@@ -4,7 +4,7 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.kafkarecovery.cluster.TopicRetention;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.disk.DiskFolder;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
@@ -257,12 +257,13 @@ final class StartVerdictTest {
     broker
         .put(partition("orders", 0).alive(2, start, epochs).dead(3).leader(2).isr(2))
         .fill(0, 150);
-    broker.rig.fake.retention.put(
-        "orders", new TopicRetention(false, false, OptionalLong.of(60_000), OptionalLong.empty()));
+    broker.rig.fake.policies.put(
+        "orders",
+        new TopicPolicy(false, false, false, OptionalLong.of(60_000), OptionalLong.empty()));
     assertThat(broker.verdict()).isEqualTo("SAFE");
 
-    broker.rig.fake.retention.put(
-        "orders", new TopicRetention(false, false, OptionalLong.empty(), OptionalLong.empty()));
+    broker.rig.fake.policies.put(
+        "orders", new TopicPolicy(false, false, false, OptionalLong.empty(), OptionalLong.empty()));
     assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
   }
 
@@ -337,5 +338,37 @@ final class StartVerdictTest {
 
     broker.rig.fake.put(partition("orders", 0).dead(3).isr(3));
     assertThat(broker.advice().at("/remedy/verdict").asText()).isEqualTo("UNKNOWN");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "1, 140, true, false, SAFE",
+    "2, 140, true, false, SAVE_FIRST",
+    "1, 150, true, false, SAVE_FIRST",
+    "1, 140, false, false, SAVE_FIRST",
+    "1, 140, true, true, SAVE_FIRST"
+  })
+  void only_writes_that_a_controlled_shutdown_cut_off_need_no_saving(
+      int nextEpoch, long committed, boolean clean, boolean uncleanElections, String verdict)
+      throws IOException {
+    broker
+        .put(
+            partition("orders", 0)
+                .alive(2, "0:140 %d:200".formatted(nextEpoch))
+                .dead(3)
+                .leader(2)
+                .isr(2))
+        .fill(0, 150);
+    broker.rig.fake.policies.put(
+        "orders",
+        new TopicPolicy(
+            false, false, uncleanElections, OptionalLong.empty(), OptionalLong.empty()));
+    Files.writeString(
+        broker.file("replication-offset-checkpoint"), "0\n1\norders 0 %d\n".formatted(committed));
+    if (clean) {
+      Files.createFile(broker.file(".kafka_cleanshutdown"));
+    }
+
+    assertThat(broker.verdict()).isEqualTo(verdict);
   }
 }

@@ -84,7 +84,7 @@ public interface Cluster extends AutoCloseable {
       throws InterruptedException;
 
   /** By topic, for the topics of earlier snapshots whose settings could be read. Does not block. */
-  Map<String, TopicRetention> retention();
+  Map<String, TopicPolicy> topicPolicies();
 
   /** A new client for the records in partitions, which the caller closes. Does not block. */
   TopicClient topicClient();

@@ -42,6 +42,7 @@ public record Replica(
    * @param guessed present if nobody named the directory, and it may be an old copy
    * @param deletedTimestampMs the newest that was read among its records before a live replica's
    *     log start
+   * @param closedCleanly present if its disk shows a clean shutdown
    */
   public record Storage(
       String logDir,
@@ -49,14 +50,28 @@ public record Replica(
       Optional<String> notLoadable,
       Optional<List<LogFlaw>> flaws,
       Optional<Boolean> guessed,
-      OptionalLong deletedTimestampMs) {
+      OptionalLong deletedTimestampMs,
+      Optional<Boolean> closedCleanly) {
     public Storage(String logDir, long sizeBytes, Optional<String> notLoadable) {
       this(
-          logDir, sizeBytes, notLoadable, Optional.empty(), Optional.empty(), OptionalLong.empty());
+          logDir,
+          sizeBytes,
+          notLoadable,
+          Optional.empty(),
+          Optional.empty(),
+          OptionalLong.empty(),
+          Optional.empty());
     }
 
-    public Storage withDeletedTimestamp(OptionalLong ms) {
-      return new Storage(logDir, sizeBytes, notLoadable, flaws, guessed, ms);
+    public Storage onDisk(OptionalLong deletedMs, boolean clean) {
+      return new Storage(
+          logDir,
+          sizeBytes,
+          notLoadable,
+          flaws,
+          guessed,
+          deletedMs,
+          clean ? Optional.of(true) : Optional.empty());
     }
 
     public Storage(String logDir, long sizeBytes) {
@@ -138,7 +153,8 @@ public record Replica(
                 place.notLoadable,
                 Optional.of(List.copyOf(all)),
                 place.guessed,
-                place.deletedTimestampMs)));
+                place.deletedTimestampMs,
+                place.closedCleanly)));
   }
 
   /** Whether its log was read from a directory that may be an old copy. */
@@ -156,7 +172,8 @@ public record Replica(
                     place.notLoadable(),
                     place.flaws(),
                     Optional.of(true),
-                    place.deletedTimestampMs())));
+                    place.deletedTimestampMs(),
+                    place.closedCleanly())));
   }
 
   public Replica withRestriction(Optional<Restriction> newRestriction) {

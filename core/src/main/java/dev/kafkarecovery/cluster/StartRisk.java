@@ -75,6 +75,8 @@ public record StartRisk(
 
     /** It is not in sync for offline partitions, so its start does not end their outage. */
     NOT_IN_SYNC(StartVerdict.Kind.SAFE),
+    /** It truncates writes that were under way when it handed over the leadership. */
+    TRUNCATES_IN_FLIGHT(StartVerdict.Kind.SAFE),
     /** It truncates records that somebody chose not to save. */
     TRUNCATES_DISMISSED(StartVerdict.Kind.SAFE);
 

@@ -9,7 +9,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.cluster.TopicRetention;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.host.Host;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -232,12 +232,12 @@ public record NodeDisk(
 
   /** The same where the settings of topics are known. */
   public List<PartitionState> describe(
-      List<PartitionState> partitions, Map<String, TopicRetention> retention) {
+      List<PartitionState> partitions, Map<String, TopicPolicy> policies) {
     Map<String, Boolean> tiered = new HashMap<>();
     if (directories.stream().noneMatch(StorageDirectory::usesTieredStorage)) {
       partitions.forEach(partition -> tiered.put(partition.id().topic(), false));
     }
-    retention.forEach((topic, settings) -> tiered.put(topic, settings.tiered()));
+    policies.forEach((topic, settings) -> tiered.put(topic, settings.tiered()));
     DiskHints hints = new DiskHints(tiered, 0);
     StoppedBroker stopped = stopped();
     stopped.scan(partitions, hints);

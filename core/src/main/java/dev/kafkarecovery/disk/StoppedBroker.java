@@ -97,7 +97,11 @@ record StoppedBroker(List<BrokerDisk> disks) {
     Replica described =
         replica
             .withLog(intact ? Replica.State.ON_DISK : Replica.State.ON_DISK_DAMAGED, log)
-            .withStorage(Optional.of(folder.storage().withDeletedTimestamp(deleted)));
+            .withStorage(
+                Optional.of(
+                    folder
+                        .storage()
+                        .onDisk(deleted, disks.stream().allMatch(BrokerDisk::closedCleanly))));
     for (LogFlaw flaw : flaws) {
       described = described.withFlaw(flaw);
     }

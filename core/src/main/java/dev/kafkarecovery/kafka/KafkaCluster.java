@@ -14,7 +14,7 @@ import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.cluster.TopicRetention;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
 import dev.kafkarecovery.time.Deadline;
@@ -118,8 +118,8 @@ public final class KafkaCluster implements Cluster {
   }
 
   @Override
-  public Map<String, TopicRetention> retention() {
-    return snapshots.retention();
+  public Map<String, TopicPolicy> topicPolicies() {
+    return snapshots.topicPolicies();
   }
 
   @Override

@@ -11,7 +11,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.cluster.TopicRetention;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kafka.ControllerClient.Reassignments;
 import dev.kafkarecovery.kafka.MetadataReader.ClusterMetadata;
@@ -245,8 +245,8 @@ final class SnapshotReader implements AutoCloseable {
     return Observed.unknown(Reason.NOT_REQUESTED, "");
   }
 
-  Map<String, TopicRetention> retention() {
-    return topics.retention();
+  Map<String, TopicPolicy> topicPolicies() {
+    return topics.topicPolicies();
   }
 
   private ClusterMetadata metadata(Targets targets, Duration timeLimit)

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.cluster.TopicRetention;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
@@ -25,8 +25,7 @@ final class TopicSettings {
 
   private final BrokerClient brokers;
 
-  private final Set<String> unclean = ConcurrentHashMap.newKeySet();
-  private final Map<String, TopicRetention> known = new ConcurrentHashMap<>();
+  private final Map<String, TopicPolicy> known = new ConcurrentHashMap<>();
 
   TopicSettings(BrokerClient brokers) {
     this.brokers = brokers;
@@ -34,6 +33,7 @@ final class TopicSettings {
 
   /** A topic is missing if its configuration cannot be read, as without DESCRIBE_CONFIGS. */
   Map<String, Boolean> tiered(List<PartitionState> partitions) throws InterruptedException {
+    Set<String> unclean = unclean();
     List<DescribeConfigsResource> topics =
         partitions.stream()
             .map(partition -> partition.id().topic())
@@ -69,13 +69,13 @@ final class TopicSettings {
     return tiered;
   }
 
-  Map<String, TopicRetention> retention() {
+  Map<String, TopicPolicy> topicPolicies() {
     return Map.copyOf(known);
   }
 
   /** Marks the logs of a topic that is compacted, or may be. To be called after {@link #tiered}. */
   PartitionState describe(PartitionState partition) {
-    TopicRetention retention = known.get(partition.id().topic());
+    TopicPolicy retention = known.get(partition.id().topic());
     return retention != null && !retention.compacted()
         ? partition
         : partition.mapReplicas(
@@ -94,16 +94,12 @@ final class TopicSettings {
             policy.contains(TopicConfig.CLEANUP_POLICY_DELETE) ? values : Map.of();
         known.put(
             topic.resourceName(),
-            new TopicRetention(
+            new TopicPolicy(
                 policy.contains(TopicConfig.CLEANUP_POLICY_COMPACT),
                 Boolean.parseBoolean(values.get(TopicConfig.REMOTE_LOG_STORAGE_ENABLE_CONFIG)),
+                Boolean.parseBoolean(values.get(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG)),
                 limit(limits.getOrDefault(TopicConfig.RETENTION_MS_CONFIG, "")),
                 limit(limits.getOrDefault(TopicConfig.RETENTION_BYTES_CONFIG, ""))));
-        if (Boolean.parseBoolean(values.get(TopicConfig.UNCLEAN_LEADER_ELECTION_ENABLE_CONFIG))) {
-          unclean.add(topic.resourceName());
-        } else {
-          unclean.remove(topic.resourceName());
-        }
       }
     }
   }
@@ -116,6 +112,8 @@ final class TopicSettings {
 
   /** Those with {@code unclean.leader.election.enable}. To be called after {@link #tiered}. */
   Set<String> unclean() {
-    return Set.copyOf(unclean);
+    Map<String, TopicPolicy> unclean = new HashMap<>(known);
+    unclean.values().removeIf(policy -> !policy.uncleanElections());
+    return unclean.keySet();
   }
 }

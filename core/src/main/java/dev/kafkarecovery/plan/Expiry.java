@@ -1,7 +1,7 @@
 package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.Replica;
-import dev.kafkarecovery.cluster.TopicRetention;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
@@ -12,7 +12,7 @@ import java.util.OptionalLong;
  *
  * @param retention empty if the topic's settings are unknown
  */
-record Expiry(Optional<TopicRetention> retention, Instant now) {
+record Expiry(Optional<TopicPolicy> retention, Instant now) {
   static final Expiry UNKNOWN = new Expiry(Optional.empty(), Instant.EPOCH);
 
   /** By how much the brokers' clocks may be ahead. */
@@ -34,7 +34,8 @@ record Expiry(Optional<TopicRetention> retention, Instant now) {
       return false;
     }
     boolean sizeUnknown = retention.get().tiered() || later.storage().isEmpty();
-    boolean mayBeBySize = bySize(later) || (sizeUnknown && retention.get().bytes().isPresent());
+    boolean mayBeBySize =
+        bySize(later) || (sizeUnknown && retention.get().retentionBytes().isPresent());
     return !byAge(newest - SKEW.toMillis()) && !mayBeBySize;
   }
 
@@ -43,11 +44,12 @@ record Expiry(Optional<TopicRetention> retention, Instant now) {
   }
 
   private boolean byAge(long timestampMs) {
-    return now.toEpochMilli() - timestampMs > retention.orElseThrow().ms().orElse(Long.MAX_VALUE);
+    return now.toEpochMilli() - timestampMs
+        > retention.orElseThrow().retentionMs().orElse(Long.MAX_VALUE);
   }
 
   private boolean bySize(Replica later) {
     return later.storage().map(Replica.Storage::sizeBytes).orElse(-1L)
-        >= retention.orElseThrow().bytes().orElse(Long.MAX_VALUE);
+        >= retention.orElseThrow().retentionBytes().orElse(Long.MAX_VALUE);
   }
 }

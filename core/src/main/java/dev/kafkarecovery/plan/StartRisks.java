@@ -12,7 +12,7 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.cluster.TopicRetention;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.HashMap;
@@ -25,7 +25,8 @@ import java.util.Optional;
  * Decides what has to be saved before a node starts, without predicting whom Kafka elects.
  *
  * <ul>
- *   <li>Where another broker leads: the records that the node has and the leader lacks.
+ *   <li>Where another broker leads: the records that the node has and the leader lacks. The
+ *       exception is the uncommitted writes that any controlled shutdown cuts off.
  *   <li>Where nobody leads: all {@link ReplicaDifferences}. The exception is a node that was the
  *       last leader, alone in the ISR and the ELR, and whose plain log contains the others.
  * </ul>
@@ -39,26 +40,26 @@ public final class StartRisks {
 
   private final int node;
   private final ClusterSnapshot snapshot;
-  private final Map<String, TopicRetention> retention;
+  private final Map<String, TopicPolicy> policies;
   private final Map<Group, List<TopicPartition>> risks = new LinkedHashMap<>();
   private final Map<StartRisk.Kind, String> details = new EnumMap<>(StartRisk.Kind.class);
   private final Map<Integer, Boolean> waiting = new HashMap<>();
   private final List<LogTail> unsaved = new ArrayList<>();
 
-  private StartRisks(int node, ClusterSnapshot snapshot, Map<String, TopicRetention> retention) {
+  private StartRisks(int node, ClusterSnapshot snapshot, Map<String, TopicPolicy> policies) {
     this.node = node;
     this.snapshot = snapshot;
-    this.retention = retention;
+    this.policies = policies;
   }
 
   /**
    * The verdict as far as these partitions decide it. The caller adds what they do not cover.
    *
-   * @param retention by topic; no record of another topic counts as expired
+   * @param policies by topic; no record of another topic counts as expired
    */
   public static StartVerdict of(
-      int node, ClusterSnapshot snapshot, Map<String, TopicRetention> retention) {
-    return new StartRisks(node, snapshot, retention).verdict();
+      int node, ClusterSnapshot snapshot, Map<String, TopicPolicy> policies) {
+    return new StartRisks(node, snapshot, policies).verdict();
   }
 
   /**
@@ -66,8 +67,8 @@ public final class StartRisks {
    * the disks of a partition that has no live replica.
    */
   public static List<LogTail> toSave(
-      int node, ClusterSnapshot snapshot, Map<String, TopicRetention> retention) {
-    StartRisks risks = new StartRisks(node, snapshot, retention);
+      int node, ClusterSnapshot snapshot, Map<String, TopicPolicy> policies) {
+    StartRisks risks = new StartRisks(node, snapshot, policies);
     List<LogTail> tails = new ArrayList<>(risks.verdict().unsaved());
     for (PartitionState partition : snapshot.partitions()) {
       boolean flawed = partition.replica(node).filter(own -> !own.flaws().isEmpty()).isPresent();
@@ -137,10 +138,32 @@ public final class StartRisks {
       add(StartRisk.Kind.NOT_COMPARED, partition, List.of(leader));
       return;
     }
-    if (from < log.endOffset()) {
+    if (from < log.endOffset()
+        && from >= log.highWatermark()
+        && handedOver(partition, own, led.get())) {
+      add(StartRisk.Kind.TRUNCATES_IN_FLIGHT, partition, List.of());
+    } else if (from < log.endOffset()) {
       unsaved.add(LogTail.of(partition, own, from));
     }
     checkFollower(partition, own, log, led.get());
+  }
+
+  /**
+   * Whether a controlled shutdown passed the leadership straight to an in-sync replica. Losing the
+   * leader and electing another would have taken two epochs.
+   */
+  private boolean handedOver(PartitionState partition, Replica own, ReplicaLog led) {
+    int next = own.latestLog().orElseThrow().lastEpoch() + 1;
+    boolean ledNext =
+        partition.leaderEpoch() == next
+            || led.epochs().stream()
+                .anyMatch(end -> end.epoch() == next && end.endOffset() > led.startOffset());
+    TopicPolicy topic = policies.get(partition.id().topic());
+    return ledNext
+        && topic != null
+        && !topic.uncleanElections()
+        && own.flaws().isEmpty()
+        && own.storage().flatMap(Replica.Storage::closedCleanly).isPresent();
   }
 
   /** A follower fetches only from its log end, so it would keep a hole and lead with it later. */
@@ -150,7 +173,7 @@ public final class StartRisks {
       // Kafka leaves such a folder as it is, and copies the leader's log.
       return;
     }
-    TopicRetention topic = retention.get(partition.id().topic());
+    TopicPolicy topic = policies.get(partition.id().topic());
     boolean mayBeCompacted = topic == null ? led.sparse().isPresent() : topic.compacted();
     for (LogFlaw flaw : own.flaws()) {
       // A follower copies the gaps of a compacted leader before its own cleaner has run.
@@ -259,7 +282,7 @@ public final class StartRisks {
     unsaved.addAll(differences.tails());
   }
 
-  /** The one state in which replicas differ and nothing has to be saved. */
+  /** The one state in which leaderless replicas differ and nothing has to be saved. */
   private boolean lastLeaderHasAll(PartitionState partition, Replica last) {
     boolean alone =
         partition.ledLastBy(last.broker()) && partition.lastInSync().equals(List.of(last.broker()));
@@ -278,7 +301,7 @@ public final class StartRisks {
 
   private Expiry expiry(PartitionState partition) {
     return new Expiry(
-        Optional.ofNullable(retention.get(partition.id().topic())), snapshot.takenAt());
+        Optional.ofNullable(policies.get(partition.id().topic())), snapshot.takenAt());
   }
 
   private void add(StartRisk.Kind kind, PartitionState partition, LogFlaw flaw) {

@@ -108,7 +108,7 @@ final class NodeVerdicts {
       return Optional.of(
           new ClusterView(
               seen.with(partitions),
-              cluster.retention(),
+              cluster.topicPolicies(),
               seen.controllers(),
               any -> Optional.empty()));
     } catch (ClusterException e) {
@@ -137,7 +137,10 @@ final class NodeVerdicts {
       partitions.add(left.isEmpty() ? partition : partition.withReplicas(left));
     }
     return new ClusterView(
-        seen.with(partitions), cluster.retention(), seen.controllers(), any -> Optional.empty());
+        seen.with(partitions),
+        cluster.topicPolicies(),
+        seen.controllers(),
+        any -> Optional.empty());
   }
 
   /**

@@ -43,7 +43,7 @@ final class ClusterLookup {
       return Optional.of(
           new ClusterView(
               snapshot,
-              cluster.retention(),
+              cluster.topicPolicies(),
               snapshot.controllers(),
               partition -> sameRecords(cluster, partition, disk.node())));
     } catch (ClusterException e) {

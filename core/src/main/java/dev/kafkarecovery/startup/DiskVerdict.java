@@ -177,7 +177,7 @@ final class DiskVerdict {
       add(Kind.NOT_COMPARED, "some of its topics are hidden from this user");
     }
     disk.directories().forEach(directory -> checkTopics(cluster, directory));
-    List<PartitionState> described = disk.describe(seen.partitions(), cluster.retention());
+    List<PartitionState> described = disk.describe(seen.partitions(), cluster.topicPolicies());
     disk.outdated(described).ifPresent(why -> add(Kind.DIRECTORIES_UNCONFIRMED, why));
     List<TopicPartition> offline = new ArrayList<>();
     List<TopicPartition> movedAway = new ArrayList<>();
@@ -205,7 +205,7 @@ final class DiskVerdict {
       Long offset = damage.get(partition.id());
       verified.add(offset == null ? partition : partition.damagedAt(disk.node(), offset));
     }
-    return StartRisks.of(disk.node(), seen.with(verified), cluster.retention());
+    return StartRisks.of(disk.node(), seen.with(verified), cluster.topicPolicies());
   }
 
   /** Such a folder is usually of a deleted topic, but its ID may be what is wrong. */

@@ -18,7 +18,7 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.cluster.TopicRetention;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import java.time.Clock;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -44,7 +44,7 @@ import java.util.stream.Collectors;
  * whoever uses it, and be made to fail in the ways in which clusters do.
  */
 public final class FakeCluster implements Cluster {
-  public final Map<String, TopicRetention> retention = new ConcurrentHashMap<>();
+  public final Map<String, TopicPolicy> policies = new ConcurrentHashMap<>();
   public static final String ID = "fake-cluster";
   private static final Gap NO_QUORUM = new Gap(Gap.Kind.CONTROLLER, "", "no majority");
   private int silentBroker = -1;
@@ -591,8 +591,8 @@ public final class FakeCluster implements Cluster {
   }
 
   @Override
-  public Map<String, TopicRetention> retention() {
-    return retention;
+  public Map<String, TopicPolicy> topicPolicies() {
+    return policies;
   }
 
   @Override

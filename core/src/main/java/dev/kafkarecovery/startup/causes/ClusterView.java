@@ -4,7 +4,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.cluster.TopicRetention;
+import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.disk.LogFolder;
 import java.util.Map;
 import java.util.Optional;
@@ -21,18 +21,18 @@ import java.util.stream.Collectors;
 public record ClusterView(
     ClusterSnapshot snapshot,
     Map<TopicPartition, PartitionState> partitions,
-    Map<String, TopicRetention> retention,
+    Map<String, TopicPolicy> topicPolicies,
     Optional<Controllers> controllers,
     Function<PartitionState, Optional<Boolean>> sameRecords) {
   public ClusterView(
       ClusterSnapshot snapshot,
-      Map<String, TopicRetention> retention,
+      Map<String, TopicPolicy> topicPolicies,
       Optional<Controllers> controllers,
       Function<PartitionState, Optional<Boolean>> sameRecords) {
     this(
         snapshot,
         snapshot.partitions().stream().collect(Collectors.toMap(PartitionState::id, one -> one)),
-        retention,
+        topicPolicies,
         controllers,
         sameRecords);
   }

@@ -149,7 +149,8 @@ public record DiskComparison(RecoveryContext context) {
     List<LogTail> tails = new ArrayList<>(history.unsaved().open());
     tails.removeIf(tail -> !stillOnDisk(tail, partitions.get(tail.id())));
     for (int broker : proposal.brokers()) {
-      tails.addAll(StartRisks.toSave(broker, proposal.snapshot(), context.cluster().retention()));
+      tails.addAll(
+          StartRisks.toSave(broker, proposal.snapshot(), context.cluster().topicPolicies()));
     }
 
     Map<TopicPartition, Removal> removals = new LinkedHashMap<>();
