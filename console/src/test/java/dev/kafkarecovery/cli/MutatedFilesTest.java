@@ -38,7 +38,12 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class MutatedFilesTest {
   private static final long SEED = Long.getLong("mutation.seed", 1275);
   private static final int TRIES = Integer.getInteger("mutation.tries", 200);
-  private static final String SEALED_JOURNAL = "journals/journal-20261226T123500Z-12621.jsonl";
+  private static final Map<String, String> SEALED_JOURNALS =
+      Map.of(
+          "654577f0",
+          "journals/journal-20261226T123500Z-12621.jsonl",
+          "61192cae",
+          "journals/journal-20261229T002038Z-12342.jsonl");
   private static final Pattern VALUE =
       Pattern.compile("\"[^\"]*\"|\\d+|true|false|\\[[\\d, ]*]|\\{[^{}]*}(?=[,\\]])");
   private static final List<String> VALUES =
@@ -95,7 +100,10 @@ final class MutatedFilesTest {
   @MethodSource("releases")
   void a_killed_journal_is_no_all_clear_while_it_has_the_answer(Path release) throws IOException {
     boolean sealed = Files.exists(release.resolve("journals"));
-    forMutations(release, sealed ? SEALED_JOURNAL : "journal.jsonl", JournalReader::unfinished);
+    forMutations(
+        release,
+        SEALED_JOURNALS.getOrDefault(release.getFileName().toString(), "journal.jsonl"),
+        JournalReader::unfinished);
     String answer = Files.readAllLines(release.resolve("journal-killed.jsonl")).get(sealed ? 4 : 2);
     forMutations(
         release,
