@@ -75,7 +75,7 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
         balance.gone().forEach(gone -> ranges.add(BalanceText.offsets(gone)));
       }
       for (FateRange range : balance.fates()) {
-        if (range.fate() == Fate.PENDING) {
+        if (range.fate() == Fate.PENDING && net.restorable() > 0) {
           ranges.add(BalanceText.offsets(range));
         }
       }

@@ -385,7 +385,7 @@ final class NetResultTest {
     incident.leaveRecordsOnDisk();
     rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").isr(3));
     rig.tools.run(SalvageCommand::new, "collect", "@saved", "--log-dirs", "@disk");
-    assertThat(incident.report()).contains("2 missing");
+    assertThat(incident.report()).contains("not lost: 2");
 
     watch(
         pay().alive(1, "0:10").onDisk(3, "0:12").isr(3),

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -30,7 +31,8 @@ import java.util.TreeSet;
  * @param unreadLeaders brokers that returned before their logs were read, and show no loss
  * @param uncounted whether a loss could not be counted for another reason
  * @param interrupted whether a restore may have written more
- * @param upperBound whether some offsets that were not saved may have held no record
+ * @param upperBound whether some offsets that were not saved may have held no record, or some saved
+ *     records may still be in their logs
  * @param missingFrom the topics that have {@link #missing} records
  * @param unwatched whether other partitions may have been offline while no broker answered
  * @param internalLoss whether Kafka's own topics, which are not in the sums, lost records
@@ -172,7 +174,11 @@ public record NetResult(
       Map<Integer, Long> older = new HashMap<>();
       Set<Integer> sparse = new TreeSet<>();
       Map<Integer, Long> atRisk = new HashMap<>();
-      open |= topic.latest().stream().anyMatch(outage -> outage.state().open());
+      Set<Integer> offline = new HashSet<>();
+      topic.latest().stream()
+          .filter(outage -> outage.state().open())
+          .forEach(outage -> offline.add(outage.partition()));
+      open |= !offline.isEmpty();
       for (Outage outage : topic.outages()) {
         if (outage.impact().isPresent()) {
           DataLoss loss = outage.impact().get().loss();
@@ -195,6 +201,14 @@ public record NetResult(
         needsRemoteCopy |= !balance.remote().isEmpty();
         atRisk.computeIfPresent(
             balance.partition(), (same, offsets) -> Math.max(0, offsets - balance.intactRemote()));
+        boolean anyLeaderSince = counted.containsKey(balance.partition());
+        if (!anyLeaderSince && offline.contains(balance.partition()) && balance.gone().isEmpty()) {
+          // They were saved as a precaution, and are still in their logs.
+          others += balance.fates().stream().mapToLong(FateRange::records).sum();
+          continue;
+        }
+        // Only a restore compares them with a leader whose election was not seen.
+        upperBound |= !anyLeaderSince && balance.records(Fate.PENDING) > 0;
         long notSavedBefore = unsalvaged + remote + untracked;
         if (balance.untracked().isPresent()) {
           untracked += older.getOrDefault(balance.partition(), 0L);
