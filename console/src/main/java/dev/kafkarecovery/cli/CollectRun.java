@@ -5,7 +5,6 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.salvage.Salvage;
@@ -28,7 +27,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -104,7 +102,7 @@ final class CollectRun {
       requireDisks(disks);
     }
     CopiedSegments copies = segments == null ? CopiedSegments.NONE : CopiedSegments.read(segments);
-    disks.trustTopicIds(partitions -> topicIds(environment, partitions));
+    disks.trustTopicIds(partitions -> connection.topicIds(environment, partitions));
     try (Cluster cluster = connection.open(environment, disks)) {
       if (mayBeSaved) {
         var unused =
@@ -278,18 +276,6 @@ final class CollectRun {
         output.error(CollectText.incomplete(proposal.brokers()));
         output.error(CollectText.afterIncomplete(collected));
       }
-    }
-  }
-
-  /** On a connection of its own, since it is asked in the middle of a snapshot. */
-  private Set<String> topicIds(Environment environment, Set<TopicPartition> partitions) {
-    try (Cluster cluster = connection.open(environment, new BrokerDisks(List.of()))) {
-      return cluster.snapshot(Targets.of(partitions), DiskComparison.LOOK).partitions().stream()
-          .map(PartitionState::topicId)
-          .collect(Collectors.toSet());
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-      return Set.of();
     }
   }
 

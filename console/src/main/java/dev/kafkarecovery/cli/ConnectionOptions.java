@@ -5,6 +5,9 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.ErrorLog;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.disk.Pods;
 import dev.kafkarecovery.files.PathsFolder;
@@ -25,6 +28,7 @@ import dev.kafkarecovery.startup.StartInspector;
 import dev.kafkarecovery.startup.StoppedCluster;
 import dev.kafkarecovery.text.PodText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.salvage.DiskComparison;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -39,6 +43,7 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -456,5 +461,27 @@ final class ConnectionOptions {
   /** Whether the options lead to disks that are not mounted here. */
   boolean reachesDisks() {
     return hosts.any() || kubernetes.given();
+  }
+
+  /** On a connection of its own, since it is asked in the middle of a snapshot. */
+  Set<String> topicIds(Environment environment, Set<TopicPartition> partitions) {
+    try (Cluster cluster = open(environment, new BrokerDisks(List.of()))) {
+      return cluster.snapshot(Targets.of(partitions), DiskComparison.LOOK).partitions().stream()
+          .map(PartitionState::topicId)
+          .collect(Collectors.toSet());
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      return Set.of();
+    }
+  }
+
+  /** The option for the local directories that were added in the console; may be empty. */
+  String addedDirectories(BrokerDisks disks) {
+    Set<String> added = new TreeSet<>(disks.directories().keySet());
+    for (String named : logDirs) {
+      added.remove(
+          Path.of(named.replaceFirst("^\\d+=", "")).toAbsolutePath().normalize().toString());
+    }
+    return added.isEmpty() ? "" : " --log-dirs " + Words.shell(String.join(",", added));
   }
 }

@@ -171,7 +171,7 @@ public final class ConsoleCommand implements Callable<Integer> {
                   cluster,
                   saved,
                   saved.isPresent() ? "" + snapshotFile : connection.address(),
-                  () -> connection.asTyped(journal),
+                  () -> connection.asTyped(journal) + connection.addedDirectories(disks),
                   connection.clusterName(),
                   refusal,
                   lostBrokers.ids(),

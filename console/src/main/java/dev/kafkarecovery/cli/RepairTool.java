@@ -105,6 +105,7 @@ final class RepairTool {
       output.error(StartText.NO_CLUSTER);
       return finish(output, ExitStatus.FAILED);
     }
+    disks.trustTopicIds(partitions -> connection.topicIds(environment, partitions));
     try (Cluster cluster = connection.open(environment, disks)) {
       RecoveryContext context;
       Map<Integer, BrokerRecovery> recovery;

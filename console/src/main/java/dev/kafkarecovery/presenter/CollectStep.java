@@ -208,6 +208,11 @@ public final class CollectStep {
     return segments.settled();
   }
 
+  /** The row that saves records from the disks, if any are unsaved. */
+  public Optional<StepRow> toReview() {
+    return diskRows().stream().filter(row -> row.review().isPresent()).findFirst();
+  }
+
   public List<StepRow> rows() {
     return Stream.concat(segments.rows().stream(), diskRows().stream()).toList();
   }

@@ -410,7 +410,8 @@ final class MainScreen extends Screen {
     above += diagnosis;
     boolean live = session.live(app.clock().instant(), OLD);
     // Advice from a state that may have passed is not put first.
-    if (live || session.saved()) {
+    boolean onStepRow = whole.nextRepair().isPresent();
+    if ((live || session.saved()) && !onStepRow) {
       above +=
           new NextLine(
                   incident, table, onTable(), app.readOnly(), session.collect().remoteSettled())
@@ -419,7 +420,7 @@ final class MainScreen extends Screen {
     above +=
         ResultPane.draw(
             canvas.part(0, 1 + above, canvas.width(), canvas.height() - 1 - above), session);
-    if (live && incident.decisions().isEmpty()) {
+    if (live && (onStepRow || incident.decisions().isEmpty())) {
       above +=
           NextLine.draw(canvas.part(0, 1 + above, canvas.width(), canvas.height()), whole, session);
     }

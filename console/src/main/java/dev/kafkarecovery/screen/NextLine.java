@@ -37,7 +37,7 @@ record NextLine(
         session.quorum().unfinished() ? List.of(NextText.REBUILDING) : afterPods(steps(), session));
   }
 
-  /** The same once no partition is offline. */
+  /** The same for a step below the partitions. */
   static int draw(Canvas canvas, RecoveryTable table, Session session) {
 
     if (session.quorum().unfinished()) {

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Key;
@@ -66,16 +67,22 @@ final class RecoveryTable {
 
   void goToNextStep() {
     onSteps = nextRepair().isPresent();
-    if (onSteps) {
-      steps.goToNext();
-    }
+    nextRepair().ifPresent(steps::goTo);
 
     partitions.goToNextStep();
   }
 
-  /** The next step once no partition is offline. */
+  /** The next step, unless that is for partitions. */
   Optional<StepRow> nextRepair() {
-    return offline ? Optional.empty() : steps.next();
+    if (!offline) {
+      return steps.next();
+    }
+    boolean saveFirst =
+        partitions.causes().stream()
+            .filter(PartitionGroup::open)
+            .limit(1)
+            .anyMatch(group -> group.cause().step() == Situation.Step.SAVE_FIRST);
+    return saveFirst && !steps.isEmpty() ? session.collect().toReview() : Optional.empty();
   }
 
   boolean atNextRepair() {

@@ -56,8 +56,8 @@ final class StepsPane {
     return row.ready() || row.progress().isPresent();
   }
 
-  void goToNext() {
-    chosen = next().map(StepRow::key);
+  void goTo(StepRow row) {
+    chosen = Optional.of(row.key());
   }
 
   void moveTo(int position) {

@@ -135,16 +135,14 @@ public final class CollectText {
 
   /** When the unsaved logs are truncated. */
   public static String effect(CollectProposal proposal) {
-    return afterElections(proposal).isPresent()
-        ? "truncated after elections"
-        : "truncated at startup";
+    return afterElections(proposal).isPresent() ? "may be truncated" : "truncated at startup";
   }
 
   /** Why a start would truncate fewer logs now; empty if it would not. */
   public static Optional<String> afterElections(CollectProposal proposal) {
     int offline = proposal.unsaved().size() - proposal.untilElections(Set.of()).unsaved().size();
     return Optional.of(
-            "This count includes %s of offline partitions, as they are once other replicas are elected."
+            "This count includes %s of offline partitions, which are truncated if another replica is elected."
                 .formatted(Words.count(offline, "log")))
         .filter(any -> offline > 0);
   }

@@ -70,7 +70,9 @@ public final class NextText {
     String its = situation.actOn().size() == 1 ? "its" : "their";
     String whole = "no loss in " + count;
     String outcome =
-        situation.logFaulty() ? " may lack records" : " can then be elected, with an unknown loss";
+        situation.logFaulty() || situation.cause() == Situation.Cause.LAST_LEADER_RESTARTED
+            ? " may lack records"
+            : " can then be elected, with an unknown loss";
     String stale =
         situation.cause() == Situation.Cause.DIVERGED
             ? "the live replicas of %s then truncate committed records".formatted(count)

@@ -113,6 +113,10 @@ final class RestartAdvice {
               Words.brokers(decision.damaged()),
               decision.start() == StartAdvice.Step.START ? "" : ": salvage it first");
     }
+    if (decision.lastLeaderRestarted()) {
+      return "Kafka may elect the last leader once %s %s, whatever records it lacks: start only after the verdict."
+          .formatted(brokers, one ? "returns" : "return");
+    }
     if (!decision.heldBack().isEmpty()) {
       return "This partition can wait: it loses nothing if %s %s afterwards with this log intact."
           .formatted(brokers, one ? "returns" : "return");

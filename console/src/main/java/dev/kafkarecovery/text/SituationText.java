@@ -21,6 +21,7 @@ public final class SituationText {
           case IN_SYNC_WITH_LESS -> "The in-sync replica may lack records";
           case LAST_IN_SYNC -> "%s %s last in sync".formatted(brokers, one ? "was" : "were");
           case NEWER_ON_DISK -> "%s %s newer records".formatted(brokers, one ? "has" : "have");
+          case LAST_LEADER_RESTARTED -> "The last leader is back, and may lack records";
           case DIVERGED -> "%s and the live replicas have different records".formatted(brokers);
           case SEEN_WITH_MORE -> brokers + " had newer records when last seen";
           case STARTING_WITH_MORE ->

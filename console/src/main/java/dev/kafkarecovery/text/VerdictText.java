@@ -43,11 +43,7 @@ public final class VerdictText {
     return !advice.faulty()
         && verdict.has(StartRisk.Kind.NO_CLUSTER)
         && verdict.unsaved().isEmpty()
-        && verdict
-            .without(StartRisk.Kind.NO_CLUSTER)
-            .without(StartRisk.Kind.SEGMENTS_NOT_VERIFIED)
-            .risks()
-            .isEmpty();
+        && verdict.without(StartRisk.Kind.NO_CLUSTER).risks().isEmpty();
   }
 
   /** The verdict in a few words, for a broker's row while no broker answers. */
@@ -364,7 +360,7 @@ public final class VerdictText {
       case NOT_IN_SYNC ->
           "it is not in sync for %s, so they may stay offline.".formatted(partitions);
       case TRUNCATES_IN_FLIGHT ->
-          "as after any controlled shutdown, it truncates only the writes to %s that were under way and never committed. Producers with acks=1 may have taken them for written; kafka-salvage collect can save them."
+          "as after any controlled shutdown, it truncates only the writes to %s that were under way and never committed. Producers with acks=1 may have taken them for written."
               .formatted(partitions);
       case TRUNCATES_DISMISSED ->
           "it truncates records of %s that were dismissed and never saved. Until it starts, kafka-salvage collect can still save them."

@@ -83,6 +83,7 @@ final class WaitAdvice {
               : 1;
     } else if (!decision.loss().none()
         && decision.committedOnlyOnLeader() == 0
+        && !decision.lastLeaderRestarted()
         && decision.damaged().isEmpty()) {
       partly.add(
           decision.partly().stream().filter(id -> !decision.keepDown().contains(id)).toList(),

@@ -236,6 +236,7 @@ public final class BrokerDisks {
   public BrokerDisks with(NodeDisk disk) {
     BrokerDisks view = new BrokerDisks(List.of());
     view.clusterId = clusterId;
+    view.mislabelled = mislabelled;
     byBroker.forEach(
         (broker, disks) -> {
           boolean sameCluster = disks.all.disks().stream().allMatch(one -> belongs(one, clusterId));

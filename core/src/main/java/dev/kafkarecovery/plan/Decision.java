@@ -107,6 +107,20 @@ public record Decision(
     return Math.max(0, loss.revived() - uncommitted);
   }
 
+  /**
+   * Whether the last leader is back after a crash. Kafka may prefer it to an ELR member that
+   * crashed too.
+   */
+  public boolean lastLeaderRestarted() {
+    return !partition
+        .brokers(
+            replica ->
+                replica.online()
+                    && partition.ledLastBy(replica.broker())
+                    && !partition.lastInSync().contains(replica.broker()))
+        .isEmpty();
+  }
+
   /** Whether the recommended election endangers records that only tiered storage has. */
   public boolean risksRemote() {
     if (leader.isEmpty() || loss.none()) {

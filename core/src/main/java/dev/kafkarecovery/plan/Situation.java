@@ -37,6 +37,8 @@ public record Situation(
     IN_SYNC_WITH_LESS,
     LAST_IN_SYNC,
     NEWER_ON_DISK,
+    /** See {@link Decision#lastLeaderRestarted}. */
+    LAST_LEADER_RESTARTED,
     /** The last in-sync replica has newer records, and lacks committed ones of a live replica. */
     DIVERGED,
 
@@ -248,7 +250,9 @@ public record Situation(
   }
 
   private static Situation waiting(Decision decision, Cause unlessDiverged) {
-    Cause cause = decision.committedOnlyOnLeader() > 0 ? Cause.DIVERGED : unlessDiverged;
+    Cause undiverged =
+        decision.lastLeaderRestarted() ? Cause.LAST_LEADER_RESTARTED : unlessDiverged;
+    Cause cause = decision.committedOnlyOnLeader() > 0 ? Cause.DIVERGED : undiverged;
 
     List<Replica> awaited =
         decision.brokers().stream()

@@ -38,6 +38,9 @@ public final class StartRisks {
   /** The partitions with the same risk and the same other brokers are reported together. */
   private record Group(StartRisk.Kind kind, List<Integer> brokers) {}
 
+  /** The default {@code replica.fetch.max.bytes}. */
+  private static final long ONE_FETCH_BYTES = 1 << 20;
+
   private final int node;
   private final ClusterSnapshot snapshot;
   private final Map<String, TopicPolicy> policies;
@@ -139,13 +142,19 @@ public final class StartRisks {
       return;
     }
     if (from < log.endOffset()
-        && from >= log.highWatermark()
+        && inFlight(partition, own, from)
         && handedOver(partition, own, led.get())) {
       add(StartRisk.Kind.TRUNCATES_IN_FLIGHT, partition, List.of());
     } else if (from < log.endOffset()) {
       unsaved.add(LogTail.of(partition, own, from));
     }
     checkFollower(partition, own, log, led.get());
+  }
+
+  /** Below the minimum ISR, any amount can lie above the high watermark. */
+  private static boolean inFlight(PartitionState partition, Replica own, long from) {
+    long bytes = LogTail.of(partition, own, from).bytes().orElse(Long.MAX_VALUE);
+    return from >= own.latestLog().orElseThrow().highWatermark() && bytes <= ONE_FETCH_BYTES;
   }
 
   /**

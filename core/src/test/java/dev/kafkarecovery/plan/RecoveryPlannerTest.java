@@ -435,4 +435,18 @@ final class RecoveryPlannerTest {
     assertThat(more.step()).isEqualTo(Situation.Step.SAVE_FIRST);
     assertThat(more.returnsWhole()).isFalse();
   }
+
+  @Test
+  void return_of_an_elr_member_is_not_called_whole_beside_a_restarted_last_leader() {
+    Partitions orders = Partitions.partition("orders", 0).alive(3, "0:100").dead(2).elr(2);
+
+    assertThat(
+            Situation.of(RecoveryPlanner.SNAPSHOT_ONLY.decide(orders.lastKnownElr(2).build()))
+                .returnsWhole())
+        .isTrue();
+    assertThat(
+            Situation.of(RecoveryPlanner.SNAPSHOT_ONLY.decide(orders.lastKnownElr(3).build()))
+                .returnsWhole())
+        .isFalse();
+  }
 }

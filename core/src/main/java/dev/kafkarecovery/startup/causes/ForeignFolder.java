@@ -44,7 +44,9 @@ record ForeignFolder(StorageDirectory directory, String name) implements DiskFau
   @Override
   public Fix fix(Evidence evidence) throws IOException {
     List<LogFolder> logs = evidence.disk().logsIn(path());
-    boolean isLogDirectory = evidence.disk().stat(path().resolve(MetaProperties.FILE)).isPresent();
+    boolean isLogDirectory =
+        !name.equals(NodeDisk.LOST_AND_FOUND)
+            && evidence.disk().stat(path().resolve(MetaProperties.FILE)).isPresent();
     if (isLogDirectory && directory.logs().isEmpty()) {
       return Fix.unclear(
           "This folder is a log directory itself, and the one around it has no logs. The volume is probably mounted one level off. Stop automatic restarts, and correct the mount or the configuration.",
