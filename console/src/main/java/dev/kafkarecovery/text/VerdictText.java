@@ -260,7 +260,7 @@ public final class VerdictText {
     }
     boolean leaderless = tails.stream().anyMatch(tail -> verdict.offline().contains(tail.id()));
     return (leaderless
-            ? "could lose up to %s of %s when it starts: Kafka may choose a log that lacks them, and they are not saved."
+            ? "could cost up to %s of %s when it starts: Kafka may choose a log that lacks them, and they are not saved."
             : "would truncate up to %s of %s when it starts, and they are not saved.")
         .formatted(Words.count(offsets, "record"), Words.few(logs));
   }
@@ -346,10 +346,10 @@ public final class VerdictText {
           "%s, so its logs were not compared with the leaders'. A start truncates records that an unclean election left only on its disk. If the cluster needs this broker to come back, copy its disk first if there may have been one."
               .formatted(risk.detail());
       case REPLICAS_UNREAD ->
-          "the logs of %s on %s were not read, and may have records that the next leader lacks. Keep %s down until its own verdict. To rule this out, add its disk, or declare it lost."
+          "the logs of %s on %s were not read, and may have records that the next leader lacks. Keep %s down until its own verdict. To rule this out, add its disk, or declare it lost (b in the console)."
               .formatted(partitions, brokers, brokers);
       case HOLE_BESIDE_UNREAD ->
-          "records are missing within its logs of %s, and %s, which was not read, may have them. Add that disk, or declare it lost. If you start this broker without, consumers skip those records, and no later check can tell."
+          "records are missing within its logs of %s, and %s, which was not read, may have them. Add that disk, or declare it lost (b in the console). If you start this broker without, consumers skip those records, and no later check can tell."
               .formatted(partitions, brokers);
       case UNUSUAL_LOG ->
           "its logs of %s are unusual (%s), so records may be missing from them."
@@ -357,8 +357,7 @@ public final class VerdictText {
       case OTHERS_ARE_NEWER ->
           "%s was the last leader of %s, and has all their records. Start it before this one if you can: nothing has to be saved or restored for them then."
               .formatted(brokers, partitions);
-      case NOT_IN_SYNC ->
-          "it is not in sync for %s, so they may stay offline.".formatted(partitions);
+      case NOT_IN_SYNC -> "it is not in sync for %s, which may stay offline.".formatted(partitions);
       case TRUNCATES_IN_FLIGHT ->
           "as after any controlled shutdown, it truncates only the writes to %s that were under way and never committed. Producers with acks=1 may have taken them for written."
               .formatted(partitions);

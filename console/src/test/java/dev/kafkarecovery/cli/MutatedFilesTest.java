@@ -99,12 +99,16 @@ final class MutatedFilesTest {
   @ParameterizedTest
   @MethodSource("releases")
   void a_killed_journal_is_no_all_clear_while_it_has_the_answer(Path release) throws IOException {
-    boolean sealed = Files.exists(release.resolve("journals"));
+
     forMutations(
         release,
         SEALED_JOURNALS.getOrDefault(release.getFileName().toString(), "journal.jsonl"),
         JournalReader::unfinished);
-    String answer = Files.readAllLines(release.resolve("journal-killed.jsonl")).get(sealed ? 4 : 2);
+    String answer =
+        Files.readAllLines(release.resolve("journal-killed.jsonl")).stream()
+            .filter(line -> line.contains("order-answered"))
+            .findFirst()
+            .orElseThrow();
     forMutations(
         release,
         "journal-killed.jsonl",

@@ -371,4 +371,19 @@ final class StartVerdictTest {
 
     assertThat(broker.verdict()).isEqualTo(verdict);
   }
+
+  @Test
+  void elr_member_behind_the_restarted_last_leader_only_needs_saving() throws IOException {
+    broker
+        .put(
+            partition("orders", 0)
+                .alive(2, "0:157")
+                .dead(3)
+                .elr(3)
+                .lastKnownElr(2)
+                .highWatermark(2, 150))
+        .fill(0, 150);
+
+    assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
+  }
 }

@@ -122,7 +122,8 @@ record BrokerDisk(
     if (running) {
       throw refused(
           directory,
-          "broker %d is running on it, and its files may change: leave it out".formatted(broker));
+          "broker %d is running on it, and its files may change: leave it out. If it keeps restarting, stop it, or check it with its --broker-log"
+              .formatted(broker));
     }
     return this;
   }

@@ -88,7 +88,8 @@ public final class KeepDown {
     boolean fillsFlaw =
         stopped.flaws().stream()
             .anyMatch(flaw -> flaw.kind() != LogFlaw.Kind.FOLDER && flaw.overlaps(theirs.get()));
-    return (newer && other.online()) || fillsFlaw;
+    // Below the minimum ISR, the last leader is ahead of every ELR member without any fault.
+    return (newer && other.online() && !partition.ledLastBy(other.broker())) || fillsFlaw;
   }
 
   /** Whether a replica that was in sync lost records, or has a log that Kafka would set aside. */
