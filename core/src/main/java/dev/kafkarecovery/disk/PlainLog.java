@@ -54,6 +54,10 @@ final class PlainLog {
   /** Never blocks. */
   List<LogFlaw> flaws(boolean mayBeTiered) {
     List<LogFlaw> all = new ArrayList<>(flaws);
+    if (!unchecked.isEmpty()) {
+      all.add(
+          LogFlaw.onwards(Long.MAX_VALUE, LogFlaw.Kind.DAMAGE, folder + " was not read in time"));
+    }
     if (!mayBeTiered) {
       missingStart.ifPresent(flaw -> all.add(0, flaw));
     }

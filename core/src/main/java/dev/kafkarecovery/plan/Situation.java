@@ -306,13 +306,24 @@ public record Situation(
     return next.apply(step, onlyStopped ? decision.stopped() : decision.brokers());
   }
 
-  /** Whether only damaged logs could return, and they add no record or must not be started. */
+  /**
+   * Whether the logs that could return are damaged or behind, and add no record or must not be
+   * started.
+   */
   private static boolean prefersLiveReplica(Decision decision) {
     boolean addsNothing = decision.loss().lost().orElse(-1) == 0;
+    boolean damaged =
+        decision.damaged().containsAll(decision.brokers())
+            && (addsNothing || !decision.heldBack().isEmpty());
+    boolean behind = decision.heldBack().containsAll(decision.brokers());
+    for (int broker : decision.heldBack()) {
+      Replica replica = decision.partition().replica(broker).orElseThrow();
+      behind &=
+          KeepDown.betterReplicas(decision.partition(), replica).stream().anyMatch(Replica::online);
+    }
     return decision.kind() == Decision.Kind.ELECT_NEWEST
         && decision.start() != StartAdvice.Step.REPAIR
-        && decision.damaged().containsAll(decision.brokers())
-        && (addsNothing || !decision.heldBack().isEmpty());
+        && (damaged || behind);
   }
 
   private static Cause undecided(PartitionState partition) {

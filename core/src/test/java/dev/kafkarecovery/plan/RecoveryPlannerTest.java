@@ -449,4 +449,15 @@ final class RecoveryPlannerTest {
                 .returnsWhole())
         .isFalse();
   }
+
+  @Test
+  void partition_does_not_wait_for_a_broker_that_is_kept_down_for_its_sake() {
+    PartitionState orders =
+        Partitions.partition("orders", 0).alive(2, "0:130").onDisk(3, "0:100").isr(3).build();
+    RecoveryPlanner planner =
+        new RecoveryPlanner(Set.of(), Map.of(), Map.of(3, StartAdvice.Step.KEEP_DOWN));
+
+    assertThat(Situation.of(planner.decide(orders)).step())
+        .isEqualTo(Situation.Step.KEEP_DOWN_AND_ELECT);
+  }
 }
