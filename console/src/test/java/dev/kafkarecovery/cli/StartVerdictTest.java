@@ -13,6 +13,8 @@ import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.nio.file.attribute.FileTime;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -342,14 +344,20 @@ final class StartVerdictTest {
 
   @ParameterizedTest
   @CsvSource({
-    "1, 140, true, false, SAFE",
-    "2, 140, true, false, SAVE_FIRST",
-    "1, 150, true, false, SAVE_FIRST",
-    "1, 140, false, false, SAVE_FIRST",
-    "1, 140, true, true, SAVE_FIRST"
+    "1, 140, 2, true, false, SAFE",
+    "2, 140, 2, true, false, SAVE_FIRST",
+    "1, 150, 2, true, false, SAVE_FIRST",
+    "1, 140, -60, true, false, SAVE_FIRST",
+    "1, 140, 2, false, false, SAVE_FIRST",
+    "1, 140, 2, true, true, SAVE_FIRST"
   })
   void only_writes_that_a_controlled_shutdown_cut_off_need_no_saving(
-      int nextEpoch, long committed, boolean clean, boolean uncleanElections, String verdict)
+      int nextEpoch,
+      long committed,
+      int secondsToCheckpoint,
+      boolean clean,
+      boolean uncleanElections,
+      String verdict)
       throws IOException {
     broker
         .put(
@@ -365,6 +373,9 @@ final class StartVerdictTest {
             false, false, uncleanElections, OptionalLong.empty(), OptionalLong.empty()));
     Files.writeString(
         broker.file("replication-offset-checkpoint"), "0\n1\norders 0 %d\n".formatted(committed));
+    Files.setLastModifiedTime(
+        broker.file("replication-offset-checkpoint"),
+        FileTime.from(Instant.now().plusSeconds(secondsToCheckpoint)));
     if (clean) {
       Files.createFile(broker.file(".kafka_cleanshutdown"));
     }
@@ -385,5 +396,25 @@ final class StartVerdictTest {
         .fill(0, 150);
 
     assertThat(broker.verdict()).isEqualTo("SAVE_FIRST");
+  }
+
+  @Test
+  void collect_reads_the_configured_directory_that_was_not_named() throws IOException {
+    Partitions orders =
+        partition("orders", 0).alive(2, "0:100 2:200").onDisk(3, "0:150").leader(2).isr(2);
+    broker.rig.fake.put(orders);
+    DiskFolder second = new DiskFolder(folder.resolve("host/second"), 3, FakeCluster.ID);
+    second.log(orders.build()).fill(0, 150);
+    Files.createFile(second.directory.resolve("recovery-point-offset-checkpoint"));
+    broker.configure("broker", broker.disk.directory, second.directory);
+
+    Rig.Run run =
+        broker.rig.run(
+            SalvageCommand::new,
+            "collect",
+            "@saved",
+            "--dry-run",
+            "--log-dirs=3=" + broker.disk.directory);
+    assertThat(run.out()).as(run.err()).containsPattern("orders-0 +3 +100 +150");
   }
 }

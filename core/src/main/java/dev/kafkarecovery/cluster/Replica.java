@@ -42,7 +42,7 @@ public record Replica(
    * @param guessed present if nobody named the directory, and it may be an old copy
    * @param deletedTimestampMs the newest that was read among its records before a live replica's
    *     log start
-   * @param closedCleanly present if its disk shows a clean shutdown
+   * @param closedCleanly present if its disk shows a clean shutdown after its last write
    */
   public record Storage(
       String logDir,

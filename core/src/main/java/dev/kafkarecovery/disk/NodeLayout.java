@@ -90,6 +90,24 @@ public record NodeLayout(
         Optional.empty());
   }
 
+  /** The log directories that the node's configuration has beside those that were named. Blocks. */
+  public static List<Path> unnamedLogDirs(BrokerSite site, int node) throws IOException {
+    List<Path> unnamed = new ArrayList<>();
+    NodeLayout layout = of(site, node, List.of());
+    if (site.named() && layout.configured()) {
+      List<Path> named = Located.of(site.host(), site.directories()).paths();
+      for (Path directory : layout.directories()) {
+        if (!named.contains(directory)
+            && site.host()
+                .stat(directory.resolve("recovery-point-offset-checkpoint"))
+                .isPresent()) {
+          unnamed.add(directory);
+        }
+      }
+    }
+    return unnamed;
+  }
+
   /** The directories that this configuration names. Blocks. */
   public static NodeLayout of(Host host, NodeConfig config) throws IOException {
     Located used = Located.of(host, config.directories());

@@ -44,6 +44,7 @@ final class PlainLog {
   private final Map<Long, Runnable> unchecked = new ConcurrentHashMap<>();
   private final NavigableMap<Long, Long> timestamps = new ConcurrentSkipListMap<>();
   private volatile Optional<LogFlaw> missingStart = Optional.empty();
+  private volatile boolean shutDown;
 
   PlainLog(TopicPartition id, DiskFile folder, DirectoryCheckpoints checkpoints) {
     this.id = id;
@@ -62,6 +63,11 @@ final class PlainLog {
       missingStart.ifPresent(flaw -> all.add(0, flaw));
     }
     return all;
+  }
+
+  /** Whether a clean shutdown followed its last write, so that its high watermark is current. */
+  boolean shutDown() {
+    return shutDown;
   }
 
   /** Keeps the time of a batch that was read. */
@@ -100,7 +106,13 @@ final class PlainLog {
       checkWithoutEpochs(log, segments);
     }
     if (closedCleanly()) {
-      checkActiveIndex(segments.present().lastKey(), segments.present().lastEntry().getValue());
+      Map.Entry<Long, DiskFile> active = segments.present().lastEntry();
+      checkActiveIndex(active.getKey(), active.getValue());
+      if (active.getKey() < log.endOffset()) {
+        checkTimeIndex(active.getKey(), log.endOffset(), log.lastTimestampMs().orElse(0));
+      }
+      // A start that fails after a crash writes the marker too, but no high watermarks.
+      shutDown = checkpoints.highWatermarks().writtenAfter(active.getValue().stat().modified());
     }
     checkCheckpoints(log, segments.present().firstKey(), epochs.epochStarts());
     for (Map.Entry<Long, DiskFile> gone : segments.missing().entrySet()) {
@@ -195,7 +207,7 @@ final class PlainLog {
       }
       if (last != null) {
         sample(last.batch());
-        checkTimeIndex(base, next, last.batch());
+        checkTimeIndex(base, next, last.batch().maxTimestamp());
       }
     } catch (IOException | UncheckedIOException | KafkaException e) {
       damage(base, BrokerDisk.reason(e));
@@ -224,11 +236,11 @@ final class PlainLog {
   /**
    * Retention takes the age of a segment that is not recovered from the last entry of this index.
    */
-  private void checkTimeIndex(long base, long next, RecordBatch last) throws IOException {
+  private void checkTimeIndex(long base, long next, long lastTimestampMs) throws IOException {
     DiskFile index = SegmentFiles.file(folder, base, "timeindex");
     boolean flushed = closedCleanly() || checkpoints.recoveryPoints().offset(id).orElse(0L) >= next;
     if (flushed
-        && last.maxTimestamp() > 0
+        && lastTimestampMs > 0
         && lastEntry(index, 12).filter(entry -> entry.getLong(0) == 0).isPresent()) {
       damage(base, index + " ends in zeros");
     }

@@ -97,11 +97,7 @@ record StoppedBroker(List<BrokerDisk> disks) {
     Replica described =
         replica
             .withLog(intact ? Replica.State.ON_DISK : Replica.State.ON_DISK_DAMAGED, log)
-            .withStorage(
-                Optional.of(
-                    folder
-                        .storage()
-                        .onDisk(deleted, disks.stream().allMatch(BrokerDisk::closedCleanly))));
+            .withStorage(Optional.of(folder.storage().onDisk(deleted, folder.plain().shutDown())));
     for (LogFlaw flaw : flaws) {
       described = described.withFlaw(flaw);
     }
