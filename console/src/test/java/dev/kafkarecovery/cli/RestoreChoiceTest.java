@@ -115,6 +115,16 @@ final class RestoreChoiceTest {
   }
 
   @Test
+  void records_before_the_leaders_start_can_be_restored() throws Exception {
+    incident.lose(plain(0, 10, "a"), plain(0, 11, "b"));
+    incident.leaderGets(plain(0, 11, "b"));
+    leader.logStart = 11;
+
+    incident.produce();
+    assertThat(incident.restored()).isEqualTo("a");
+  }
+
+  @Test
   void abandoned_records_are_counted_and_a_copy_in_both_histories_comes_once() throws Exception {
     incident.holds(2, plain(0, 10, "dropped"), idempotent(0, 11, 7, 0, "retried"));
     incident.holds(3, idempotent(1, 10, 7, 0, "retried"), plain(1, 11, "lost"));

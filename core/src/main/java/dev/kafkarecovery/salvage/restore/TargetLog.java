@@ -271,13 +271,14 @@ final class TargetLog implements AutoCloseable {
     return next;
   }
 
-  /** Whether the leader has a record where it was first written, or had it until it expired. */
+  /** Whether the leader has a record where it was first written. */
   boolean hasOriginal(Position position) {
     long offset = position.offset();
     Map.Entry<Long, Long> hole = holes.floorEntry(offset);
-    boolean inHole = hole != null && offset < hole.getValue() && offset >= logStart;
+    boolean inHole = hole != null && offset < hole.getValue();
     return position.leaderEpoch() >= 0
         && offset < epochEnds.getOrDefault(position.leaderEpoch(), 0L)
+        && offset >= logStart
         && !inHole;
   }
 
