@@ -155,7 +155,9 @@ final class SalvageIT {
       String produce = "produce @saved --into-source-topic --yes" + cluster;
       assertThat(run(SalvageCommand::new, produce + " --dry-run").out())
           .startsWith("Dry run: 1,805 records of clickstream.raw, ")
-          .contains("to their source partitions.\nSkipped: 20 duplicated on another replica.");
+          // The disks differed in partitions without a leader, whose last leader then returned.
+          .contains(
+              "to their source partitions.\nSkipped: 155 still in the leader's log, 20 duplicated on another replica.");
       run(SalvageCommand::new, produce);
       assertThat(run(SalvageCommand::new, produce).out()).startsWith("0 records of ");
       Set<String> there = new TreeSet<>();
