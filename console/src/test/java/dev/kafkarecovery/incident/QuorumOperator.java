@@ -130,7 +130,8 @@ final class QuorumOperator {
     for (MatchResult next : NEXT.matcher(printed).results().toList()) {
       var unused = shell(next.group(1) + " --yes");
     }
-    nodes(STOP).forEach(lab::killBroker);
+    // The quorum lists a killed voter for a few seconds more, so the step can come twice.
+    nodes(STOP).stream().filter(lab::isRunning).forEach(lab::killBroker);
     nodes(RESTART).forEach(lab::stopBroker);
     for (int node : Stream.concat(nodes(START).stream(), nodes(RESTART).stream()).toList()) {
       QuorumLab.start(lab, node);
