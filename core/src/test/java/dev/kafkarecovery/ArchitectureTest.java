@@ -37,7 +37,7 @@ final class ArchitectureTest {
     "salvage, applications cluster plan execute files legacy",
     "repair, cluster plan salvage",
     "history, applications cluster plan execute files salvage repair",
-    "workflow, applications cluster plan execute files salvage repair history",
+    "workflow, applications cluster plan execute files salvage repair history host disk",
     "finding, applications cluster plan execute files salvage repair history workflow",
     "check, applications cluster plan execute files salvage repair history workflow finding",
     "host, ''",

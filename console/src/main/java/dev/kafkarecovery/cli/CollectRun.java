@@ -2,13 +2,10 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
-import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.disk.BrokerDisks;
-import dev.kafkarecovery.disk.NodeLayout;
-import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.text.CollectText;
@@ -24,14 +21,12 @@ import dev.kafkarecovery.workflow.salvage.DiskComparison;
 import dev.kafkarecovery.workflow.salvage.RemoteComparison;
 import dev.kafkarecovery.workflow.salvage.RemoteSurvey;
 import dev.kafkarecovery.workflow.salvage.SegmentWorkflow;
-import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -127,9 +122,7 @@ final class CollectRun {
                     + Program.REPAIR.command("readers " + connection.asTyped(journal))
                 : "no disk of a stopped broker was found behind --broker-shell");
       }
-      addConfiguredDirectories(cluster, disks, output);
-      ClusterSnapshot snapshot =
-          cluster.snapshot(Targets.of(disks.partitions()), DiskComparison.LOOK);
+      ClusterSnapshot snapshot = cluster.snapshot(Targets.of(Set.of()), DiskComparison.LOOK);
       RecoveryContext context =
           Contexts.of(environment, journal, Optional.empty())
               .neverReadOnly()
@@ -139,9 +132,7 @@ final class CollectRun {
       int status = ExitStatus.FINE;
       boolean tiered = segments != null || !context.log().history().salvage().tiered().isEmpty();
       if (!brokers.isEmpty()) {
-        DiskComparison comparison = new DiskComparison(context);
-        CollectProposal proposal =
-            comparison.withDifferences(comparison.compare(comparison.verify(snapshot), brokers));
+        CollectProposal proposal = new DiskComparison(context).propose(disks, brokers);
         if (!proposal.running().isEmpty()) {
           throw new UsageException(CollectText.live(proposal));
         }
@@ -283,27 +274,6 @@ final class CollectRun {
         output.error(CollectText.afterIncomplete(collected));
       }
     }
-  }
-
-  /** A verdict reads every directory in a broker's configuration, also if only some were named. */
-  private static void addConfiguredDirectories(Cluster cluster, BrokerDisks disks, Output output)
-      throws InterruptedException {
-    ClusterSnapshot snapshot = cluster.snapshot(Targets.of(Set.of()), DiskComparison.LOOK);
-    for (Broker broker : snapshot.down()) {
-      if (!disks.brokers().contains(broker.id())) {
-        continue;
-      }
-      try {
-        for (Path directory : NodeLayout.unnamedLogDirs(disks.site(broker).get(), broker.id())) {
-          disks.add(broker.id() + "=" + directory, snapshot.clusterId());
-        }
-      } catch (IOException | ExecutionException | HostException | ClusterException e) {
-        output.error(
-            "Broker %d may have more directories than are collected: %s."
-                .formatted(broker.id(), e.getMessage()));
-      }
-    }
-    disks.locate(snapshot.brokers(), DiskComparison.LOOK);
   }
 
   /** Finds the disks behind shells; gives why some could not be opened. */

@@ -160,10 +160,14 @@ public final class ConsoleCommand implements Callable<Integer> {
                 connection.pathsFolder(environment).write(paths, environment.clock().instant());
               }
             });
+    if (connection.namesCluster()) {
+      disks.trustTopicIds(partitions -> connection.topicIds(environment, partitions));
+    }
     Optional<Cluster> cluster =
         saved.isPresent() || connection.withoutCluster()
             ? Optional.empty()
             : Optional.of(connection.open(environment, disks));
+
     try {
       int status =
           program.run(

@@ -5,7 +5,6 @@ import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskContents;
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.history.SalvageLedger;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -18,7 +17,6 @@ import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.TextScreen;
-import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.election.LeaderWorkflow;
 import dev.kafkarecovery.workflow.salvage.CollectProposal;
 import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
@@ -28,7 +26,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -66,6 +63,7 @@ public final class CollectStep {
   private final BrokerDisks disks;
   private final SegmentStep segments;
   private boolean comparing;
+  private Optional<DiskComparison> lastComparison = Optional.empty();
   private Optional<Basis> basis = Optional.empty();
   private Instant due = Instant.MIN;
   private Optional<Compared> compared = Optional.empty();
@@ -130,10 +128,14 @@ public final class CollectStep {
     comparing = true;
     due = desk.app().clock().instant().plus(REFRESH);
     Basis wanted = basis.get();
-    RecoveryContext context = desk.context();
+    DiskComparison comparison =
+        lastComparison
+            .filter(last -> last.context().equals(desk.context()))
+            .orElseGet(() -> new DiskComparison(desk.context()));
+    lastComparison = Optional.of(comparison);
     desk.jobs()
         .start(
-            () -> compare(context, wanted),
+            () -> compare(comparison, wanted),
             one -> {
               comparing = false;
               compared = Optional.of(one);
@@ -149,15 +151,10 @@ public final class CollectStep {
             });
   }
 
-  private static Compared compare(RecoveryContext context, Basis wanted)
-      throws InterruptedException {
-    Set<TopicPartition> partitions = new HashSet<>();
-    wanted.disks().values().forEach(disk -> partitions.addAll(disk.folders().keySet()));
-    DiskComparison comparison = new DiskComparison(context);
+  private Compared compare(DiskComparison comparison, Basis wanted) throws InterruptedException {
     CollectProposal proposal =
-        comparison.withDifferences(
-            comparison.compare(partitions, wanted.disks().keySet()).untilElections(wanted.lost()));
-    SalvageLedger ledger = context.log().history().salvage();
+        comparison.propose(disks, wanted.disks().keySet()).ifDue(wanted.lost());
+    SalvageLedger ledger = comparison.context().log().history().salvage();
     Map<Integer, Note> notes = new HashMap<>();
     List<String> verdicts = new ArrayList<>();
     boolean releasable = true;

@@ -68,6 +68,13 @@ public final class CollectText {
   public static List<String> doubts(CollectProposal proposal) {
     List<String> lines = new ArrayList<>(GapText.sentences(proposal.snapshot()));
     proposal.unreadable().forEach(one -> lines.add(unreadable(one.id(), one.replica())));
+    proposal
+        .unlisted()
+        .forEach(
+            (broker, why) ->
+                lines.add(
+                    "Broker %d may have more directories than are collected: %s."
+                        .formatted(broker, why)));
     proposal.undecided().forEach(id -> lines.add(undecided(id)));
     return lines;
   }
@@ -140,7 +147,7 @@ public final class CollectText {
 
   /** Why a start would truncate fewer logs now; empty if it would not. */
   public static Optional<String> afterElections(CollectProposal proposal) {
-    int offline = proposal.unsaved().size() - proposal.untilElections(Set.of()).unsaved().size();
+    long offline = proposal.offlineLogs();
     return Optional.of(
             "This count includes %s of offline partitions, which are truncated if another replica is elected."
                 .formatted(Words.count(offline, "log")))

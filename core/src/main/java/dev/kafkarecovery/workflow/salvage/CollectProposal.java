@@ -25,6 +25,7 @@ import java.util.stream.Collectors;
  * @param unsaved the replicas among them that no salvage directory of this incident holds
  * @param saved how many more such a directory holds
  * @param unreadable logs on the disks that cannot be read
+ * @param unlisted why a broker may have more directories than were read
  * @param withHoles brokers of whose logs damaged parts could not be saved
  * @param undecided offline partitions for which it is not known what a disk will truncate
  * @param alone how many partitions have no live replica, so that nothing truncates their logs
@@ -37,6 +38,7 @@ public record CollectProposal(
     List<Tail> unsaved,
     int saved,
     List<Unreadable> unreadable,
+    Map<Integer, String> unlisted,
     Set<Integer> withHoles,
     List<TopicPartition> undecided,
     int alone,
@@ -45,8 +47,9 @@ public record CollectProposal(
    * The end of a log that its broker would truncate.
    *
    * @param from empty if the truncation offset is unknown
+   * @param atStart whether a start endangers it, and not only an election
    */
-  public record Tail(TopicPartition id, int broker, OptionalLong from, long to) {}
+  public record Tail(TopicPartition id, int broker, OptionalLong from, long to, boolean atStart) {}
 
   /** A replica whose log says why it cannot be read. */
   public record Unreadable(TopicPartition id, Replica replica) {}
@@ -94,6 +97,7 @@ public record CollectProposal(
             || damaged(snapshot, broker)
             || !undecided.isEmpty()
             || unreadable.stream().anyMatch(one -> one.replica().broker() == broker)
+            || unlisted.containsKey(broker)
             || withHoles.contains(broker)
             || disk.folders().values().stream().anyMatch(count -> count > 1)
             || !snapshot.partitions().stream()
@@ -114,20 +118,22 @@ public record CollectProposal(
   }
 
   /**
-   * The same without the logs of offline partitions, which only an election would truncate, unless
-   * their brokers are lost.
+   * All or nothing: there is nothing to collect yet if only elections, which save what they
+   * truncate, endanger the logs, and their brokers are not lost.
    */
-  public CollectProposal untilElections(Set<Integer> lost) {
+  public CollectProposal ifDue(Set<Integer> lost) {
+    boolean due = unsaved.stream().anyMatch(tail -> tail.atStart() || lost.contains(tail.broker()));
+    return due ? this : with(removals, List.of());
+  }
+
+  /** How many of the unsaved logs belong to offline partitions. */
+  public long offlineLogs() {
     Set<TopicPartition> offline =
         snapshot.partitions().stream()
             .filter(PartitionState::offline)
             .map(PartitionState::id)
             .collect(Collectors.toSet());
-    return with(
-        removals,
-        unsaved.stream()
-            .filter(tail -> lost.contains(tail.broker()) || !offline.contains(tail.id()))
-            .toList());
+    return unsaved.stream().filter(tail -> offline.contains(tail.id())).count();
   }
 
   /** The same without the replicas that are saved already. */
@@ -160,6 +166,7 @@ public record CollectProposal(
         tails,
         saved,
         unreadable,
+        unlisted,
         withHoles,
         undecided,
         alone,

@@ -160,6 +160,7 @@ public final class CollectWorkflow
                 .toList(),
             proposal.saved(),
             proposal.unreadable(),
+            proposal.unlisted(),
             proposal.withHoles(),
             proposal.undecided(),
             proposal.alone(),
@@ -246,7 +247,8 @@ public final class CollectWorkflow
                 snapshot,
                 snapshot.partitions().stream()
                     .flatMap(one -> one.brokers(Replica::onDisk).stream())
-                    .collect(Collectors.toSet()));
+                    .collect(Collectors.toSet()),
+                Map.of());
     Map<TopicPartition, String> unsaved = new TreeMap<>();
     for (PartitionState partition : snapshot.partitions()) {
       partition.replicas().stream()

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.workflow.salvage;
 
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
@@ -9,8 +11,11 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.disk.NodeLayout;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.history.IncidentHistory;
+import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.StartRisks;
@@ -20,10 +25,13 @@ import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.SavedRanges;
 import dev.kafkarecovery.workflow.salvage.CollectProposal.Tail;
 import dev.kafkarecovery.workflow.salvage.CollectProposal.Unreadable;
+import java.io.IOException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -35,21 +43,77 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
-/** Compares the disks of stopped brokers with the leaders. */
-public record DiskComparison(RecoveryContext context) {
+/** Proposes what to collect from the disks of stopped brokers, for the tool and the console. */
+public final class DiskComparison {
   /** How long brokers and disks may take to describe their logs. */
   public static final Duration LOOK = Duration.ofSeconds(30);
 
-  /** Reads these partitions from the cluster and the disks, and compares them. */
-  public CollectProposal compare(Set<TopicPartition> onDisks, Set<Integer> brokers)
+  private record Reading(TopicPartition id, int leaderEpoch, Replica replica) {}
+
+  private final RecoveryContext context;
+
+  /** The console proposes every minute, and must not read an unchanged log in full each time. */
+  private final Map<Reading, Observed<OptionalLong>> searched = new HashMap<>();
+
+  public DiskComparison(RecoveryContext context) {
+    this.context = context;
+  }
+
+  public RecoveryContext context() {
+    return context;
+  }
+
+  /**
+   * What the leaders lack of these brokers' logs, and all that their start verdicts ask to save.
+   * Adds their other configured directories to the disks.
+   */
+  public synchronized CollectProposal propose(BrokerDisks disks, Set<Integer> brokers)
       throws InterruptedException {
-    return compare(context.cluster().snapshot(Targets.of(onDisks), LOOK), brokers);
+    Map<Integer, String> unlisted = addConfiguredDirectories(disks, brokers);
+    Set<TopicPartition> partitions = new HashSet<>();
+    disks
+        .contents()
+        .forEach(
+            (broker, disk) -> {
+              if (brokers.contains(broker)) {
+                partitions.addAll(disk.folders().keySet());
+              }
+            });
+    ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(partitions), LOOK);
+    return withDifferences(compare(verify(snapshot), brokers, unlisted));
+  }
+
+  /**
+   * A verdict reads every directory in a broker's configuration, also if only some were named.
+   *
+   * @return why that failed, by broker
+   */
+  private Map<Integer, String> addConfiguredDirectories(BrokerDisks disks, Set<Integer> brokers)
+      throws InterruptedException {
+    ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(Set.of()), LOOK);
+    Map<Integer, String> failures = new TreeMap<>();
+    for (Broker broker : snapshot.down()) {
+      if (!brokers.contains(broker.id())) {
+        continue;
+      }
+      try {
+        for (Path directory : NodeLayout.unnamedLogDirs(disks.site(broker).get(), broker.id())) {
+          disks.add(broker.id() + "=" + directory, snapshot.clusterId());
+        }
+      } catch (IOException | ExecutionException | HostException | ClusterException e) {
+        failures.put(broker.id(), String.valueOf(e.getMessage()));
+      }
+    }
+    disks.locate(snapshot.brokers(), LOOK);
+    return failures;
   }
 
   /** Compares the disks in a snapshot with the present or recommended leaders. */
-  public CollectProposal compare(ClusterSnapshot snapshot, Set<Integer> brokers) {
+  CollectProposal compare(
+      ClusterSnapshot snapshot, Set<Integer> brokers, Map<Integer, String> unlisted) {
     SavedRanges saved = new SavedRanges(context.log().history());
     List<Removal> removals = new ArrayList<>();
     List<Tail> unsaved = new ArrayList<>();
@@ -122,6 +186,7 @@ public record DiskComparison(RecoveryContext context) {
         unsaved,
         truncated - unsaved.size(),
         unreadable,
+        unlisted,
         withHoles,
         undecided,
         alone,
@@ -136,11 +201,11 @@ public record DiskComparison(RecoveryContext context) {
             .orElse(OptionalLong.empty());
     return from.equals(OptionalLong.of(end))
         ? Optional.empty()
-        : Optional.of(new Tail(partition.id(), broker, from, end));
+        : Optional.of(new Tail(partition.id(), broker, from, end, !partition.offline()));
   }
 
   /** Adds what the start verdicts ask for, now or by the journals. */
-  public CollectProposal withDifferences(CollectProposal proposal) {
+  private CollectProposal withDifferences(CollectProposal proposal) {
     Map<TopicPartition, PartitionState> partitions = new TreeMap<>();
     for (PartitionState partition : proposal.snapshot().partitions()) {
       partitions.put(partition.id(), partition);
@@ -163,11 +228,14 @@ public record DiskComparison(RecoveryContext context) {
       PartitionState partition = Objects.requireNonNull(partitions.get(tail.id()));
       removals.put(tail.id(), including(removals.get(tail.id()), partition, tail));
       if (!saved.hold(tail)) {
-        unsaved.merge(
-            new Log(tail.id(), tail.broker()),
-            new Tail(tail.id(), tail.broker(), OptionalLong.of(tail.from()), tail.to()),
-            (planned, wanted) ->
-                planned.from().orElse(tail.to()) <= tail.from() ? planned : wanted);
+        Log log = new Log(tail.id(), tail.broker());
+        Tail planned = unsaved.get(log);
+        long from =
+            planned == null ? tail.from() : Math.min(tail.from(), planned.from().orElse(tail.to()));
+        unsaved.put(
+            log,
+            new Tail(
+                tail.id(), tail.broker(), OptionalLong.of(from), tail.to(), /* atStart= */ true));
       }
     }
     return proposal.with(List.copyOf(removals.values()), List.copyOf(unsaved.values()));
@@ -201,7 +269,7 @@ public record DiskComparison(RecoveryContext context) {
    * The snapshot with the damage in the logs that have no live replica: their brokers may truncate
    * them there. Reads those logs in full.
    */
-  public ClusterSnapshot verify(ClusterSnapshot snapshot) throws InterruptedException {
+  private ClusterSnapshot verify(ClusterSnapshot snapshot) throws InterruptedException {
     List<PartitionState> verified = new ArrayList<>();
     for (PartitionState partition : snapshot.partitions()) {
       if (partition.offline() && partition.brokers(Replica::online).isEmpty()) {
@@ -215,8 +283,14 @@ public record DiskComparison(RecoveryContext context) {
   }
 
   private PartitionState verify(PartitionState partition, int broker) throws InterruptedException {
-    Observed<OptionalLong> damage =
-        DamageSearch.first(context.cluster()::readLog, partition, broker);
+    Reading reading =
+        new Reading(
+            partition.id(), partition.leaderEpoch(), partition.replica(broker).orElseThrow());
+    Observed<OptionalLong> damage = searched.get(reading);
+    if (damage == null || !damage.isKnown()) {
+      damage = DamageSearch.first(context.cluster()::readLog, partition, broker);
+      searched.put(reading, damage);
+    }
     if (damage instanceof Observed.Unknown<OptionalLong> why) {
       return partition.mapReplicas(
           replica ->
