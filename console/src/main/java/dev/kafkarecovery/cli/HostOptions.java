@@ -180,8 +180,7 @@ final class HostOptions {
     try {
       return LogSources.nodesIn(Path.of(file));
     } catch (IOException | InvalidPathException e) {
-      throw new InvalidOptionException(
-          "--broker-log", String.valueOf(e.getMessage()).replaceFirst("its log", "the log"));
+      throw new InvalidOptionException("--broker-log", String.valueOf(e.getMessage()));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       throw new InvalidOptionException("--broker-log", "reading it was interrupted");

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.presenter.Incident;
@@ -15,9 +16,9 @@ import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.text.PodText;
 import dev.kafkarecovery.text.RecoveryText;
-import dev.kafkarecovery.text.VerdictText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.Frame;
+import java.net.URL;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -25,12 +26,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.IntFunction;
 import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** The brokers that do not serve: how far they are, and what their return brings back. */
 final class BrokersPane {
   private static final String EIGHTHS = " ▏▎▍▌▋▊▉";
 
+  private static final Pattern URL = Pattern.compile(" \\w+://[^\\s;]+");
   private static final int ID_WIDTH = 5;
   private static final int STATE_WIDTH = 17;
   private static final String WHY = "f shows why";
@@ -73,7 +76,8 @@ final class BrokersPane {
   private boolean warns(Broker broker) {
     return incident
         .advice(broker.id())
-        .filter(one -> !VerdictText.warning(one, /* starting= */ false).isEmpty())
+        .map(StartAdvice::outcome)
+        .filter(verdict -> verdict.harmful() || verdict.has(StartRisk.Kind.LOGS_NOT_FOUND))
         .isPresent();
   }
 
@@ -153,7 +157,7 @@ final class BrokersPane {
     int room = width - 2 - more.length();
     for (BrokerRecovery one : known) {
       if (one.sourceFailed()) {
-        String why = one.detail().replaceFirst("page \\S+://[^\\s;]+", "the exporter page");
+        String why = URL.matcher(one.detail()).replaceFirst("");
         return Optional.of(shorten(one.broker() + ": " + why, room) + more);
       }
     }

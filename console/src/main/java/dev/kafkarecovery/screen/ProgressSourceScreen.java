@@ -141,7 +141,7 @@ final class ProgressSourceScreen extends Screen {
             fail(DecisionText.capital(RunText.cause(failure)));
           });
     } catch (InvalidOptionException e) {
-      fail(DecisionText.capital(String.valueOf(e.getMessage()).replaceFirst("^--\\S+: ", "")));
+      fail(DecisionText.capital(e.problem()));
     }
   }
 

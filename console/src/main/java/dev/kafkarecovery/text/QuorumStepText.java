@@ -9,7 +9,6 @@ import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.NodeConfig;
-import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.quorum.MetadataCopy;
 import dev.kafkarecovery.quorum.MetadataHistory;
 import dev.kafkarecovery.quorum.QuorumAdvice;
@@ -58,11 +57,7 @@ public final class QuorumStepText {
         EnumSet.of(Kind.DONE, Kind.REFUSE, Kind.READ, Kind.CHOOSE, Kind.DECLARE).contains(kind);
     if (!hasOwnEnd) {
       lines.add(AdviceLine.of(""));
-      lines.add(
-          inConsole
-              ? AdviceLine.of("Then press r, which verifies it and gives the next step.")
-              : next(
-                  "Then, to verify it and get the next step: " + printed.again(advice.choices())));
+      lines.add(verify("r"));
     }
     return lines;
   }
@@ -186,9 +181,7 @@ public final class QuorumStepText {
                 .formatted(QuorumText.nodes(missing.stream().map(Controllers.Member::id).toList()));
     return List.of(
         AdviceLine.of(rest + " Partitions and groups were not checked."),
-        inConsole
-            ? AdviceLine.of("Press esc: the main screen checks them.")
-            : next("Next: " + Program.REPAIR.command("check " + connection)));
+        action("Next", "esc", Program.REPAIR.command("check " + connection)));
   }
 
   private List<AdviceLine> read(QuorumStep step) {
@@ -196,13 +189,8 @@ public final class QuorumStepText {
       return List.of(
           AdviceLine.of(
               "Add readers to the pods whose Kafka does not run: %s.".formatted(step.reason())),
-          inConsole
-              ? AdviceLine.detail("Press esc, and then R.")
-              : next("Next: " + Program.REPAIR.command("readers " + connection)),
-          inConsole
-              ? AdviceLine.detail("Then press Q again.")
-              : next(
-                  "Then, to verify it and get the next step: " + printed.again(advice.choices())));
+          action("Next", "esc, and then R", Program.REPAIR.command("readers " + connection)),
+          verify("Q"));
     }
     List<AdviceLine> lines =
         new ArrayList<>(
@@ -211,9 +199,12 @@ public final class QuorumStepText {
                     .formatted(
                         step.nodes().isEmpty() ? "the nodes" : QuorumText.nodes(step.nodes()),
                         step.reason()),
-                inConsole
-                    ? "Press n to name the nodes' server.properties. For other hosts, first set a shell with p on the main screen."
-                    : "--broker-shell 'ssh {host}' reaches other hosts. --node-config names a server.properties: ID=FILE, or one path with {id} for all. --log-dirs takes a fresh copy of a metadata.log.dir."));
+                "Name the nodes' server.properties with %s. Reach other hosts with %s."
+                    .formatted(
+                        invocation("n", "--node-config (ID=FILE, or one path with {id} for all)"),
+                        invocation(
+                            "p on the main screen",
+                            "--broker-shell 'ssh {host}', or give a fresh copy of a metadata.log.dir in --log-dirs"))));
     boolean mayBeLost =
         !step.nodes().isEmpty()
             && Collections.disjoint(step.nodes(), advice.evidence().running())
@@ -221,8 +212,8 @@ public final class QuorumStepText {
     if (mayBeLost && advice.plan().state().isPresent()) {
       lines.add(
           AdviceLine.detail(
-              "If a machine is gone for good, %s. To rebuild it, set up a new one with its address and configuration, and do not start Kafka there."
-                  .formatted(inConsole ? "declare it lost with b" : "name it in --lost-nodes")));
+              "If a machine is gone for good, declare it lost with %s. To rebuild it, set up a new one with its address and configuration, and do not start Kafka there."
+                  .formatted(invocation("b", "--lost-nodes"))));
     }
     return lines;
   }
@@ -264,10 +255,7 @@ public final class QuorumStepText {
       QuorumChoices chosen =
           new QuorumChoices(
               advice.choices().configs(), advice.choices().lost(), OptionalInt.of(node));
-      lines.add(
-          inConsole
-              ? AdviceLine.detail("To keep it, press m and type %d.".formatted(node))
-              : next("To keep it: " + printed.again(chosen)));
+      lines.add(action("To keep it", "m and type " + node, printed.again(chosen)));
     }
     return lines;
   }
@@ -313,14 +301,9 @@ public final class QuorumStepText {
     }
     Set<Integer> lost = new TreeSet<>(advice.choices().lost());
     lost.addAll(step.nodes());
-    lines.add(
-        inConsole
-            ? AdviceLine.of("If so, press b.")
-            : next(
-                "If so: "
-                    + printed.again(
-                        new QuorumChoices(
-                            advice.choices().configs(), lost, advice.choices().keep()))));
+    QuorumChoices declared =
+        new QuorumChoices(advice.choices().configs(), lost, advice.choices().keep());
+    lines.add(action("If so", "b", printed.again(declared)));
     return lines;
   }
 
@@ -372,7 +355,7 @@ public final class QuorumStepText {
             AdviceLine.detail(
                 "Node %d is a controller only. Its metadata log and its identity were verified."
                     .formatted(node)));
-      } else if (verdict(node).verdict().has(StartRisk.Kind.LEADS_EMPTY)) {
+      } else if (verdict(node).has(StartRisk.Kind.LEADS_EMPTY)) {
         lines.addAll(beginEmpty(node));
       } else if (!state().active() && VerdictText.onlyUncompared(verdict(node))) {
         lines.add(
@@ -380,7 +363,7 @@ public final class QuorumStepText {
                 "The logs of node %d were compared with the other disks that were read: no unsaved record differs."
                     .formatted(node)));
       } else {
-        lines.add(AdviceLine.detail(VerdictText.sentence(verdict(node))));
+        lines.add(AdviceLine.detail(VerdictText.sentence(node, verdict(node))));
       }
       pod(node)
           .ifPresent(
@@ -410,7 +393,7 @@ public final class QuorumStepText {
 
   private List<AdviceLine> beginEmpty(int node) {
     List<TopicPartition> empty =
-        verdict(node).verdict().risks().stream()
+        verdict(node).risks().stream()
             .filter(risk -> risk.kind() == StartRisk.Kind.LEADS_EMPTY)
             .flatMap(risk -> risk.partitions().stream())
             .toList();
@@ -423,7 +406,7 @@ public final class QuorumStepText {
                     .formatted(Words.few(ComputedList.of(empty, TopicPartition::toString), 20))));
   }
 
-  private StartAdvice verdict(int node) {
+  private StartVerdict verdict(int node) {
     return advice.evidence().verdict(node);
   }
 
@@ -431,39 +414,33 @@ public final class QuorumStepText {
     List<AdviceLine> lines =
         new ArrayList<>(
             VerdictText.lines(
-                verdict(node),
-                advice.unsaved(),
-                /* hasDisk= */ true,
-                printed.withComparedDisks(node)));
-    if (advice.evidence().running().contains(node)
-        && !verdict(node).verdict().unsaved().isEmpty()) {
+                node, verdict(node), advice.unsaved(), printed.withComparedDisks(node)));
+    if (advice.evidence().running().contains(node) && !verdict(node).unsaved().isEmpty()) {
       lines.add(
           AdviceLine.detail(
               "The quorum needs this node. If the directory of its metadata log also holds partitions, give a copy of it in --log-dirs, because the controller has locked it."));
     }
     if (!state().active()
         && !advice.evidence().running().contains(node)
-        && verdict(node).step() == StartAdvice.Step.CHECK) {
+        && verdict(node).kind() == StartVerdict.Kind.UNKNOWN
+        && !verdict(node).startable()) {
       lines.add(
           AdviceLine.detail(
               "If that cannot be cleared up, copy the brokers' disks and start node %d at that risk: the quorum needs it."
                   .formatted(node)));
     }
     lines.addAll(holdStopped(List.of(node)));
-    if (verdict(node).faulty()) {
+    if (verdict(node).unrepaired()) {
       lines.add(
           next(
               "Next, for its faults and their remedy: "
                   + Program.REPAIR.command("check " + printed.withComparedDisks(node))));
     }
-    if (verdict(node).verdict().has(StartRisk.Kind.LEADS_EMPTY)) {
+    if (verdict(node).has(StartRisk.Kind.LEADS_EMPTY)) {
       lines.add(
           AdviceLine.detail(
-              "If that data is gone for good, %s."
-                  .formatted(
-                      inConsole
-                          ? "declare node %d lost with b".formatted(node)
-                          : "add %d to --lost-nodes".formatted(node))));
+              "If that data is gone for good, declare node %d lost with %s."
+                  .formatted(node, invocation("b", "--lost-nodes"))));
     }
     return lines;
   }
@@ -491,16 +468,27 @@ public final class QuorumStepText {
   }
 
   private String comparedBroker(int node) {
-    StartVerdict verdict = verdict(node).verdict().without(StartRisk.Kind.LEADS_EMPTY);
+    StartVerdict verdict = verdict(node).without(StartRisk.Kind.LEADS_EMPTY);
     return verdict.kind() == StartVerdict.Kind.SAFE
         ? "Its broker was compared with the cluster: no replica would truncate a record that is not saved."
-        : VerdictText.sentence(
-            new StartAdvice(
-                node, verdict, Optional.empty(), Optional.empty(), /* faulty= */ false));
+        : VerdictText.sentence(node, verdict);
   }
 
   static List<AdviceLine> said(String step, String detail) {
     return List.of(AdviceLine.of(step), AdviceLine.detail(detail));
+  }
+
+  private AdviceLine verify(String key) {
+    return action("Then, to verify it and get the next step", key, printed.again(advice.choices()));
+  }
+
+  private AdviceLine action(String purpose, String keys, String commandLine) {
+    return next(purpose + ": " + invocation("press " + keys + ".", commandLine));
+  }
+
+  /** The only difference between the console and the tool. */
+  private String invocation(String keys, String commandLine) {
+    return inConsole ? keys : commandLine;
   }
 
   private static AdviceLine next(String text) {

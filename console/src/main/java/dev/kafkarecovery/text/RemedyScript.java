@@ -31,14 +31,9 @@ public final class RemedyScript {
     List<String> lines = new ArrayList<>(List.of("("));
     lines.addAll(
         remedy.pod().isPresent() ? openingInPod(remedy, remedy.pod().get()) : opening(remedy));
-    Set<String> folders = new HashSet<>();
+    Commands commands = new Commands(there(remedy));
     for (FileOperation operation : remedy.operations()) {
-      for (String command : operation.accept(new Commands())) {
-        boolean own = command.startsWith("put ") || command.startsWith("add ");
-        if (!command.startsWith("mkdir") || folders.add(command)) {
-          lines.add("change " + (own ? "" : there(remedy)) + command);
-        }
-      }
+      operation.accept(commands).forEach(command -> lines.add("change " + command));
     }
     lines.add("change echo Done.");
     lines.add(")");
@@ -183,19 +178,34 @@ public final class RemedyScript {
   }
 
   private static final class Commands implements FileOperation.Visitor<List<String>> {
+    /** Precedes each program. The script's own functions reach the node by themselves. */
+    private final String there;
+
+    private final Set<String> folders = new HashSet<>();
+
+    Commands(String there) {
+      this.there = there;
+    }
+
+    private List<String> withFolder(String folder, String command) {
+      return folders.add(folder)
+          ? List.of(there + "mkdir -p " + folder, command)
+          : List.of(command);
+    }
+
     @Override
     public List<String> move(FileOperation.Move move) {
-      String command = "mv -n %s %s".formatted(word(move.path()), word(move.to()));
+      String command = there + "mv -n %s %s".formatted(word(move.path()), word(move.to()));
       return Objects.equals(move.path().getParent(), move.to().getParent())
           ? List.of(command)
-          : List.of("mkdir -p " + parent(move.to()), command);
+          : withFolder(parent(move.to()), command);
     }
 
     @Override
     public List<String> moveOffVolume(FileOperation.MoveOffVolume move) {
-      return List.of(
-          "mkdir -p " + SPARE + parent(move.to()),
-          "mv -n %s %s".formatted(word(move.path()), SPARE + word(move.to())));
+      return withFolder(
+          SPARE + parent(move.to()),
+          there + "mv -n %s %s".formatted(word(move.path()), SPARE + word(move.to())));
     }
 
     @Override
@@ -203,17 +213,17 @@ public final class RemedyScript {
       String file = word(write.path());
       String put = "put " + file + words(write.lines());
       return write.backup().isPresent()
-          ? List.of("cp -p %s %s".formatted(file, word(write.backup().get())), put)
-          : List.of(put, "chown %d %s".formatted(write.owner(), file));
+          ? List.of(there + "cp -p %s %s".formatted(file, word(write.backup().get())), put)
+          : List.of(put, there + "chown %d %s".formatted(write.owner(), file));
     }
 
     @Override
     public List<String> rewrite(FileOperation.Rewrite rewrite) {
       String file = word(rewrite.path());
       List<String> commands =
-          new ArrayList<>(List.of("cp -p %s %s".formatted(file, word(rewrite.backup()))));
+          new ArrayList<>(List.of(there + "cp -p %s %s".formatted(file, word(rewrite.backup()))));
       if (!rewrite.from().equals(rewrite.backup())) {
-        commands.add("cp %s %s".formatted(word(rewrite.from()), file));
+        commands.add(there + "cp %s %s".formatted(word(rewrite.from()), file));
       }
       if (!rewrite.added().isEmpty()) {
         commands.add("add " + file + words(rewrite.added()));
@@ -223,19 +233,18 @@ public final class RemedyScript {
 
     @Override
     public List<String> makeDirectory(FileOperation.MakeDirectory make) {
-      return List.of(
-          "mkdir -p " + word(make.path()),
-          "chown %d %s".formatted(make.owner(), word(make.path())));
+      return withFolder(
+          word(make.path()), there + "chown %d %s".formatted(make.owner(), word(make.path())));
     }
 
     @Override
     public List<String> changeOwner(FileOperation.ChangeOwner change) {
-      return List.of(chown(change, change.to()));
+      return List.of(there + chown(change, change.to()));
     }
 
     @Override
     public List<String> changeMode(FileOperation.ChangeMode change) {
-      return List.of("chmod %o %s".formatted(change.to(), word(change.path())));
+      return List.of(there + "chmod %o %s".formatted(change.to(), word(change.path())));
     }
   }
 

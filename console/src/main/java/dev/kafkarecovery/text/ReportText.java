@@ -145,19 +145,29 @@ public record ReportText(IncidentReport report, String cluster) {
   }
 
   private List<String> records(NetResult net) {
-    NetText text = new NetText(net);
-    List<String> lines = new ArrayList<>();
-    if (!report.topics(/* internal= */ false).isEmpty()) {
-      lines.add(text.sentence());
-    }
-    text.details().forEach(detail -> lines.add("- " + detail));
+    List<String> lines = headline(net);
+    new NetText(net).details().forEach(detail -> lines.add("- " + detail));
     return lines;
   }
 
-  /** The same, then the state of the partitions. */
+  private List<String> headline(NetResult net) {
+    List<String> lines = new ArrayList<>();
+    if (!report.topics(/* internal= */ false).isEmpty()) {
+      lines.add(new NetText(net).sentence());
+    }
+    return lines;
+  }
+
+  /** What became of the records, then the state of the partitions. */
   public List<String> result() {
     NetResult net = report.net();
     List<String> lines = records(net);
+    lines.addAll(state(net));
+    return lines;
+  }
+
+  private List<String> state(NetResult net) {
+    List<String> lines = new ArrayList<>();
     List<String> state = new ArrayList<>(List.of(status()));
     if (report.recoveredAt().isPresent()) {
       state.add(writable().orElse("acks=all writes were not yet seen to be possible everywhere."));
@@ -206,15 +216,14 @@ public record ReportText(IncidentReport report, String cluster) {
 
   public String markdown() {
     List<String> lines = new ArrayList<>(List.of("# " + Markdown.escape(title())));
-    boolean inList = false;
-    for (String line : result()) {
-      boolean item = line.startsWith("- ");
-      if (!item || !inList) {
-        lines.add("");
-      }
-      lines.add(item ? "- " + Markdown.escape(line.substring(2)) : Markdown.escape(line));
-      inList = item;
+    NetResult net = report.net();
+    headline(net).forEach(paragraph -> lines.addAll(List.of("", Markdown.escape(paragraph))));
+    List<String> details = new NetText(net).details();
+    if (!details.isEmpty()) {
+      lines.add("");
+      details.forEach(detail -> lines.add("- " + Markdown.escape(detail)));
     }
+    state(net).forEach(paragraph -> lines.addAll(List.of("", Markdown.escape(paragraph))));
     lines.addAll(List.of("", TIMES));
     section(lines, "## Applications", RepairText.facts(report, 20), /* markdown= */ true);
     List<Topic> topics =

@@ -56,11 +56,7 @@ public record StartText(
 
   /** A log that merely stops does not show that its broker is down. */
   private static String stateWithoutCluster(BrokerRecovery recovery) {
-    boolean byLogAlone =
-        recovery.timeLeft().isUnknown(Observed.Reason.UNREACHABLE)
-            && recovery.detail().startsWith("its log")
-            && !recovery.start().diskChecked();
-    return byLogAlone ? unknown(recovery) : state(recovery);
+    return recovery.unheard() ? unknown(recovery) : state(recovery);
   }
 
   private static String state(BrokerRecovery recovery) {

@@ -37,11 +37,42 @@ public final class VerdictText {
 
   private VerdictText() {}
 
+  /** What the sentences about one node depend on. */
+  private record Subject(
+      int node,
+      StartVerdict outcome,
+      boolean faulty,
+      boolean inPod,
+      boolean rehearsed,
+      boolean hasRemedy) {
+    Subject(StartAdvice advice) {
+      this(
+          advice.node(),
+          advice.outcome(),
+          advice.faulty(),
+          advice.pod().isPresent(),
+          advice.rehearsed().isPresent(),
+          advice.remedy().isPresent());
+    }
+
+    Subject(int node, StartVerdict verdict) {
+      this(
+          node,
+          verdict,
+          verdict.unrepaired(),
+          /* inPod= */ false,
+          /* rehearsed= */ false,
+          /* hasRemedy= */ false);
+    }
+  }
+
   /** Whether the disk shows no risk, and only a cluster to compare it with is missing. */
   static boolean onlyUncompared(StartAdvice advice) {
-    StartVerdict verdict = advice.outcome();
-    return !advice.faulty()
-        && verdict.has(StartRisk.Kind.NO_CLUSTER)
+    return !advice.faulty() && onlyUncompared(advice.outcome());
+  }
+
+  static boolean onlyUncompared(StartVerdict verdict) {
+    return verdict.has(StartRisk.Kind.NO_CLUSTER)
         && verdict.unsaved().isEmpty()
         && verdict.without(StartRisk.Kind.NO_CLUSTER).risks().isEmpty();
   }
@@ -77,25 +108,35 @@ public final class VerdictText {
    */
   public static List<AdviceLine> lines(
       StartAdvice advice, UnsavedRecords unsaved, boolean hasDisk, String connection) {
-    StartVerdict verdict = advice.outcome();
-    List<String> reasons = reasons(advice);
+    return lines(new Subject(advice), unsaved, hasDisk, connection);
+  }
+
+  /** The same for the verdict on a disk alone. */
+  static List<AdviceLine> lines(
+      int node, StartVerdict verdict, UnsavedRecords unsaved, String connection) {
+    return lines(new Subject(node, verdict), unsaved, /* hasDisk= */ true, connection);
+  }
+
+  private static List<AdviceLine> lines(
+      Subject subject, UnsavedRecords unsaved, boolean hasDisk, String connection) {
+    StartVerdict verdict = subject.outcome();
+    List<String> reasons = reasons(subject);
     List<AdviceLine> lines = new ArrayList<>();
     lines.add(
         new AdviceLine(
             verdict.kind().compareTo(StartVerdict.Kind.SAVE_FIRST) >= 0
                 ? AdviceLine.Kind.WARNING
                 : AdviceLine.Kind.TEXT,
-            headline(advice) + " " + reasons.get(0)));
+            headline(subject) + " " + reasons.get(0)));
     reasons.stream()
         .skip(1)
         .forEach(reason -> lines.add(AdviceLine.detail(DecisionText.capital(reason))));
     if (verdict.kind() == StartVerdict.Kind.SAVE_FIRST) {
-      costOfSaving(advice, unsaved).forEach(sentence -> lines.add(AdviceLine.detail(sentence)));
+      costOfSaving(subject, unsaved).forEach(sentence -> lines.add(AdviceLine.detail(sentence)));
     }
     if (!verdict.unsaved().isEmpty() && unsaved.directory().isPresent()) {
 
-      String next =
-          hasDisk || advice.pod().isPresent() ? "Next: " : "Next, with its disk in --log-dirs: ";
+      String next = hasDisk || subject.inPod() ? "Next: " : "Next, with its disk in --log-dirs: ";
       lines.add(
           new AdviceLine(
               AdviceLine.Kind.NEXT, next + collect(unsaved.directory().get()) + " " + connection));
@@ -110,7 +151,7 @@ public final class VerdictText {
         lines.add(
             AdviceLine.detail(
                 "The console groups them under \"keep %d down\": select those rows, and press c."
-                    .formatted(advice.node())));
+                    .formatted(subject.node())));
       } else if (risk.kind() == StartRisk.Kind.TRUNCATES_OTHERS) {
         elections(risk.partitions(), connection)
             .forEach(
@@ -121,8 +162,8 @@ public final class VerdictText {
   }
 
   /** The size and the time, and the start as the alternative if saving is slow or impossible. */
-  private static List<String> costOfSaving(StartAdvice advice, UnsavedRecords unsaved) {
-    List<LogTail> tails = advice.outcome().unsaved();
+  private static List<String> costOfSaving(Subject subject, UnsavedRecords unsaved) {
+    List<LogTail> tails = subject.outcome().unsaved();
     long bytes = tails.stream().mapToLong(tail -> tail.bytes().orElse(0)).sum();
     Duration time = Duration.ofSeconds(1 + bytes / ASSUMED_BYTES_PER_SECOND);
     boolean sizeKnown = tails.stream().allMatch(tail -> tail.bytes().isPresent());
@@ -167,9 +208,17 @@ public final class VerdictText {
 
   /** The verdict and its reasons in one line, without commands. */
   public static String sentence(StartAdvice advice) {
-    List<String> reasons = reasons(advice);
-    return (advice.remedy().isPresent() ? beforeRemedy(advice.node()) + " " : "")
-        + headline(advice)
+    return sentence(new Subject(advice));
+  }
+
+  static String sentence(int node, StartVerdict verdict) {
+    return sentence(new Subject(node, verdict));
+  }
+
+  private static String sentence(Subject subject) {
+    List<String> reasons = reasons(subject);
+    return (subject.hasRemedy() ? beforeRemedy(subject.node()) + " " : "")
+        + headline(subject)
         + " "
         + reasons.get(0)
         + reasons.stream()
@@ -194,13 +243,13 @@ public final class VerdictText {
     return commands;
   }
 
-  private static String headline(StartAdvice advice) {
-    int node = advice.node();
-    String start = (advice.faulty() ? "Then start broker " : "Start broker ") + node;
-    return switch (advice.outcome().kind()) {
+  private static String headline(Subject subject) {
+    int node = subject.node();
+    String start = (subject.faulty() ? "Then start broker " : "Start broker ") + node;
+    return switch (subject.outcome().kind()) {
       case SAFE -> start + ":";
       case UNKNOWN ->
-          advice.outcome().startable()
+          subject.outcome().startable()
               ? start + ", at a risk:"
               : "It is unknown whether broker %d is safe to start:".formatted(node);
       case SAVE_FIRST -> "Save first: broker %d".formatted(node);
@@ -209,8 +258,8 @@ public final class VerdictText {
   }
 
   /** At least one. The first goes on from the headline. */
-  private static List<String> reasons(StartAdvice advice) {
-    StartVerdict verdict = advice.outcome();
+  private static List<String> reasons(Subject subject) {
+    StartVerdict verdict = subject.outcome();
     List<String> reasons = new ArrayList<>();
     for (StartRisk risk : verdict.risks()) {
       // The limits of a safe start do not matter beside a reason to keep it down.
@@ -218,33 +267,30 @@ public final class VerdictText {
           verdict.kind() == StartVerdict.Kind.KEEP_DOWN
               && risk.kind().verdict() == StartVerdict.Kind.SAFE;
       if (risk.kind() == StartRisk.Kind.NOT_REPAIRED) {
-        reasons.add(0, reason(risk, advice.pod().isPresent()));
+        reasons.add(0, reason(risk, subject.inPod()));
       } else if (!outweighed) {
         boolean asItIs = verdict.has(StartRisk.Kind.NOT_REPAIRED);
         reasons.add(
-            (asItIs ? "Unless the repair changes it: " : "")
-                + reason(risk, advice.pod().isPresent()));
+            (asItIs ? "Unless the repair changes it: " : "") + reason(risk, subject.inPod()));
       }
     }
     if (verdict.kind() == StartVerdict.Kind.SAVE_FIRST) {
-      reasons.add(0, truncation(advice.node(), verdict));
+      reasons.add(0, truncation(subject.node(), verdict));
     } else if (!verdict.unsaved().isEmpty()) {
-      reasons.add("it also " + truncation(advice.node(), verdict));
+      reasons.add("it also " + truncation(subject.node(), verdict));
     } else if (verdict.kind() == StartVerdict.Kind.SAFE
         && !verdict.has(StartRisk.Kind.TRUNCATES_DISMISSED)
         && !verdict.has(StartRisk.Kind.TRUNCATES_IN_FLIGHT)) {
       reasons.add(
           0,
-          advice.remedy().isPresent()
+          subject.hasRemedy()
               ? "once the commands print Done, its start removes no unsaved record and harms no other node. That was rehearsed on a view of its disk. If anybody has elected a leader since, run this again first."
               : "its disk was read, and it removes no unsaved record and harms no other node.");
     }
-    if (verdict.has(StartRisk.Kind.RUNNING)
-        && advice.pod().isEmpty()
-        && advice.step().compareTo(StartAdvice.Step.SAVE) >= 0) {
+    if (verdict.has(StartRisk.Kind.RUNNING) && !subject.inPod() && verdict.harmful()) {
       reasons.add("stop it now, and its automatic restarts too.");
     }
-    if (advice.rehearsed().isPresent() && advice.remedy().isEmpty()) {
+    if (subject.rehearsed() && !subject.hasRemedy()) {
       reasons.add(
           "the commands that repair it are shown once this is resolved: run this again then.");
     }

@@ -133,4 +133,11 @@ public record BrokerRecovery(
                 })
         .isPresent();
   }
+
+  /** True if its log merely stops or its port is closed, and no disk shows that it is down. */
+  public boolean unheard() {
+    return timeLeft.isUnknown(Observed.Reason.UNREACHABLE)
+        && !start.diskChecked()
+        && !willNotStart();
+  }
 }

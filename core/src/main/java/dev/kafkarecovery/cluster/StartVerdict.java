@@ -108,4 +108,26 @@ public record StartVerdict(
             risk.kind().verdict() != Kind.KEEP_DOWN || risk.kind() == StartRisk.Kind.NOT_REPAIRED);
     return new StartVerdict(harms, unsaved, offline);
   }
+
+  /** Whether the disk has a fault that keeps the node from starting. */
+  public boolean unrepaired() {
+    return has(StartRisk.Kind.NOT_REPAIRED);
+  }
+
+  /** What is left if the node starts as a controller only. */
+  public StartVerdict ofController() {
+    Set<StartRisk.Kind> kept =
+        Set.of(
+            StartRisk.Kind.NOT_REPAIRED,
+            StartRisk.Kind.HARMS_QUORUM,
+            StartRisk.Kind.DISK_NOT_READ,
+            StartRisk.Kind.DIRECTORIES_UNCONFIRMED);
+    return new StartVerdict(
+        risks.stream().filter(risk -> kept.contains(risk.kind())).toList(), List.of(), Set.of());
+  }
+
+  /** Whether a start would lose records or harm other nodes, apart from any fault of its disk. */
+  public boolean harmful() {
+    return without(StartRisk.Kind.NOT_REPAIRED).kind().compareTo(Kind.SAVE_FIRST) >= 0;
+  }
 }

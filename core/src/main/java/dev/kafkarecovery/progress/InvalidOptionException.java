@@ -7,10 +7,18 @@ package dev.kafkarecovery.progress;
 public final class InvalidOptionException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
+  private final String problem;
+
   /**
    * @param option as the operator writes it, such as {@code --jmx}
    */
   public InvalidOptionException(String option, String problem) {
     super(option + ": " + problem);
+    this.problem = problem;
+  }
+
+  /** The message without the option. */
+  public String problem() {
+    return problem;
   }
 }

@@ -79,7 +79,8 @@ public final class PrometheusSource implements RecoverySource {
     int port = url.getPort() < 0 ? url.getDefaultPort() : url.getPort();
     String host = url.getHost().replaceAll("[\\[\\]]", "");
     // Without the query, which could hold a token.
-    String page = "page %s://%s%s".formatted(url.getProtocol(), url.getAuthority(), url.getPath());
+    String page =
+        "exporter page %s://%s%s".formatted(url.getProtocol(), url.getAuthority(), url.getPath());
     try {
       HttpURLConnection connection =
           (HttpURLConnection)

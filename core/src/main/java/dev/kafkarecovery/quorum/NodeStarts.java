@@ -124,11 +124,11 @@ final class NodeStarts {
   }
 
   boolean hasRecordsToSave(int node) {
-    return !evidence.verdict(node).verdict().unsaved().isEmpty();
+    return !evidence.verdict(node).unsaved().isEmpty();
   }
 
   boolean mayRestoreBroker(int node) {
-    StartVerdict verdict = evidence.verdict(node).verdict();
+    StartVerdict verdict = evidence.verdict(node);
     if (!state.lost().contains(node)) {
       return verdict.startable();
     }
@@ -155,9 +155,9 @@ final class NodeStarts {
    * Without a controller no start can be shown to be safe, and there is no other way to get one.
    */
   boolean mayStart(int node) {
-    StartVerdict verdict = evidence.verdict(node).verdict();
+    StartVerdict verdict = evidence.verdict(node);
     if (state.files(node).brokerRoleRemoved()) {
-      verdict = NodeVerdicts.ofController(verdict);
+      verdict = verdict.ofController();
     }
     if (!state.active()) {
       verdict = verdict.without(StartRisk.Kind.NO_CLUSTER);

@@ -4,7 +4,7 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.Observed;
-import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.startup.DiskDifferences;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +31,7 @@ public record QuorumEvidence(
     Map<String, String> served,
     SortedMap<Integer, Observed<NodeFiles>> files,
     Set<Integer> running,
-    Map<Integer, StartAdvice> verdicts,
+    Map<Integer, StartVerdict> verdicts,
     Map<Integer, Set<String>> saved,
     DiskDifferences differences) {
   public Optional<Controllers> controllers() {
@@ -46,7 +46,7 @@ public record QuorumEvidence(
     return of(node).flatMap(NodeFiles::log);
   }
 
-  public StartAdvice verdict(int node) {
+  public StartVerdict verdict(int node) {
     return Objects.requireNonNull(verdicts.get(node));
   }
 

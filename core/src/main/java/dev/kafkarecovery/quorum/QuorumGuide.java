@@ -11,10 +11,12 @@ import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Remedy;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.disk.MetadataFolder;
 import dev.kafkarecovery.disk.MetadataTraces;
+import dev.kafkarecovery.disk.NodeConfig;
 import dev.kafkarecovery.disk.NodeDisk;
 import dev.kafkarecovery.disk.StorageDirectory;
 import dev.kafkarecovery.files.FileException;
@@ -23,12 +25,14 @@ import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.QuorumLedger;
 import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.host.ShellHost;
-import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.PrivateFiles;
+import dev.kafkarecovery.startup.ClusterLookup;
+import dev.kafkarecovery.startup.Diagnosis;
 import dev.kafkarecovery.startup.DiskDifferences;
 import dev.kafkarecovery.startup.DiskReplicas;
 import dev.kafkarecovery.startup.StartInspector;
+import dev.kafkarecovery.startup.causes.ClusterView;
 import dev.kafkarecovery.time.Ahead;
 import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.UnsavedCheck;
@@ -123,17 +127,9 @@ public record QuorumGuide(
             cluster, served, files, running, Map.of(), Map.of(), DiskDifferences.NONE);
     String clusterId = clusterId(seen, choices);
     Path folder = folders.apply(clusterId);
-    Map<Integer, StartAdvice> verdicts =
-        NodeVerdicts.of(clusters, seen, read, health, choices.lost());
+    Map<Integer, StartVerdict> verdicts = verdicts(seen, read, choices.lost());
     UnsavedRecords unsaved = unsaved(clusterId, verdicts, notJournalled);
-    verdicts.replaceAll(
-        (node, one) ->
-            new StartAdvice(
-                node,
-                unsaved.apply(node, one.verdict()),
-                Optional.empty(),
-                Optional.empty(),
-                one.faulty()));
+    verdicts.replaceAll(unsaved::apply);
     QuorumEvidence evidence =
         new QuorumEvidence(
             cluster,
@@ -159,6 +155,57 @@ public record QuorumGuide(
     }
     return new QuorumAdvice(
         evidence, choices, plan, remedy, places, unsaved, folder, needReaders());
+  }
+
+  /** For the nodes that have a metadata log, and are stopped or have lost their broker role. */
+  private Map<Integer, StartVerdict> verdicts(
+      QuorumEvidence seen, Map<Integer, NodeDisk> read, Set<Integer> lost)
+      throws InterruptedException {
+    List<NodeDisk> stopped = new ArrayList<>();
+    Set<Integer> brokers = new HashSet<>();
+    for (NodeDisk disk : read.values()) {
+      NodeFiles files = seen.of(disk.node()).orElseThrow();
+      if (!seen.running().contains(disk.node()) || files.brokerRoleRemoved()) {
+        stopped.add(disk);
+        boolean broker =
+            files.brokerRoleRemoved() || files.config().map(NodeConfig::broker).orElse(true);
+        if (broker && files.log().isPresent()) {
+          brokers.add(disk.node());
+        }
+      }
+    }
+    boolean needsCluster = seen.cluster().isPresent() && !brokers.isEmpty();
+    Map<Integer, ClusterView> views =
+        needsCluster ? views(seen.cluster().orElseThrow().clusterId(), stopped) : Map.of();
+    Map<Integer, StartVerdict> verdicts = new TreeMap<>();
+    for (NodeDisk disk : stopped) {
+      int node = disk.node();
+      if (seen.log(node).isPresent()) {
+        Optional<ClusterView> view =
+            Optional.ofNullable(views.get(node)).map(all -> all.among(stopped, node, lost));
+        StartVerdict verdict = Diagnosis.verdictOn(disk, view);
+        verdicts.put(node, brokers.contains(node) ? verdict : verdict.ofController());
+      }
+    }
+    return verdicts;
+  }
+
+  /** The cluster with these disks in place of their brokers; none if no broker answers. */
+  private Map<Integer, ClusterView> views(String clusterId, List<NodeDisk> stopped)
+      throws InterruptedException {
+    BrokerDisks supplied = new BrokerDisks(List.of());
+    supplied.check(clusterId);
+    for (NodeDisk disk : stopped) {
+      supplied = supplied.with(disk);
+    }
+    try (Cluster cluster = clusters.open(supplied).orElseThrow()) {
+      return ClusterLookup.of(cluster, stopped);
+    } catch (ClusterException e) {
+      if (e.kind() != ClusterException.Kind.CONNECTION) {
+        throw e;
+      }
+      return Map.of();
+    }
   }
 
   /** A start verdict compares the partitions whose leader still serves. */
@@ -307,12 +354,14 @@ public record QuorumGuide(
   }
 
   private UnsavedRecords unsaved(
-      String clusterId, Map<Integer, StartAdvice> verdicts, Consumer<FileException> notJournalled) {
+      String clusterId,
+      Map<Integer, StartVerdict> verdicts,
+      Consumer<FileException> notJournalled) {
     if (clusterId.isEmpty()) {
       return UnsavedRecords.NONE;
     }
     Map<Integer, List<LogTail>> removed = new TreeMap<>();
-    verdicts.forEach((node, advice) -> removed.put(node, advice.verdict().unsaved()));
+    verdicts.forEach((node, verdict) -> removed.put(node, verdict.unsaved()));
     IncidentLog log = logs.apply(clusterId);
     return new UnsavedCheck(log, journalled.test(clusterId), Optional.empty())
         .compare(log.history(), removed, notJournalled);

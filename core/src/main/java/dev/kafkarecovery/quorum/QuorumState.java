@@ -220,7 +220,7 @@ public record QuorumState(QuorumEvidence evidence, MetadataHistory history, Set<
   public Set<TopicPartition> endangeredBy(List<Integer> nodes) {
     Set<TopicPartition> partitions = new TreeSet<>();
     for (int node : nodes) {
-      for (StartRisk risk : evidence.verdict(node).verdict().risks()) {
+      for (StartRisk risk : evidence.verdict(node).risks()) {
         if (risk.kind() == StartRisk.Kind.TRUNCATES_OTHERS) {
           partitions.addAll(risk.partitions());
         }

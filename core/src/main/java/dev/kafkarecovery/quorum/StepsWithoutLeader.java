@@ -154,15 +154,15 @@ final class StepsWithoutLeader {
   /** A combined node gives up without a quorum after a minute, so the majority starts together. */
   private QuorumStep startVoters(List<Integer> stopped, int missing) {
     stopped.sort(
-        Comparator.comparing((Integer node) -> evidence.verdict(node).faulty())
+        Comparator.comparing((Integer node) -> evidence.verdict(node).unrepaired())
             .thenComparing(
                 node -> evidence.log(node).orElseThrow(), MetadataCopy.OLDEST_FIRST.reversed()));
     List<Integer> chosen = stopped.subList(0, missing);
     for (int node : chosen) {
       boolean brokerAtFault =
           !starts.mayStart(node)
-              && !evidence.verdict(node).faulty()
-              && evidence.verdict(node).verdict().kind() == StartVerdict.Kind.KEEP_DOWN;
+              && !evidence.verdict(node).unrepaired()
+              && evidence.verdict(node).kind() == StartVerdict.Kind.KEEP_DOWN;
       if (state.files(node).combined()
           && state.files(node).broker()
           && (brokerAtFault || state.files(node).copied())) {

@@ -147,8 +147,8 @@ final class BrokerInspection implements AutoCloseable {
       DebugLog.failure("evaluating a broker's disk", e);
       problem = "it could not be evaluated (%s)".formatted(e.getClass().getSimpleName());
     }
-    return Diagnosis.ofLog(
-        log.faults(),
+    return inspection.diagnoseUnread(
+        log,
         problem.isEmpty() ? List.of() : List.of("Its disk was not read: %s.".formatted(problem)));
   }
 

@@ -3,6 +3,7 @@ package dev.kafkarecovery.startup;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
@@ -17,12 +18,15 @@ import dev.kafkarecovery.startup.causes.ClusterView;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
 /** Asks the cluster about all partitions that the start of one node concerns. */
-final class ClusterLookup {
+public final class ClusterLookup {
   private static final Duration LIMIT = Duration.ofSeconds(10);
   private static final Duration QUORUM_LIMIT = Duration.ofSeconds(3);
 
@@ -35,19 +39,49 @@ final class ClusterLookup {
    */
   static Optional<ClusterView> of(Cluster cluster, NodeDisk disk) throws InterruptedException {
     try {
-      Set<TopicPartition> wanted = disk.partitions();
+      return Optional.ofNullable(of(cluster, List.of(disk)).get(disk.node()));
+    } catch (ClusterException e) {
+      return Optional.empty();
+    }
+  }
+
+  /**
+   * The view of each of several nodes, from one snapshot.
+   *
+   * @throws ClusterException if no broker answers
+   */
+  public static Map<Integer, ClusterView> of(Cluster cluster, List<NodeDisk> disks)
+      throws InterruptedException {
+    Set<TopicPartition> wanted = new HashSet<>();
+    for (NodeDisk disk : disks) {
+      wanted.addAll(disk.partitions());
       wanted.addAll(inForeignFolders(disk));
       wanted.addAll(cluster.assignedTo(disk.node(), LIMIT));
-      ClusterSnapshot snapshot = cluster.snapshot(Targets.of(wanted), LIMIT);
-
-      return Optional.of(
+    }
+    ClusterSnapshot snapshot = cluster.snapshot(Targets.of(wanted), LIMIT);
+    Map<Integer, ClusterView> views = new HashMap<>();
+    for (NodeDisk disk : disks) {
+      views.put(
+          disk.node(),
           new ClusterView(
               snapshot,
               cluster.topicPolicies(),
               snapshot.controllers(),
               partition -> sameRecords(cluster, partition, disk.node())));
+    }
+    return views;
+  }
+
+  /** Whether a controller is seen to be active. */
+  static boolean hasController(ClusterSnapshot seen) {
+    return seen.controllers().isPresent() && !seen.has(Gap.Kind.CONTROLLER);
+  }
+
+  static boolean hasController(Cluster cluster) throws InterruptedException {
+    try {
+      return hasController(cluster.snapshot(Targets.of(Set.of()), LIMIT));
     } catch (ClusterException e) {
-      return Optional.empty();
+      return false;
     }
   }
 

@@ -5,15 +5,20 @@ import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.disk.NodeDisk;
+import dev.kafkarecovery.host.HostException;
 import dev.kafkarecovery.startup.causes.Cause;
 import dev.kafkarecovery.startup.causes.Causes;
+import dev.kafkarecovery.startup.causes.ClusterView;
 import dev.kafkarecovery.startup.causes.Evidence;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
 
 /**
  * The faults of a stopped node by its log and its disk together, with the verdict and the remedy.
@@ -60,9 +65,36 @@ public record Diagnosis(
         Optional.empty());
   }
 
+  /** Only another start shows whether the node reaches a controller that is active by now. */
+  Diagnosis withActiveController() {
+    List<StartFault> left = new ArrayList<>();
+    List<String> allNotes = new ArrayList<>(notes);
+    for (StartFault fault : faults) {
+      if (Causes.needsController(fault)) {
+        allNotes.add(
+            "Its last start failed (%s), and a controller is active now. If one was active then too, correct this node's controller.quorum.* or zookeeper.connect, DNS or TLS."
+                .formatted(fault.clause()));
+      } else {
+        left.add(fault);
+      }
+    }
+    return new Diagnosis(logged, left, allNotes, verdict, remedy);
+  }
+
   Diagnosis with(StartVerdict warnings) {
     return new Diagnosis(
         logged, faults, notes, verdict.map(one -> warnings.with(one.risks())), remedy);
+  }
+
+  /** The verdict on a disk without its node's log; unknown if the disk cannot be read. */
+  public static StartVerdict verdictOn(NodeDisk disk, Optional<ClusterView> cluster) {
+    try {
+      String suffix = Evidence.suffix(disk.host().now());
+      return Rehearsal.of(new Evidence(disk, cluster, Set.of(), OptionalLong.empty(), suffix))
+          .verdict();
+    } catch (IOException | UncheckedIOException | HostException e) {
+      return StartVerdict.of(StartRisk.Kind.DISK_NOT_READ, String.valueOf(e.getMessage()));
+    }
   }
 
   public static Diagnosis of(Evidence evidence, List<StartFault> logged) throws IOException {
@@ -94,12 +126,20 @@ public record Diagnosis(
       }
     }
     faults.sort(Comparator.comparing(fault -> Causes.ALL.indexOf(Causes.of(fault))));
-    return new Diagnosis(
-        logged,
-        faults,
-        notes,
-        Optional.of(disk.verdict().with(unseen)),
-        disk.remedy().map(remedy -> remedy.withAfter(remedy.after().with(unseen))));
+    Diagnosis found =
+        new Diagnosis(
+            logged,
+            faults,
+            notes,
+            Optional.of(disk.verdict().with(unseen)),
+            disk.remedy().map(remedy -> remedy.withAfter(remedy.after().with(unseen))));
+    boolean active =
+        evidence
+            .cluster()
+            .map(ClusterView::snapshot)
+            .filter(ClusterLookup::hasController)
+            .isPresent();
+    return active ? found.withActiveController() : found;
   }
 
   /** The disk may be mounted under another path here, so the cause alone has to match. */

@@ -112,6 +112,21 @@ final class DiskInspection {
     return confirmStuck(disk, log).with(warnings);
   }
 
+  /** For a node whose disk was not read. */
+  Diagnosis diagnoseUnread(FromLog log, List<String> notes) throws InterruptedException {
+    Diagnosis found = Diagnosis.ofLog(log.faults(), notes);
+    if (log.faults().stream().noneMatch(Causes::needsController)) {
+      return found;
+    }
+    Optional<Cluster> cluster = open(() -> new BrokerDisks(List.of()));
+    try {
+      boolean active = cluster.isPresent() && ClusterLookup.hasController(cluster.get());
+      return active ? found.withActiveController() : found;
+    } finally {
+      cluster.ifPresent(Cluster::close);
+    }
+  }
+
   /** For a pod whose claims were searched, and have no log directory of its node. */
   Diagnosis diagnoseEmptyClaims(FromLog log) throws InterruptedException {
     Optional<Set<TopicPartition>> offline = Optional.empty();

@@ -69,10 +69,10 @@ final class LogFile implements LogFeed {
     } catch (IOException e) {
       throw new IOException(
           e instanceof NoSuchFileException
-              ? "its log %s does not exist".formatted(file)
+              ? "the log %s does not exist".formatted(file)
               : e instanceof AccessDeniedException
-                  ? "no permission to read its log " + file
-                  : "its log %s cannot be read: %s".formatted(file, e.getMessage()),
+                  ? "no permission to read the log " + file
+                  : "the log %s cannot be read: %s".formatted(file, e.getMessage()),
           e);
     }
   }

@@ -132,7 +132,7 @@ final class LogStream implements LogFeed {
   @Override
   public synchronized Optional<Reading> read() throws IOException {
     if (failure.isPresent()) {
-      throw new IOException("its log cannot be read: " + failure.get().getMessage(), failure.get());
+      throw new IOException("the log cannot be read: " + failure.get().getMessage(), failure.get());
     }
     Duration waited = lastNanos.map(Ticker.SYSTEM::since).orElse(Duration.ZERO);
     Optional<Duration> age = logs.lastTime().map(time -> time.age(Instant.now()));

@@ -13,7 +13,6 @@ import dev.kafkarecovery.disk.MetadataFolder;
 import dev.kafkarecovery.disk.MetadataTraces;
 import dev.kafkarecovery.disk.NodeConfig;
 import dev.kafkarecovery.disk.QuorumSettings;
-import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.quorum.MetadataCopy;
 import dev.kafkarecovery.quorum.NodeFiles;
 import dev.kafkarecovery.quorum.QuorumEvidence;
@@ -233,7 +232,7 @@ public final class FakeQuorum {
 
   public QuorumEvidence evidence() {
     SortedMap<Integer, Observed<NodeFiles>> files = new TreeMap<>();
-    Map<Integer, StartAdvice> verdicts = new HashMap<>();
+    Map<Integer, StartVerdict> verdicts = new HashMap<>();
     Set<Integer> running = new HashSet<>();
     List<Broker> brokers = new ArrayList<>();
     for (Node node : nodes.values()) {
@@ -242,10 +241,7 @@ public final class FakeQuorum {
           node.read
               ? Observed.known(node.files())
               : Observed.unknown(Observed.Reason.NOT_SUPPLIED, "no shell"));
-      verdicts.put(
-          node.id,
-          new StartAdvice(
-              node.id, node.verdict, Optional.empty(), Optional.empty(), /* faulty= */ false));
+      verdicts.put(node.id, node.verdict);
       if (node.running) {
         running.add(node.id);
       }

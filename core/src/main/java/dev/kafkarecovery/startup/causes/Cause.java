@@ -31,7 +31,9 @@ public final class Cause {
     /** Its sign names no path, so the log directory that failed stands for it. */
     OF_DIRECTORY,
     /** Its sign comes from a start script or the JVM, and ends a start before Kafka runs. */
-    BEFORE_KAFKA
+    BEFORE_KAFKA,
+    /** A healthy node fails like this while the controllers or ZooKeeper are down. */
+    NEEDS_CONTROLLER
   }
 
   /** When a sign counts as the cause of a process's end. */

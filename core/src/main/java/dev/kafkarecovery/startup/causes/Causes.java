@@ -33,7 +33,7 @@ public final class Causes {
       new Cause("registration", "the controller fails when it registers")
           .retriedSign("controller returned error UNKNOWN_SERVER_ERROR")
           .advice(
-              "The fault is not on this broker: read the error in the active controller's log. If it says \"existed in isrMembers, but not in the topics map\", a deleted topic still counts this broker as an eligible leader replica (ELR). Only then, switch ELR off: kafka-features.sh downgrade --feature eligible.leader.replicas.version=0. Kafka then forgets which replicas outside the ISR could lead without a loss, so offline partitions may need an unclean election. Once the broker serves, switch it on again with upgrade and version=1. The error comes back when this broker next crashes.")
+              "Only the active controller's log says why: read the error there. If it says \"existed in isrMembers, but not in the topics map\", a deleted topic still counts this broker as an eligible leader replica (ELR). Only then, switch ELR off: kafka-features.sh downgrade --feature eligible.leader.replicas.version=0. Kafka then forgets which replicas outside the ISR could lead without a loss, so offline partitions may need an unclean election. Once the broker serves, switch it on again with upgrade and version=1. The error comes back when this broker next crashes.")
           .warning(Warnings.KEEP_META);
 
   public static final Cause PORT =
@@ -53,9 +53,9 @@ public final class Causes {
           .retriedSign("could not be established", "()Raft|ToControllerChannelManager")
           .retriedSign("Error connecting to node", "()Raft|ToControllerChannelManager")
           .retriedSign("still don't know the high water mark")
-          .traits(Trait.SIDE_EFFECT)
+          .traits(Trait.SIDE_EFFECT, Trait.NEEDS_CONTROLLER)
           .advice(
-              "The fault is not on this broker. Bring a majority of the controllers back, or correct the way to them (controller.quorum.*, DNS, TLS).")
+              "Its log does not show whether the controllers are down or this node cannot find them: kafka-repair quorum reads them and their settings. If a majority is down, bring it back. Otherwise correct this node's controller.quorum.*, DNS or TLS.")
           .warning(Warnings.KEEP_META);
 
   /** The other nodes may hold the only metadata that is left, so none of them may start either. */
@@ -126,5 +126,10 @@ public final class Causes {
       }
     }
     throw new IllegalArgumentException("no cause is called " + fault.cause());
+  }
+
+  /** Whether the fault may be only an effect of the controllers or ZooKeeper being down. */
+  public static boolean needsController(StartFault fault) {
+    return of(fault).is(Trait.NEEDS_CONTROLLER);
   }
 }

@@ -113,8 +113,9 @@ final class ClusterCauses {
               .retriedSign("Unable to reconnect to ZooKeeper")
               .retriedSign("Session 0x0 for se")
               .retriedSign("Socket error occurred", "()ClientCnxn")
+              .traits(Trait.NEEDS_CONTROLLER)
               .advice(
-                  "The fault is not on this broker. Bring ZooKeeper back with its data, or correct the way to it (zookeeper.connect, DNS, TLS).")
+                  "Its log does not show whether ZooKeeper is down or this broker cannot find it: zkServer.sh status on ZooKeeper's hosts does. If it is down, bring it back with its data. Otherwise correct this broker's zookeeper.connect, DNS or TLS.")
               .warning(Warnings.KEEP_META));
 
   /** These name a symptom, so they are matched after all others. */

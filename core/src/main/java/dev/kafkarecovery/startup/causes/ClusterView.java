@@ -3,11 +3,16 @@ package dev.kafkarecovery.startup.causes;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.TopicPolicy;
 import dev.kafkarecovery.disk.LogFolder;
+import dev.kafkarecovery.disk.NodeDisk;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Collectors;
 
@@ -43,5 +48,29 @@ public record ClusterView(
         .partition()
         .map(partitions::get)
         .filter(partition -> folder.topicId().equals(Optional.of(partition.topicId())));
+  }
+
+  /**
+   * The same with the logs on these disks, and without those that other nodes have lost for good.
+   * Nobody has to read those or wait for them.
+   */
+  public ClusterView among(List<NodeDisk> stopped, int node, Set<Integer> lost) {
+    List<PartitionState> described = snapshot.partitions();
+    for (NodeDisk disk : stopped) {
+      described = disk.describe(described);
+    }
+    List<PartitionState> kept = new ArrayList<>();
+    for (PartitionState partition : described) {
+      List<Replica> left = new ArrayList<>(partition.replicas());
+      left.removeIf(
+          replica ->
+              replica.broker() != node
+                  && lost.contains(replica.broker())
+                  && !replica.online()
+                  && !replica.log().isKnown());
+      kept.add(left.isEmpty() ? partition : partition.withReplicas(left));
+    }
+    return new ClusterView(
+        snapshot.with(kept), topicPolicies, controllers, any -> Optional.empty());
   }
 }
