@@ -3,21 +3,19 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Observed;
-import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
-import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.plan.ControllerRule;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Impact;
-import dev.kafkarecovery.plan.Truncation;
+import dev.kafkarecovery.plan.KeepDown;
+import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
-import java.util.OptionalLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -55,24 +53,6 @@ public final class DecisionText {
     return (loss.upperBound().isPresent() ? "up to " : "") + Words.count(count, noun);
   }
 
-  private static boolean starting(Decision decision) {
-    return !decision.timeLeft().isUnknown(Reason.NOT_REQUESTED);
-  }
-
-  /** Whether a broker that is needed runs, without the log directory of this partition. */
-  private static boolean diskOffline(Decision decision) {
-    return decision.partition().replicas().stream()
-        .filter(replica -> replica.state() == Replica.State.LOG_DIR_OFFLINE)
-        .anyMatch(replica -> decision.brokers().contains(replica.broker()));
-  }
-
-  private static List<Integer> lostRecords(PartitionState partition) {
-    return partition.replicas().stream()
-        .filter(replica -> DataLoss.lostRecords(partition, replica))
-        .map(Replica::broker)
-        .toList();
-  }
-
   /** The same where this leader is designated. What holds only for the recommended one says so. */
   public static List<String> sentences(
       Decision decision, OptionalInt leader, Map<Integer, BrokerRecovery> recovery) {
@@ -89,7 +69,12 @@ public final class DecisionText {
 
   /** All of it in whole sentences. */
   public static List<String> sentences(Decision decision, Map<Integer, BrokerRecovery> recovery) {
-    List<String> sentences = new ArrayList<>(RestartAdvice.warnings(decision));
+    List<String> sentences = new ArrayList<>();
+    KeepDown.wipedLastLeader(decision.partition())
+        .ifPresent(broker -> sentences.add(stopFirst(broker)));
+    for (Replica replica : decision.partition().replicas()) {
+      beforeStart(decision, replica, sentences);
+    }
     switch (decision.kind()) {
       case ELECT_IN_SYNC -> inSync(decision, sentences);
       case AWAIT_BROKER -> awaited(decision, recovery, sentences);
@@ -97,7 +82,7 @@ public final class DecisionText {
       case UNDECIDED -> {
         whyUndecided(decision.partition(), sentences);
         if (!decision.brokers().isEmpty()) {
-          sentences.add(RestartAdvice.comesBack(decision));
+          comesBack(decision, sentences);
         }
       }
       case NO_REPLICA -> noReplica(decision, recovery, sentences);
@@ -113,7 +98,7 @@ public final class DecisionText {
               .formatted(Words.brokers(decision.better())));
     }
     sentences.addAll(MemoryText.lastSeen(decision));
-    if (diskOffline(decision)) {
+    if (decision.diskOffline()) {
       sentences.add(
           "A log directory is offline: repair it, then restart the broker with it."
               + " Without it the broker would lead with an empty log, and the other replicas"
@@ -132,6 +117,100 @@ public final class DecisionText {
       sentences.add("A reassignment is in progress and continues once the partition has a leader.");
     }
     return sentences;
+  }
+
+  static String stopFirst(int broker) {
+    return "Broker %d was the last leader and restarted without its records. Stop it before you start another replica: Kafka may elect it then, and the others would truncate to its log."
+        .formatted(broker);
+  }
+
+  private static void beforeStart(Decision decision, Replica replica, List<String> sentences) {
+    int broker = replica.broker();
+    String why = replica.log().why().map(Observed.Unknown::detail).orElse("");
+    String detail = why.isEmpty() ? "" : " (%s)".formatted(why);
+    switch (decision.beforeStart(replica)) {
+      case FIX_LOG ->
+          sentences.add(
+              "Keep broker %d down: Kafka may not load this log (%s) and would lead with an empty one. Repair that, or salvage the log and elect first."
+                  .formatted(
+                      broker,
+                      replica.storage().flatMap(Replica.Storage::notLoadable).orElseThrow()));
+      case KEEP_DOWN_AND_ELECT ->
+          sentences.add(
+              "Broker %d was in sync and lost records. Keep it down and %s first: Kafka may elect it when it starts, and the other replicas would truncate to its log%s."
+                  .formatted(
+                      broker,
+                      decision.leader().isPresent() ? "elect" : "bring another replica online",
+                      detail));
+      case INSPECT ->
+          sentences.add(
+              "Broker %d lost records of this partition%s, and no other replica has them."
+                  .formatted(broker, detail));
+      case KEEP_DOWN ->
+          sentences.add(
+              "Keep broker %d down for now: starting it would lose records of other partitions, or harm the quorum. Its start verdict says which."
+                  .formatted(broker));
+      case SUPPLY_DIRS ->
+          sentences.add(
+              "This log is in none of the supplied log directories of broker %d%s. Supply its other directories. If it has no others, the log is gone: keep it down and elect first."
+                  .formatted(broker, detail));
+      default -> {}
+    }
+  }
+
+  /** What the return of the brokers that were in sync last gains, and what it risks. */
+  private static void comesBack(Decision decision, List<String> sentences) {
+    String brokers = Words.brokers(decision.brokers());
+    boolean one = decision.brokers().size() == 1;
+    String returns = brokers + (one ? " returns" : " return");
+    String its = one ? "its" : "their";
+    risksOfReturn(decision, sentences);
+    if (decision.start() == StartAdvice.Step.SAVE) {
+      sentences.add(
+          "Salvage before you start %s (kafka-salvage collect): a start truncates records that are not saved."
+              .formatted(brokers));
+    } else if (decision.returnsWhole()) {
+      sentences.add(
+          switch (decision.start()) {
+            case KEEP_DOWN ->
+                "This partition can wait: it loses nothing if %s afterwards with this log intact."
+                    .formatted(returns);
+            case START ->
+                "If %s %s back with %s data, this partition loses nothing."
+                    .formatted(brokers, one ? "comes" : "come", its);
+            default ->
+                "Nothing is lost if %s, but only with %s data intact: an empty or replaced disk truncates the other replicas."
+                    .formatted(returns, its);
+          });
+    }
+  }
+
+  private static void risksOfReturn(Decision decision, List<String> sentences) {
+    String brokers = Words.brokers(decision.brokers());
+    if (decision.committedOnlyOnLeader() > 0) {
+      sentences.add(
+          "Each log lacks records of the other: with the return of %s, broker %d truncates %s. Salvage first, whichever is to lead."
+              .formatted(
+                  brokers,
+                  decision.leader().orElseThrow(),
+                  records(decision.loss(), decision.committedOnlyOnLeader(), "committed record")));
+    }
+    if (!decision.notLoadable().isEmpty()) {
+      sentences.add(
+          "Waiting saves these records only if that log is repaired before the broker starts.");
+    }
+    if (!decision.damaged().isEmpty()) {
+      sentences.add(
+          "The log on %s is damaged or unusual, and may lack records after a start%s."
+              .formatted(
+                  Words.brokers(decision.damaged()),
+                  decision.start() == StartAdvice.Step.START ? "" : ": salvage it first"));
+    }
+    if (decision.lastLeaderRestarted()) {
+      sentences.add(
+          "Kafka may elect the last leader once %s %s, whatever records it lacks: start only after the verdict."
+              .formatted(brokers, decision.brokers().size() == 1 ? "returns" : "return"));
+    }
   }
 
   static String removedNext(int leader) {
@@ -183,11 +262,12 @@ public final class DecisionText {
                     .asOptional()
                     .map(time -> ", ready in " + Words.about(time))
                     .orElse("")));
-    sentences.add(
-        decision.committedOnlyOnLeader() > 0 || !decision.damaged().isEmpty()
-            ? RestartAdvice.comesBack(decision)
-            : "The partition then comes back online automatically, and nothing is lost if the"
-                + " data is intact.");
+    if (decision.returnsWhole()) {
+      sentences.add(
+          "The partition then comes back online automatically, and nothing is lost if the data is intact.");
+    } else {
+      risksOfReturn(decision, sentences);
+    }
     for (int broker : decision.brokers()) {
       Optional.ofNullable(recovery.get(broker))
           .filter(known -> known.restarts() > 0)
@@ -210,7 +290,7 @@ public final class DecisionText {
     DataLoss loss = decision.loss();
     boolean canReturn = !loss.none() && !decision.brokers().isEmpty();
     if (canReturn) {
-      sentences.add(RestartAdvice.comesBack(decision));
+      comesBack(decision, sentences);
     }
     if (!decision.better().isEmpty()) {
       sentences.add(
@@ -229,7 +309,7 @@ public final class DecisionText {
                   capital(records(loss, loss.lost().getAsLong(), "record")),
                   Words.are(loss.lost().getAsLong())));
     }
-    List<Integer> disks = disksWithMore(decision.partition(), decision.leader().orElseThrow());
+    List<Integer> disks = decision.disksWithMore();
     if (!disks.isEmpty()) {
       sentences.add(
           ("The disk of %s has records that the new leader lacks. The review of the election says"
@@ -241,10 +321,8 @@ public final class DecisionText {
           "%s of them %s older and already deleted on the new leader."
               .formatted(Words.number(loss.older()), Words.are(loss.older())));
     }
-    List<Integer> emptied = lostRecords(decision.partition());
-
     List<Integer> unread = new ArrayList<>(loss.unseen());
-    unread.removeAll(emptied);
+    unread.removeAll(decision.lostRecords());
     List<Integer> guessed = decision.partition().brokers(Replica::guessed);
     if (unread.removeAll(guessed)) {
       sentences.add(
@@ -294,21 +372,6 @@ public final class DecisionText {
     }
   }
 
-  /** The stopped brokers whose disks hold records that the new leader does not have. */
-  private static List<Integer> disksWithMore(PartitionState partition, int leader) {
-    ReplicaLog elected = partition.log(leader).orElseThrow();
-    return partition.replicas().stream()
-        .filter(replica -> replica.onDisk())
-        .filter(
-            replica -> {
-              ReplicaLog log = replica.log().asOptional().orElseThrow();
-              return log.localStartOffset().orElse(-1) < log.endOffset()
-                  && !Truncation.offset(elected, log).equals(OptionalLong.of(log.endOffset()));
-            })
-        .map(Replica::broker)
-        .toList();
-  }
-
   private static void whyUndecided(PartitionState partition, List<String> sentences) {
     if (!ControllerRule.known(partition)) {
       sentences.add(
@@ -343,9 +406,6 @@ public final class DecisionText {
                             ReplicaText.state(
                                 one, Optional.ofNullable(recovery.get(one.broker())))))
             .collect(Collectors.joining(", ", "No replica is up (", ").")));
-    List<Integer> inSync = decision.partition().lastInSync();
-    List<Integer> emptied = lostRecords(decision.partition());
-
     if (decision.brokers().isEmpty()) {
       sentences.add(
           decision.partition().replicas().stream().anyMatch(Replica::readable)
@@ -353,13 +413,13 @@ public final class DecisionText {
                   + " disks that were read: create empty replicas, then restore the records."
               : "All its brokers are declared lost, and with them all its records. It"
                   + " can be recreated with empty replicas.");
-    } else if (inSync.containsAll(decision.brokers()) && !emptied.containsAll(decision.brokers())) {
-      sentences.add(RestartAdvice.comesBack(decision));
+    } else if (decision.awaitsInSync()) {
+      comesBack(decision, sentences);
     } else if (decision.heldBack().isEmpty()) {
       sentences.add(
           "%s %s: the partition resumes with whatever is left there."
               .formatted(
-                  starting(decision) ? "Wait for" : "Once its start verdict allows it, bring back",
+                  decision.starting() ? "Wait for" : "Once its start verdict allows it, bring back",
                   Words.brokers(decision.brokers())));
     }
   }

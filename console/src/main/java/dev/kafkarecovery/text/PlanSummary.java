@@ -23,13 +23,10 @@ public final class PlanSummary {
   public PlanSummary(List<PlannedElection> elections) {
     this.elections = elections;
     int count = 0;
+    List<DataLoss> losses = new ArrayList<>(elections.size());
     for (PlannedElection election : elections) {
-      if (election.basis().isEmpty()) {
-        unknown++;
-        count++;
-        continue;
-      }
-      DataLoss loss = election.basis().get().loss();
+      DataLoss loss = election.loss();
+      losses.add(loss);
       count += loss.none() ? 0 : 1;
       unknown += loss.lost().isEmpty() ? 1 : 0;
       lost += loss.lost().orElse(0);
@@ -37,7 +34,15 @@ public final class PlanSummary {
       removed += loss.removed();
     }
     lossy = count;
-    total = DataLoss.sum(elections.stream().map(PlannedElection::loss).toList());
+    total = DataLoss.sum(losses);
+  }
+
+  int lossy() {
+    return lossy;
+  }
+
+  DataLoss total() {
+    return total;
   }
 
   /** What is removed besides, which no consumer can read any more; empty if nothing. */
@@ -126,20 +131,21 @@ public final class PlanSummary {
       what.add(DecisionText.records(total, lost, "record"));
     }
     if (!total.unreadBrokers().isEmpty()) {
-      what.add("an unknown number on " + Words.brokers(total.unreadBrokers()));
+      what.add(unknownNumber(what) + " on " + Words.brokers(total.unreadBrokers()));
     }
     if (unknown > 0) {
-      what.add("an unknown number in " + Words.count(unknown, "partition"));
+      what.add(unknownNumber(what) + " in " + Words.count(unknown, "partition"));
     }
     int safe = elections.size() - lossy;
     return (safe == 0
             ? ""
             : "%s %s nothing. ".formatted(Words.number(safe), safe == 1 ? "loses" : "lose"))
-        + "%s may lose data: %s."
-            .formatted(
-                Words.number(lossy),
-                String.join(", plus ", what)
-                    .replaceFirst("^an unknown number", "an unknown number of records"));
+        + "%s may lose data: %s.".formatted(Words.number(lossy), String.join(", plus ", what));
+  }
+
+  /** Only the first part of a sum says what is counted. */
+  private static String unknownNumber(List<String> earlierParts) {
+    return earlierParts.isEmpty() ? "an unknown number of records" : "an unknown number";
   }
 
   /** What is salvaged, in a few words. */

@@ -102,7 +102,7 @@ final class WaitAdvice {
             notices.add(
                 new Notice(
                     "Stop broker %d before you start another replica".formatted(broker),
-                    RestartAdvice.stopFirst(broker),
+                    DecisionText.stopFirst(broker),
                     reason.partitions)));
     BiConsumer<Reason, Supplier<List<String>>> add =
         (reason, words) -> {

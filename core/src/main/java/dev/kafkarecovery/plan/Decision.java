@@ -6,8 +6,10 @@ import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.OptionalInt;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -146,6 +148,79 @@ public record Decision(
         replica ->
             (replica.state() == Replica.State.ON_DISK_DAMAGED || !replica.flaws().isEmpty())
                 && brokers.contains(replica.broker()));
+  }
+
+  /** Those of {@code brokers} whose logs Kafka may replace with empty ones. */
+  public List<Integer> notLoadable() {
+    return partition.brokers(
+        replica ->
+            Situation.Evidence.of(replica) == Situation.Evidence.NOT_LOADABLE
+                && brokers.contains(replica.broker()));
+  }
+
+  /** Whether nothing is known that the return of {@code brokers} would lose of this partition. */
+  public boolean returnsWhole() {
+    return committedOnlyOnLeader() == 0
+        && notLoadable().isEmpty()
+        && damaged().isEmpty()
+        && !lastLeaderRestarted();
+  }
+
+  /** Whether {@code brokers} were in sync last, and not all of them have lost records since. */
+  public boolean awaitsInSync() {
+    return partition.lastInSync().containsAll(brokers) && !lostRecords().containsAll(brokers);
+  }
+
+  /** Whether all of {@code brokers} are starting. */
+  public boolean starting() {
+    return !timeLeft.isUnknown(Observed.Reason.NOT_REQUESTED);
+  }
+
+  /** Whether one of {@code brokers} runs without the log directory of this partition. */
+  public boolean diskOffline() {
+    return !Collections.disjoint(
+        brokers, partition.brokers(replica -> replica.state() == Replica.State.LOG_DIR_OFFLINE));
+  }
+
+  /** The brokers that were in sync and have lost records. */
+  public List<Integer> lostRecords() {
+    return partition.brokers(replica -> DataLoss.lostRecords(partition, replica));
+  }
+
+  /** The stopped brokers whose disks hold records that the recommended leader lacks. */
+  public List<Integer> disksWithMore() {
+    ReplicaLog elected = partition.log(leader.orElseThrow()).orElseThrow();
+    return partition.brokers(
+        replica ->
+            replica.onDisk() && hasLocalTail(replica.log().asOptional().orElseThrow(), elected));
+  }
+
+  private static boolean hasLocalTail(ReplicaLog log, ReplicaLog elected) {
+    return log.localStartOffset().orElse(-1) < log.endOffset()
+        && !Truncation.offset(elected, log).equals(OptionalLong.of(log.endOffset()));
+  }
+
+  /** What this partition needs before the broker of one of its replicas is started. */
+  public Situation.Step beforeStart(Replica replica) {
+    int broker = replica.broker();
+    boolean awaited = brokers.contains(broker);
+    if (awaited && start == StartAdvice.Step.REPAIR) {
+      return Situation.Step.FIX;
+    }
+    if (notLoadable().contains(broker)) {
+      return Situation.Step.FIX_LOG;
+    }
+    if (!awaited && KeepDown.of(List.of(partition), Set.of()).containsKey(broker)) {
+      return Situation.Step.KEEP_DOWN_AND_ELECT;
+    }
+    if (DataLoss.lostRecords(partition, replica)) {
+      return Situation.Step.INSPECT;
+    }
+    if (keepDown.contains(broker)) {
+      return Situation.Step.KEEP_DOWN;
+    }
+    boolean missing = awaited && Situation.Evidence.of(replica) == Situation.Evidence.NOT_SUPPLIED;
+    return missing ? Situation.Step.SUPPLY_DIRS : Situation.Step.NONE;
   }
 
   public TopicPartition id() {

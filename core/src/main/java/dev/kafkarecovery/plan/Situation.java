@@ -6,7 +6,6 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Objects;
@@ -155,12 +154,7 @@ public record Situation(
   }
 
   private static Cause needed(Decision decision) {
-    PartitionState partition = decision.partition();
-    List<Integer> whole = partition.brokers(replica -> !DataLoss.lostRecords(partition, replica));
-    boolean hasAll =
-        partition.lastInSync().containsAll(decision.brokers())
-            && !Collections.disjoint(whole, decision.brokers());
-    return hasAll ? Cause.NEEDS_BROKER : Cause.NEEDS_STALE_BROKER;
+    return decision.awaitsInSync() ? Cause.NEEDS_BROKER : Cause.NEEDS_STALE_BROKER;
   }
 
   private static Situation plain(Decision decision, Cause cause, Step step) {
@@ -214,11 +208,7 @@ public record Situation(
     if (!decision.brokers().isEmpty()) {
       return waiting(decision, newerOnDisk(decision) ? Cause.NEWER_ON_DISK : Cause.LAST_IN_SYNC);
     }
-    PartitionState partition = decision.partition();
-    List<Integer> emptied =
-        partition.brokers(replica -> DataLoss.lostRecords(partition, replica)).stream()
-            .sorted()
-            .toList();
+    List<Integer> emptied = decision.lostRecords().stream().sorted().toList();
     if (!emptied.isEmpty()) {
       return naming(emptied, decision, Cause.RECORDS_LOST, Step.KEEP_DOWN_AND_ELECT);
     }
@@ -285,12 +275,9 @@ public record Situation(
     if (evidence == Evidence.NOT_SUPPLIED) {
       return next.apply(Step.SUPPLY_DIRS, worst);
     }
-    if (decision.kind() == Decision.Kind.AWAIT_BROKER
-        || !decision.timeLeft().isUnknown(Reason.NOT_REQUESTED)) {
+    if (decision.kind() == Decision.Kind.AWAIT_BROKER || decision.starting()) {
       return next.apply(Step.WAIT, decision.brokers());
     }
-    boolean diskOffline =
-        awaited.stream().anyMatch(replica -> replica.state() == Replica.State.LOG_DIR_OFFLINE);
     Step start =
         switch (decision.start()) {
           case START -> Step.START;
@@ -300,7 +287,7 @@ public record Situation(
           case SAVE -> Step.SAVE_FIRST;
           case KEEP_DOWN -> Step.KEEP_DOWN;
         };
-    Step step = diskOffline ? Step.REPAIR : start;
+    Step step = decision.diskOffline() ? Step.REPAIR : start;
     // Nobody can start or fix a broker that is starting.
     boolean onlyStopped = step != Step.SAVE_FIRST && !decision.stopped().isEmpty();
     return next.apply(step, onlyStopped ? decision.stopped() : decision.brokers());
