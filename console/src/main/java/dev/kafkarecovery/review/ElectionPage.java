@@ -1,5 +1,6 @@
 package dev.kafkarecovery.review;
 
+import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Key;
@@ -16,7 +17,6 @@ import dev.kafkarecovery.ui.Frame;
 import dev.kafkarecovery.ui.TextScreen;
 import dev.kafkarecovery.workflow.election.Proposal;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -31,6 +31,30 @@ public final class ElectionPage implements Page {
 
   private record Item(String mark, Role role, Notice notice) {}
 
+  /** An election with what it is sorted by, so that a comparison follows no references. */
+  private record Ranked(PlannedElection election, int group, long lost, long abandoned)
+      implements Comparable<Ranked> {
+    static Ranked of(PlannedElection election, Proposal proposal) {
+      DataLoss loss = election.loss();
+      boolean replaced = proposal.replaced().containsKey(election.id());
+      return new Ranked(
+          election,
+          (replaced ? 0 : 2) + (loss.none() ? 1 : 0),
+          loss.lost().orElse(Long.MAX_VALUE),
+          loss.abandoned());
+    }
+
+    @Override
+    public int compareTo(Ranked other) {
+      if (group != other.group) {
+        return Integer.compare(group, other.group);
+      }
+      return lost != other.lost
+          ? Long.compare(other.lost, lost)
+          : Long.compare(other.abandoned, abandoned);
+    }
+  }
+
   private final App app;
   private final String cluster;
   private final Function<Proposal, ProposalText> words;
@@ -40,13 +64,13 @@ public final class ElectionPage implements Page {
   /** The elections, what costs most first. */
   private final List<PlannedElection> rows;
 
-  private final List<String> decision;
   private final boolean harmless;
   private final String prompt;
 
   private Proposal proposal;
   private ProposalText text;
-  private List<Item> items = List.of();
+  private List<Item> items;
+  private List<String> decision;
   private boolean hasWarnings;
 
   /** On a notice; beyond the last one, it scrolls the table. */
@@ -76,21 +100,17 @@ public final class ElectionPage implements Page {
     this.salvages = salvages;
     rows =
         proposal.plan().elections().stream()
-            .sorted(
-                Comparator.comparing(
-                        (PlannedElection one) -> !proposal.replaced().containsKey(one.id()))
-                    .thenComparing(one -> one.loss().none())
-                    .thenComparingLong(one -> -one.loss().lost().orElse(Long.MAX_VALUE))
-                    .thenComparingLong(one -> -one.loss().abandoned()))
+            .map(election -> Ranked.of(election, proposal))
+            .sorted()
+            .map(Ranked::election)
             .toList();
     this.proposal = proposal;
     text = words.apply(proposal);
-    if (rows.size() <= WORDED_AT_ONCE) {
-      items = items(text);
-      hasWarnings = true;
-    }
-    decision = text.decision();
-    harmless = proposal.newReplicas().isEmpty() && proposal.lossy() == 0;
+    hasWarnings = rows.size() <= WORDED_AT_ONCE;
+    items = hasWarnings ? items(text) : List.of();
+    decision = hasWarnings ? text.decision() : text.totalLoss();
+    harmless =
+        proposal.newReplicas().isEmpty() && rows.stream().allMatch(PlannedElection::losesNothing);
     prompt = text.prompt();
   }
 
@@ -101,7 +121,9 @@ public final class ElectionPage implements Page {
   public Runnable worded(Proposal latest) {
     ProposalText said = words.apply(latest);
     List<Item> listed = items(said);
+    List<String> whole = said.decision();
     return () -> {
+      decision = whole;
       proposal = latest;
       text = said;
       items = listed;

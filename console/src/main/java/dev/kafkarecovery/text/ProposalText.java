@@ -7,7 +7,6 @@ import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.history.Outage;
-import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.text.TextTable.Align;
@@ -60,13 +59,13 @@ public final class ProposalText {
     return elections.size() == 1
         ? "This may lose data."
         : "%s of these %s may lose data."
-            .formatted(Words.number(proposal.lossy()), Words.number(elections.size()));
+            .formatted(Words.number(summary.lossy()), Words.number(elections.size()));
   }
 
   /** What stands before the words to type, and explains their number. */
   public String prompt() {
     return proposal.newReplicas().isEmpty()
-        ? "%s may lose data. Type".formatted(Words.number(proposal.lossy()))
+        ? "%s may lose data. Type".formatted(Words.number(summary.lossy()))
         : stake() + " Type";
   }
 
@@ -84,9 +83,12 @@ public final class ProposalText {
                 Words.count(elections.size(), "partition"),
                 Words.few(elections.stream().map(one -> one.id().toString()).toList())),
         "They are recreated empty on live brokers. Data loss: %s. A lost broker that returns may delete its copies."
-            .formatted(
-                DecisionText.loss(
-                    DataLoss.sum(elections.stream().map(PlannedElection::loss).toList()))));
+            .formatted(DecisionText.loss(summary.total())));
+  }
+
+  /** The part of {@link #decision} that needs no look at the replicas. */
+  public List<String> totalLoss() {
+    return proposal.newReplicas().isEmpty() ? List.of(summary.decision()) : cost();
   }
 
   /** What the console's review begins with. */
@@ -94,10 +96,8 @@ public final class ProposalText {
     if (!proposal.newReplicas().isEmpty()) {
       return cost();
     }
-    boolean remote =
-        proposal.decisions().values().stream()
-            .anyMatch(one -> one.risksRemote() && !proposal.copied().contains(one.id()));
-    return List.of(summary.decision() + (remote ? " Tiered storage may lose more." : ""));
+    return List.of(
+        summary.decision() + (proposal.risksRemote() ? " Tiered storage may lose more." : ""));
   }
 
   private List<Notice> advice() {
@@ -161,7 +161,7 @@ public final class ProposalText {
         .clients()
         .ifPresent(
             known -> {
-              if (proposal.lossy() > 0) {
+              if (summary.lossy() > 0) {
                 clients(known, notices);
               }
               afterwards(known, notices);
@@ -312,7 +312,7 @@ public final class ProposalText {
                   .toList(),
               List.of()));
     }
-    ImpactText.revived(DataLoss.sum(elections.stream().map(PlannedElection::loss).toList()))
+    ImpactText.revived(summary.total())
         .ifPresent(
             sentence ->
                 notices.add(

@@ -4,7 +4,7 @@ import dev.kafkarecovery.cluster.LogMemory;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.util.Collection;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -19,7 +19,7 @@ import java.util.function.Predicate;
  * thread-safe.
  */
 public final class LeaderChoices {
-  private final Map<TopicPartition, LeaderChoice> choices = new HashMap<>();
+  private final Map<TopicPartition, LeaderChoice> choices = new LinkedHashMap<>();
   private final Set<TopicPartition> unrecorded = new LinkedHashSet<>();
 
   /** Takes a choice from a journal, if the partition is still in that outage. */

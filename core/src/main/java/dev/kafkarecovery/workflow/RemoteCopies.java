@@ -19,18 +19,21 @@ public final class RemoteCopies {
   /** The partitions at risk whose segments are saved, or lie within the new leader's history. */
   public static Set<TopicPartition> settled(
       IncidentLog log, List<PlannedElection> elections, Collection<Decision> decisions) {
+    List<Decision> atRisk = decisions.parallelStream().filter(Decision::risksRemote).toList();
+    if (atRisk.isEmpty()) {
+      return Set.of();
+    }
     Map<TopicPartition, Integer> leaders = new HashMap<>();
-    elections.forEach(one -> leaders.put(one.id(), one.leader()));
+    elections.forEach(election -> leaders.put(election.id(), election.leader()));
+    SalvageLedger ledger = log.history().salvage();
     Set<TopicPartition> settled = new HashSet<>();
-    for (Decision decision : decisions) {
+    for (Decision decision : atRisk) {
       Integer leader = leaders.get(decision.id());
-      if (leader != null && decision.risksRemote()) {
-        SalvageLedger ledger = log.history().salvage();
-        if (ledger.nothingToCopy(decision.id(), leader)
-            && RemoteRange.of(decision.partition(), leader).stream()
-                .allMatch(range -> ledger.settles(range, leader))) {
-          settled.add(decision.id());
-        }
+      if (leader != null
+          && ledger.nothingToCopy(decision.id(), leader)
+          && RemoteRange.of(decision.partition(), leader).stream()
+              .allMatch(range -> ledger.settles(range, leader))) {
+        settled.add(decision.id());
       }
     }
     return settled;

@@ -17,8 +17,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
-import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -104,7 +104,7 @@ public final class ElectionWorkflow extends LeaderWorkflow {
       BrokerWait wait,
       Optional<Path> salvageDirectory,
       Set<TopicPartition> copied) {
-    Map<TopicPartition, Decision> byId = new HashMap<>(2 * decisions.size());
+    Map<TopicPartition, Decision> byId = new LinkedHashMap<>(2 * decisions.size());
     for (Decision decision : decisions) {
       byId.put(decision.id(), decision);
     }

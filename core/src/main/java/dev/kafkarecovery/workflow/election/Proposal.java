@@ -114,6 +114,12 @@ public record Proposal(
         .sum();
   }
 
+  /** Whether records that only tiered storage has are endangered, and not copied yet. */
+  public boolean risksRemote() {
+    return decisions.values().stream()
+        .anyMatch(decision -> decision.risksRemote() && !copied.contains(decision.id()));
+  }
+
   /** What to copy in remote storage first. */
   public List<RemoteRange> remote() {
     return plan.elections().stream()
