@@ -154,7 +154,7 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
     return switch (error) {
       case "KAFKA_STORAGE_ERROR" -> "so its log directory has probably failed";
       case "NOT_LEADER_OR_FOLLOWER", "UNKNOWN_TOPIC_OR_PARTITION", "LEADER_NOT_AVAILABLE" ->
-          "so it probably could not create the log or gets no metadata, or another broker answers at its advertised address";
+          "so it may have failed to create the log, have another topic ID in partition.metadata, or get no metadata, or another broker may answer at its advertised address";
       default -> "and its log tells why";
     };
   }

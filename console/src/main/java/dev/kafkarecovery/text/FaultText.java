@@ -32,7 +32,11 @@ final class FaultText {
         .asOptional()
         .flatMap(line -> line)
         .ifPresent(line -> own.add("Broker %d logged: %s".formatted(broker, line.text())));
-    if (!error.isKnown() && !error.isUnknown(Observed.Reason.NOT_REQUESTED)) {
+    if (error.isUnknown(Observed.Reason.NOT_REQUESTED)) {
+      own.add(
+          "The log of broker %1$d was not read, and may show the cause: add --broker-log %1$d=FILE or --broker-shell"
+              .formatted(broker));
+    } else if (!error.isKnown()) {
       own.add("Broker %d: %s".formatted(broker, error.why().orElseThrow().detail()));
     }
   }

@@ -290,7 +290,9 @@ final class ReplicaFindingText implements FamilyText<Step> {
     FaultText logs = new FaultText();
     Map<String, List<String>> partitions = new LinkedHashMap<>();
     for (StalledFollower one : followers) {
-      logs.logged(one.broker(), one.logged());
+      if (one.cause() != StalledFollower.Cause.REMOVED) {
+        logs.logged(one.broker(), one.logged());
+      }
       partitions
           .computeIfAbsent(cause(one, all), any -> new ArrayList<>())
           .add(one.id().toString());

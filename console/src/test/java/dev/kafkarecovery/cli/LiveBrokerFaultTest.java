@@ -280,4 +280,17 @@ final class LiveBrokerFaultTest {
     assertThat(groupAtCorruptBatch().get("details").toString())
         .containsSubsequence("broker 3", "lost for good", ":[2,1]}", "preferred --topic=orders");
   }
+
+  @Test
+  void a_guessed_cause_names_the_log_that_would_settle_it() {
+    kafka.errors.put(new TopicPartition("orders", 0), "NOT_LEADER_OR_FOLLOWER");
+    String mismatch =
+        "[2026-11-29 12:00:02,000] ERROR [Broker id=1] Topic ID in memory: a does not match the topic ID for partition orders-0 received: b.";
+
+    assertThat(details("LEADERS_NOT_SERVING", 2, ""))
+        .contains("partition.metadata", "--broker-log 1=");
+    assertThat(details("LEADERS_NOT_SERVING", 1, mismatch))
+        .contains(mismatch)
+        .doesNotContain("--broker-log");
+  }
 }

@@ -96,7 +96,7 @@ public final class PrometheusSource implements RecoverySource {
       Optional<String> failure = tunnel.flatMap(way -> way.failure(host, port));
       return failure.isPresent()
           ? Observed.unknown(
-              failure.get().contains("refused") ? Reason.UNREACHABLE : Reason.FAILED,
+              tunnel.orElseThrow().refused(host + ":" + port) ? Reason.UNREACHABLE : Reason.FAILED,
               "%s cannot be reached: %s".formatted(page, failure.get()))
           : NetworkFailure.unknown(page, e, "does not speak HTTP");
     }

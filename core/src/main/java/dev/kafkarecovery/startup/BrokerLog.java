@@ -389,6 +389,9 @@ final class BrokerLog {
     line.find("Loaded ", LOADED).ifPresent(any -> loader().reach(Stage.LOADED, now()));
     line.find(" started", STARTED).ifPresent(any -> loader().reach(Stage.STARTED, now()));
     line.find("Server id=", NODE).ifPresent(found -> nodes.add(Integer.valueOf(found.group(1))));
+    if (!runs.isEmpty() && line.contains("[ControllerServer id=")) {
+      run().markController();
+    }
     if (probableNodes().isEmpty() && line.containsAny(ID_WORDS)) {
       line.find("", PROBABLE_NODE)
           .ifPresent(found -> probableNodes.add(Integer.valueOf(found.group(1))));

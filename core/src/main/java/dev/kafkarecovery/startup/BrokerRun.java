@@ -101,6 +101,7 @@ final class BrokerRun {
   private boolean overlapped;
   private final RunErrors errors = new RunErrors();
   private boolean launched;
+  private boolean controller;
   private boolean dead;
   private double died;
   private String failedDirectory = "";
@@ -148,6 +149,10 @@ final class BrokerRun {
 
   Set<OrdinaryEvent> events() {
     return events;
+  }
+
+  void markController() {
+    controller = true;
   }
 
   /** Kafka has logged its first line. */
@@ -343,6 +348,7 @@ final class BrokerRun {
   private Stream<Sighting> recent() {
     double end = dead ? died : last;
     return signs.values().stream()
+        .filter(sighting -> controller || !sighting.fault().cause().is(Trait.OF_CONTROLLER))
         .filter(one -> end - one.second() <= (one.warning() ? WARNING_HEALED : HEALED))
         .filter(
             one ->

@@ -87,6 +87,7 @@ final class TroubleLines {
           "Stopping serving",
           "commit_memory",
           "exited: ",
+          "voters=[]",
           "high water mark");
 
   /**

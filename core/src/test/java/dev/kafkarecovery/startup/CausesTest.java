@@ -28,9 +28,7 @@ final class CausesTest {
   @ParameterizedTest
   @MethodSource("withSigns")
   void sample_log_gives_its_cause_and_no_other(Cause cause) throws IOException {
-    BrokerLog log = Logs.only(Logs.sample(cause.code()));
-
-    assertThat(log.runs().get(log.runs().size() - 1).faults())
+    assertThat(faults(Logs.sample(cause.code())))
         .extracting(StartFault::cause)
         .containsExactly(cause.code());
   }
@@ -71,5 +69,24 @@ final class CausesTest {
     }
     return "\n## %s: %s\n\n- %s\n"
         .formatted(cause.code(), fault.clause(), String.join("\n- ", points));
+  }
+
+  @Test
+  void missing_voters_are_a_fault_only_of_a_controller_that_was_in_a_quorum() throws IOException {
+    String log = Logs.sample("no-voters");
+
+    assertThat(faults(log)).extracting(Causes::needsController).containsExactly(false);
+    for (String ordinary :
+        List.of(
+            log.replace("ControllerServer", "BrokerServer"),
+            log.replace("epoch=1", "epoch=0"),
+            Logs.sample("no-zookeeper"))) {
+      assertThat(faults(ordinary)).extracting(Causes::needsController).containsExactly(true);
+    }
+  }
+
+  private static List<StartFault> faults(String text) {
+    List<BrokerRun> runs = Logs.only(text).runs();
+    return runs.get(runs.size() - 1).faults();
   }
 }

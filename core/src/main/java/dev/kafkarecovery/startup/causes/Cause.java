@@ -32,6 +32,8 @@ public final class Cause {
     OF_DIRECTORY,
     /** Its sign comes from a start script or the JVM, and ends a start before Kafka runs. */
     BEFORE_KAFKA,
+    /** Its sign is ordinary on a node that is no controller. */
+    OF_CONTROLLER,
     /** A healthy node fails like this while the controllers or ZooKeeper are down. */
     NEEDS_CONTROLLER
   }

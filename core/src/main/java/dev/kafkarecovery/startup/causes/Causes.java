@@ -44,6 +44,15 @@ public final class Causes {
           .advice(
               "First check that this broker does not run already. Stop the process that has the port (ss -ltnp shows it), or correct the address in listeners.");
 
+  /** A broker needs no voters, and a new controller of a dynamic quorum begins in epoch 0. */
+  public static final Cause NO_VOTERS =
+      new Cause("no-voters", "it is a controller, and knows no voters")
+          .retriedSign("voters=[]", "()Completed transition to .*\\bepoch=[1-9].* from null")
+          .traits(Trait.OF_CONTROLLER)
+          .advice(
+              "Neither its settings nor its metadata log name any. A static quorum needs controller.quorum.voters on every controller, and controller.quorum.bootstrap.servers does not replace it. Put back the list that it last ran with, unchanged. If it never had one, run kafka-repair quorum.")
+          .warning(Warnings.KEEP_META);
+
   public static final Cause NO_QUORUM =
       new Cause("no-quorum", "it cannot reach the controllers")
           .sign("unable to register with the controller quorum")
@@ -106,7 +115,8 @@ public final class Causes {
                   CorruptCheckpoint.CAUSE,
                   MissingTopicId.CAUSE,
                   ID_IN_USE,
-                  REGISTRATION),
+                  REGISTRATION,
+                  NO_VOTERS),
               ClusterCauses.ALL,
               SettingCauses.VAGUE,
               ClusterCauses.VAGUE,

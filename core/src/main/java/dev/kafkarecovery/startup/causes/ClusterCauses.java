@@ -63,12 +63,12 @@ final class ClusterCauses {
               .retriedSign("because the controller returned error INVALID_REGISTRATION")
               .retriedSign("because the controller returned error BROKER_ID_NOT_REGISTERED")
               .advice(
-                  "The controller's log says why. INVALID_REGISTRATION usually means that a directory.id in its meta.properties is another broker's, as on a cloned disk. Mount the broker's own volume.")
+                  "The controller's log says why. INVALID_REGISTRATION usually means that a directory.id in its meta.properties is another broker's, as on a cloned disk. If so, mount the broker's own volume.")
               .warning(Warnings.KEEP_META),
           new Cause("same-address", "it gets the controller's requests for another broker")
               .incidentalSigns("larger than current broker epoch")
               .advice(
-                  "Two brokers probably advertise one address. Give each its own in advertised.listeners."),
+                  "Two brokers probably advertise one address: kafka-repair check shows whether they do. Give each its own in advertised.listeners."),
           new Cause("plugin-topic", "a plugin cannot create or read its topic")
               .incidentalSigns("Failed to start license store", "InvalidReplicationFactorException")
               .advice(
