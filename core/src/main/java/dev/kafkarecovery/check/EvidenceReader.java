@@ -77,7 +77,13 @@ final class EvidenceReader {
     ElectionSearch.Result search =
         context
             .electionSearch()
-            .run(health, traces, journals.get(), groups, differing(stopped), found::notJournalled);
+            .run(
+                health,
+                traces,
+                context.withOutages(journals.get(), health, found::notJournalled),
+                groups,
+                differing(stopped),
+                found::notJournalled);
     found.unknown(
         "A trace of an unclean election could not be compared with the leader of",
         search.unanswered());

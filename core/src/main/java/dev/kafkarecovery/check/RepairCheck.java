@@ -160,9 +160,7 @@ public final class RepairCheck implements RepairInput.Recheck {
       check.run(evidence, found);
       journal(found.takeEvents(), found);
     }
-    RepairHistory history = evidence.history();
-    boolean duringIncident = history.anyElection() || !history.results().isEmpty();
-    if (duringIncident) {
+    if (evidence.incident().needsChecks() || !evidence.offline().unsaved().open().isEmpty()) {
       journalIfChanged(evidence, found);
     }
     return found.toFindings(evidence, UnfinishedCheck.Step.AWAIT_ANSWERS);

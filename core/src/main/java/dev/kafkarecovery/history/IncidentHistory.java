@@ -1,8 +1,10 @@
 package dev.kafkarecovery.history;
 
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.LogMemory;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -23,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
@@ -109,6 +112,7 @@ public final class IncidentHistory {
     searched.clear();
     quorum = new QuorumLedger();
     repairs.newIncident();
+    unsaved.newIncident();
     salvage.newIncident();
     declarations.forget(since);
     outages.clear();
@@ -145,6 +149,7 @@ public final class IncidentHistory {
     }
     for (IncidentEvent event : next.events()) {
       if (event.equals(new IncidentEvent.QuorumSeen(/* active= */ false))
+          || (isCheck(event) && unsavedElsewhere())
           || foreign(event).stream().anyMatch(one -> one.foundAt().isAfter(last))) {
         return true;
       }
@@ -157,6 +162,39 @@ public final class IncidentHistory {
                 one ->
                     knows(one.id(), one.leaderEpoch())
                         && current(one.id()).orElseThrow().state().open());
+  }
+
+  static boolean isCheck(IncidentEvent event) {
+    return event instanceof IncidentEvent.Repairs repair
+        && repair.event() instanceof RepairEvent.Checked;
+  }
+
+  /** Whether the outages are over, and the unsaved records are of none of their partitions. */
+  private boolean unsavedElsewhere() {
+    return unsaved.allNew()
+        && open().isEmpty()
+        && unsaved.open().stream().allMatch(tail -> outages(tail.id()).isEmpty());
+  }
+
+  /** Whether the report needs the findings of a check. */
+  public boolean needsChecks() {
+    return repairs.anyElection()
+        || !repairs.results().isEmpty()
+        || !outages.isEmpty()
+        || !unsaved.checked().isEmpty()
+        || !salvage.partitions().isEmpty();
+  }
+
+  /** Whether a partition has lost or gained a leader since the journals last saw it. */
+  public boolean lagsBehind(ClusterHealth health) {
+    Set<TopicPartition> ended = new HashSet<>(open());
+    for (PartitionHealth partition : health.where(PartitionHealth::offline)) {
+      if (!knows(partition.id(), partition.leaderEpoch())) {
+        return true;
+      }
+      ended.remove(partition.id());
+    }
+    return !ended.isEmpty();
   }
 
   /** The proven elections by others that an event lists. */
@@ -188,12 +226,7 @@ public final class IncidentHistory {
       journals.add(line.journal().toString());
       first = line.at().isBefore(first) ? line.at() : first;
       // A check that is run every day must not keep an incident open.
-      if (line.events().isEmpty()
-          || !line.events().stream()
-              .allMatch(
-                  event ->
-                      event instanceof IncidentEvent.Repairs repair
-                          && repair.event() instanceof RepairEvent.Checked)) {
+      if (line.events().isEmpty() || !line.events().stream().allMatch(IncidentHistory::isCheck)) {
         if (!line.at().isBefore(last.plus(QUIET)) && open().isEmpty()) {
           declarations.end(line.at().minus(QUIET));
         }
@@ -454,7 +487,7 @@ public final class IncidentHistory {
         .filter(decided -> !decided.empty());
   }
 
-  /** Empty if no outage, salvage or repair is recorded. */
+  /** Empty if no outage, unsaved record, salvage or repair is recorded. */
   public Optional<IncidentReport> report() {
     Map<String, IncidentReport.Topic> topics = new TreeMap<>();
     Function<TopicPartition, IncidentReport.Topic> topic =
@@ -470,6 +503,8 @@ public final class IncidentHistory {
                         new ArrayList<>()));
     Set<TopicPartition> concerned = new TreeSet<>(outages.keySet());
     concerned.addAll(salvage.partitions());
+    Map<TopicPartition, List<LogTail>> tails = unsaved.checked();
+    concerned.addAll(tails.keySet());
     foreignElections().forEach(one -> concerned.add(one.id()));
     for (TopicPartition id : concerned) {
       PartitionLedger ledger = salvage.of(id);
@@ -477,7 +512,7 @@ public final class IncidentHistory {
       if (!own.isEmpty()) {
         topic.apply(id).outages().addAll(own);
       }
-      SalvageBalance balance = ledger.balance(own);
+      SalvageBalance balance = ledger.balance(own, tails.getOrDefault(id, List.of()));
       boolean mayHaveSavedAbandoned =
           balance.untracked().isPresent()
               && own.stream()

@@ -175,6 +175,7 @@ public record NetResult(
       Set<Integer> sparse = new TreeSet<>();
       Map<Integer, Long> atRisk = new HashMap<>();
       Set<Integer> offline = new HashSet<>();
+      Set<Integer> leaderSeen = new HashSet<>();
       topic.latest().stream()
           .filter(outage -> outage.state().open())
           .forEach(outage -> offline.add(outage.partition()));
@@ -191,6 +192,9 @@ public record NetResult(
             older.merge(outage.partition(), uncountedSoFar, Math::max);
           }
           counted.merge(outage.partition(), loss.lost().orElse(0), Long::sum);
+          if (outage.state() != Outage.State.RETURNED || !loss.equals(DataLoss.UNKNOWN)) {
+            leaderSeen.add(outage.partition());
+          }
           if (loss.upperBound().isPresent()) {
             sparse.add(outage.partition());
           }
@@ -208,15 +212,17 @@ public record NetResult(
           continue;
         }
         // Only a restore compares them with a leader whose election was not seen.
-        upperBound |= !anyLeaderSince && balance.records(Fate.PENDING) > 0;
+        upperBound |=
+            !leaderSeen.contains(balance.partition()) && balance.records(Fate.PENDING) > 0;
         long notSavedBefore = unsalvaged + remote + untracked;
         if (balance.untracked().isPresent()) {
           untracked += older.getOrDefault(balance.partition(), 0L);
           older.remove(balance.partition());
         }
         add(balance, counted.getOrDefault(balance.partition(), 0L));
+        boolean byDiskAlone = counted.getOrDefault(balance.partition(), 0L) == 0;
         upperBound |=
-            sparse.contains(balance.partition())
+            (byDiskAlone || sparse.contains(balance.partition()))
                 && unsalvaged + remote + untracked > notSavedBefore;
         long saved = savedAbandoned(balance, counted.getOrDefault(balance.partition(), 0L));
         // Beside saved records, the offsets that are left over are gaps and markers.

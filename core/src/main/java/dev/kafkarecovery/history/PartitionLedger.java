@@ -1,5 +1,6 @@
 package dev.kafkarecovery.history;
 
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.history.IncidentEvent.Restored;
 import dev.kafkarecovery.history.IncidentEvent.Saved;
@@ -277,7 +278,28 @@ final class PartitionLedger {
         .orElseGet(() -> List.of(new Offsets(one.span().fromOffset(), one.span().toOffset())));
   }
 
-  SalvageBalance balance(List<Outage> outages) {
+  /** The unsaved offsets that the leader lacks, unless an election has counted its loss. */
+  private List<Gone> uncounted(List<LogTail> unsaved, List<Outage> outages, OptionalInt leader) {
+    for (Outage outage : outages) {
+      DataLoss loss = outage.impact().map(Impact::loss).orElse(DataLoss.UNKNOWN);
+      if (outage.state().open() || loss.lost().orElse(0) + loss.abandoned() > 0) {
+        return List.of();
+      }
+    }
+    List<Offsets> covered = new ArrayList<>();
+    saved.forEach(range -> covered.addAll(covered(range)));
+    List<Gone> gone = new ArrayList<>();
+    for (LogTail tail : unsaved) {
+      if (!leader.equals(OptionalInt.of(tail.broker()))) {
+        Offsets offsets = new Offsets(tail.from(), tail.to());
+        offsets.without(covered).forEach(hole -> gone.add(Gone.of(hole)));
+        covered.add(offsets);
+      }
+    }
+    return gone;
+  }
+
+  SalvageBalance balance(List<Outage> outages, List<LogTail> unsaved) {
     List<Gone> gone = new ArrayList<>();
     List<FateRange> fates = fates();
     int previousEpoch = Integer.MIN_VALUE;
@@ -303,6 +325,7 @@ final class PartitionLedger {
     Optional<IncidentEvent.Accounted> last = accounts.stream().findFirst();
     OptionalInt leader =
         outages.isEmpty() ? OptionalInt.empty() : outages.get(outages.size() - 1).leader();
+    gone.addAll(uncounted(unsaved, outages, leader));
     return new SalvageBalance(
         id.partition(),
         fates,
@@ -359,12 +382,7 @@ final class PartitionLedger {
       gone.add(new Gone(none, none, OptionalLong.of(loss.older()), List.of()));
     }
     for (Offsets hole : new Offsets(from, to).without(covered)) {
-      gone.add(
-          new Gone(
-              OptionalLong.of(hole.from()),
-              OptionalLong.of(hole.to()),
-              OptionalLong.of(hole.to() - hole.from()),
-              List.of()));
+      gone.add(Gone.of(hole));
     }
     if (!unread.isEmpty()) {
       gone.add(new Gone(OptionalLong.of(to), none, none, unread));

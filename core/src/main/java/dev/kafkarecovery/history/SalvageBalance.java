@@ -5,6 +5,7 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +41,15 @@ public record SalvageBalance(
       OptionalLong fromOffset,
       OptionalLong toOffset,
       OptionalLong offsets,
-      List<Integer> unreadBrokers) {}
+      List<Integer> unreadBrokers) {
+    static Gone of(Offsets range) {
+      return new Gone(
+          OptionalLong.of(range.from()),
+          OptionalLong.of(range.to()),
+          OptionalLong.of(range.to() - range.from()),
+          List.of());
+    }
+  }
 
   /** Released schemas know applications' own topics only as internal ones. */
   @JsonProperty("fates")

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.history;
 
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.repair.Unfinished;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -9,6 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The records on stopped brokers that were seen to be unsaved. They outlast their incident. */
 public final class UnsavedLedger {
@@ -17,12 +19,20 @@ public final class UnsavedLedger {
   /** By their ranges. */
   private final Map<LogTail, LogTail> dismissed = new LinkedHashMap<>();
 
+  /**
+   * Those that a check of this incident saw. A check also journals which partitions are offline.
+   */
+  private final Set<LogTail> checked = new LinkedHashSet<>();
+
   UnsavedLedger() {}
 
   void take(IncidentEvent event) {
     if (event instanceof IncidentEvent.Unsaved unsaved) {
       open.addAll(unsaved.found());
       unsaved.saved().forEach(open::remove);
+      unsaved.saved().forEach(checked::remove);
+    } else if (IncidentHistory.isCheck(event)) {
+      checked.addAll(open);
     } else if (event instanceof IncidentEvent.Dismissed done && done.work() == Unfinished.UNSAVED) {
       open.stream()
           .filter(tail -> tail.subject().equals(done.subject()))
@@ -34,6 +44,20 @@ public final class UnsavedLedger {
   /** Neither saved nor dismissed, as far as the journals know. */
   public Set<LogTail> open() {
     return Collections.unmodifiableSet(open);
+  }
+
+  void newIncident() {
+    checked.clear();
+  }
+
+  /** What the checks of this incident found unsaved, also if it was dismissed since. */
+  Map<TopicPartition, List<LogTail>> checked() {
+    return checked.stream().collect(Collectors.groupingBy(LogTail::id));
+  }
+
+  /** Whether some are open, and the checks of this incident saw none of them. */
+  boolean allNew() {
+    return !open.isEmpty() && Collections.disjoint(checked, open);
   }
 
   public boolean isDismissed(LogTail tail) {

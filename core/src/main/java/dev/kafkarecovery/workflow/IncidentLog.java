@@ -182,7 +182,7 @@ public final class IncidentLog {
     return history.report();
   }
 
-  private List<IncidentEvent> news(IncidentHistory history, Cluster cluster, Duration timeLimit)
+  List<IncidentEvent> news(IncidentHistory history, Cluster cluster, Duration timeLimit)
       throws InterruptedException {
     List<IncidentEvent> news = new ArrayList<>();
     Map<TopicPartition, Integer> offline = new TreeMap<>(cluster.offline(timeLimit));

@@ -2,12 +2,14 @@ package dev.kafkarecovery.workflow;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
+import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.files.JournalFolder;
 import dev.kafkarecovery.history.IncidentEvent;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
@@ -184,6 +187,22 @@ public final class RecoveryContext {
       log.keepDigest(history);
     }
     return history;
+  }
+
+  /** The history after journalling the outages that began or ended since, unless read-only. */
+  public IncidentHistory withOutages(
+      IncidentHistory known, ClusterHealth health, Consumer<FileException> notJournalled)
+      throws InterruptedException {
+    if (readOnly.isPresent() || !known.lagsBehind(health)) {
+      return known;
+    }
+    try {
+      log.record(log.news(known, cluster, settings.readTimeout()));
+      return history();
+    } catch (FileException e) {
+      notJournalled.accept(e);
+      return known;
+    }
   }
 
   /**
