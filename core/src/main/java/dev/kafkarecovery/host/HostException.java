@@ -13,6 +13,8 @@ public final class HostException extends RuntimeException {
     PORT_CLOSED,
     /** The server closed the connection during the login, as an overloaded one does. */
     LOGIN_DROPPED,
+    /** A command failed, and gave no reason. */
+    SILENT,
     OTHER
   }
 
@@ -37,5 +39,10 @@ public final class HostException extends RuntimeException {
 
   Kind kind() {
     return kind;
+  }
+
+  /** Whether a command failed without giving a reason. */
+  public boolean silent() {
+    return kind == Kind.SILENT;
   }
 }

@@ -45,9 +45,13 @@ public final class ShortCommand {
     } finally {
       Children.end(process);
     }
-    throw new HostException(
-        hung.get()
-            ? "%s did not answer within %d s".formatted(command, Shell.SILENCE.toSeconds())
-            : "%s failed: %s".formatted(command, lastWords.line()));
+    if (hung.get()) {
+      throw new HostException(
+          "%s did not answer within %d s".formatted(command, Shell.SILENCE.toSeconds()));
+    }
+    String reason = lastWords.line();
+    throw reason.isEmpty()
+        ? new HostException(command + " failed without a message", HostException.Kind.SILENT)
+        : new HostException("%s failed: %s".formatted(command, reason));
   }
 }

@@ -53,7 +53,9 @@ record Kubectl(List<String> words) {
     try {
       return ShortCommand.run(command(arguments), input);
     } catch (HostException e) {
-      throw new HostException(explained(String.valueOf(e.getMessage()), context()));
+      throw e.silent()
+          ? e
+          : new HostException(explained(String.valueOf(e.getMessage()), context()));
     }
   }
 

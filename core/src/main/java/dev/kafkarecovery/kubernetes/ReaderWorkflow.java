@@ -152,8 +152,7 @@ public final class ReaderWorkflow implements Operation<Void, ReaderWorkflow.Read
       return "";
     } catch (HostException e) {
       // The command that ends a container can be ended with it.
-      boolean endedWithIt =
-          action == Action.STOP && String.valueOf(e.getMessage()).endsWith("failed: ");
+      boolean endedWithIt = action == Action.STOP && e.silent();
       return endedWithIt ? "" : String.valueOf(e.getMessage());
     }
   }

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.tuple;
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.files.Json;
+import dev.kafkarecovery.host.HostException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -183,5 +184,14 @@ final class KubernetesClusterTest {
     PodStatus status = new PodStatus(pod, List.of(), NOW);
     assertThat(status.state()).isEqualTo(NodePod.State.WAITING);
     assertThat(status.history().obstacle()).isEqualTo("unbound claim");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"command terminated with exit code 137, true", "'dial failed: ', false"})
+  void command_that_ended_with_its_container_is_told_from_a_refusal(String said, boolean silent) {
+    Kubectl kubectl = new Kubectl(List.of("sh", "-c", "echo '%s' >&2; exit 1".formatted(said)));
+    assertThatThrownBy(() -> kubectl.run("", List.of()))
+        .isInstanceOfSatisfying(
+            HostException.class, failure -> assertThat(failure.silent()).isEqualTo(silent));
   }
 }
