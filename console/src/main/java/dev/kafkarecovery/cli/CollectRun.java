@@ -10,6 +10,7 @@ import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.text.CollectText;
 import dev.kafkarecovery.text.Program;
+import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.SalvageText;
 import dev.kafkarecovery.text.SegmentText;
 import dev.kafkarecovery.text.Words;
@@ -136,12 +137,15 @@ final class CollectRun {
         if (!proposal.running().isEmpty()) {
           throw new UsageException(CollectText.live(proposal));
         }
-        CollectText.doubts(proposal).forEach(output::error);
         OperationRunner runner = new OperationRunner(environment, output, yes, dryRun);
-        var unused =
-            runner.run(
+        Review review = CollectText.review(proposal, directory);
+        runner.show(review);
+        runner
+            .run(
                 new CollectWorkflow(context, proposal, directory),
-                new Presenter(context.log(), connection, disks, proposal, directory, output));
+                review.title(),
+                progress -> gauge(progress.bytes()))
+            .ifPresent(collected -> print(collected, context.log(), disks, directory, output));
         status = runner.status();
         tiered |= proposal.offloaded();
       }
@@ -153,62 +157,75 @@ final class CollectRun {
           new RemoteComparison(context, Optional.of(directory))
               .compare(disks.partitions(), /* all= */ segments != null, copies);
       OperationRunner runner = new OperationRunner(environment, output, yes, dryRun);
-      var unused =
-          runner.run(
-              new SegmentWorkflow(context, survey, directory),
-              new SegmentPresenter(context.log(), directory, output));
+      SegmentWorkflow workflow = new SegmentWorkflow(context, survey, directory);
+      if (segments != null) {
+        runner.show(SegmentText.review(survey, directory));
+      }
+      runner
+          .run(workflow, SegmentText.TITLE, CollectRun::gauge)
+          .ifPresent(collected -> print(collected, context.log(), directory, output));
       return segments == null ? status : Math.max(status, runner.status());
     }
   }
 
-  private final class SegmentPresenter
-      implements OperationRunner.Presenter<Long, SegmentWorkflow.Collected> {
-    private final IncidentLog log;
-    private final Path directory;
-    private final Output output;
+  private static Optional<String> gauge(long bytes) {
+    return Optional.of("Saved %s so far ...".formatted(Words.size(bytes)));
+  }
 
-    SegmentPresenter(IncidentLog log, Path directory, Output output) {
-      this.log = log;
-      this.directory = directory;
-      this.output = output;
+  private void print(
+      CollectWorkflow.Collected collected,
+      IncidentLog log,
+      BrokerDisks disks,
+      Path directory,
+      Output output) {
+    CollectProposal after = collected.after();
+    CollectText.problems(collected).forEach(output::error);
+    if (dryRun) {
+      output.line(
+          "Dry run: %s would hold the truncated records of %s."
+              .formatted(
+                  directory, Words.count(after.unsaved().size() + (long) after.saved(), "log")));
+      return;
     }
-
-    @Override
-    public String action() {
-      return SegmentText.TITLE;
+    log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
+    output.line(CollectText.contents(directory, SalvageText.size(Salvage.read(directory))));
+    if (after.alone() > 0) {
+      output.line(CollectText.withoutLiveReplica(after.alone()));
     }
-
-    @Override
-    public Optional<String> gauge(Long bytes) {
-      return Optional.of("Saved %s so far...".formatted(Words.size(bytes)));
+    if (collected.complete()) {
+      disks
+          .contents()
+          .forEach((broker, disk) -> output.line(CollectText.verdict(after, broker, disk)));
+      output.line(CollectText.complete(after.brokers(), after.offloaded()));
+    } else {
+      output.error(CollectText.incomplete(after.brokers()));
+      output.error(CollectText.afterIncomplete(collected));
     }
+  }
 
-    @Override
-    public void predicted(SegmentWorkflow.Collected collected) {
-      SegmentText.problems(collected).forEach(output::error);
-      if (segments != null) {
-        output.line("Dry run. " + SegmentText.wouldSave(collected.offsets(), directory));
-      }
-      output.verbatim(SegmentText.listing(collected.after()));
-    }
-
-    @Override
-    public void applied(SegmentWorkflow.Collected collected) {
-      log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
-      SegmentText.problems(collected).forEach(output::error);
-      if (segments != null) {
-        output.line(SegmentText.saved(collected.offsets(), directory));
-      }
-      RemoteSurvey after = collected.after();
+  private void print(
+      SegmentWorkflow.Collected collected, IncidentLog log, Path directory, Output output) {
+    RemoteSurvey after = collected.after();
+    SegmentText.problems(collected).forEach(output::error);
+    boolean asReviewed = segments != null && collected.failed().isEmpty();
+    if (!asReviewed) {
       output.verbatim(SegmentText.listing(after));
-      String typed = connection.asTyped(journal);
-      if (after.missing() > 0) {
-        SegmentText.next(directory, Objects.requireNonNullElse(segments, SegmentsRun.COPIES), typed)
-            .forEach(output::error);
-      } else if (segments != null && collected.complete()) {
-        boolean offline = after.seen().stream().anyMatch(PartitionState::offline);
-        output.error(offline ? SegmentText.elect(directory, typed) : SegmentText.check(typed));
-      }
+    }
+    if (dryRun) {
+      output.line("Dry run: nothing was saved.");
+      return;
+    }
+    log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
+    if (segments != null) {
+      output.line(SegmentText.saved(collected.offsets(), directory));
+    }
+    String typed = connection.asTyped(journal);
+    if (after.missing() > 0) {
+      SegmentText.next(directory, Objects.requireNonNullElse(segments, SegmentsRun.COPIES), typed)
+          .forEach(output::error);
+    } else if (segments != null && collected.complete()) {
+      boolean offline = after.seen().stream().anyMatch(PartitionState::offline);
+      output.error(offline ? SegmentText.elect(directory, typed) : SegmentText.check(typed));
     }
   }
 
@@ -216,63 +233,6 @@ final class CollectRun {
     if (segments == null && disks.brokers().isEmpty() && !connection.reachesDisks()) {
       throw new UsageException(
           "--log-dirs is required: the log directories of a stopped broker, mounted here. Or add --broker-shell or --segments");
-    }
-  }
-
-  private record Presenter(
-      IncidentLog log,
-      ConnectionOptions connection,
-      BrokerDisks disks,
-      CollectProposal proposal,
-      Path directory,
-      Output output)
-      implements OperationRunner.Presenter<CollectWorkflow.Progress, CollectWorkflow.Collected> {
-    @Override
-    public String action() {
-      return CollectText.action(proposal);
-    }
-
-    @Override
-    public Optional<String> gauge(CollectWorkflow.Progress latest) {
-      return Optional.of("Saved %s so far ...".formatted(Words.size(latest.bytes())));
-    }
-
-    @Override
-    public void predicted(CollectWorkflow.Collected collected) {
-      if (!proposal.unsaved().isEmpty()) {
-        output.lines(CollectText.table(proposal));
-      }
-      CollectText.problems(collected).forEach(output::error);
-      output.line(
-          "Dry run: %s would hold the truncated records of %s.%s"
-              .formatted(
-                  directory,
-                  Words.count(proposal.unsaved().size() + (long) proposal.saved(), "log"),
-                  proposal.saved() == 0
-                      ? ""
-                      : " Not listed, because this incident has saved them before: %s."
-                          .formatted(Words.number(proposal.saved()))));
-    }
-
-    @Override
-    public void applied(CollectWorkflow.Collected collected) {
-      log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
-      CollectText.problems(collected).forEach(output::error);
-      output.line(CollectText.contents(directory, SalvageText.size(Salvage.read(directory))));
-      if (proposal.alone() > 0) {
-        output.line(CollectText.withoutLiveReplica(proposal.alone()));
-      }
-      if (collected.complete()) {
-        disks
-            .contents()
-            .forEach(
-                (broker, disk) ->
-                    output.line(CollectText.verdict(collected.after(), broker, disk)));
-        output.line(CollectText.complete(proposal.brokers(), proposal.offloaded()));
-      } else {
-        output.error(CollectText.incomplete(proposal.brokers()));
-        output.error(CollectText.afterIncomplete(collected));
-      }
     }
   }
 

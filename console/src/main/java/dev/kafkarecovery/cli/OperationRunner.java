@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.workflow.Consent;
 import dev.kafkarecovery.workflow.NotStartedException;
@@ -12,6 +13,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Function;
 
 /** Takes every operation of a tool through its dry run, consent and signals, to the exit status. */
 final class OperationRunner {
@@ -46,9 +48,9 @@ final class OperationRunner {
     default void starting() {}
 
     /** Prints the result of a dry run. */
-    void predicted(R outcome);
+    default void predicted(R outcome) {}
 
-    void applied(R outcome);
+    default void applied(R outcome) {}
   }
 
   private final Environment environment;
@@ -80,25 +82,67 @@ final class OperationRunner {
     return context;
   }
 
+  /** Prints the review of an operation. */
+  void show(Review review) {
+    output.title(review.title());
+    output.lines(review.remarks());
+    if (review.layout() == Review.Layout.SENTENCES) {
+      review.rows().forEach(row -> output.line("- " + row));
+    } else {
+      output.verbatim(review.rows());
+    }
+    output.line("");
+    review.warnings().forEach(output::error);
+    review.problems().forEach(output::error);
+  }
+
+  /**
+   * Runs an operation that prints only a gauge while it runs.
+   *
+   * @return its outcome, which a dry run predicts; empty if it was declined
+   */
+  <P, R extends Outcome> Optional<R> run(
+      Operation<P, R> operation, String action, Function<P, Optional<String>> gauge)
+      throws InterruptedException {
+    return outcome(
+        operation,
+        new Presenter<>() {
+          @Override
+          public String action() {
+            return action;
+          }
+
+          @Override
+          public Optional<String> gauge(P latest) {
+            return gauge.apply(latest);
+          }
+        });
+  }
+
   /** Returns whether it was applied, completely or not. */
   <P, R extends Outcome> boolean run(Operation<P, R> operation, Presenter<P, R> presenter)
       throws InterruptedException {
+    return outcome(operation, presenter).isPresent() && !dryRun;
+  }
+
+  private <P, R extends Outcome> Optional<R> outcome(
+      Operation<P, R> operation, Presenter<P, R> presenter) throws InterruptedException {
     if (dryRun) {
       R outcome = operation.dryRun();
       success &= outcome.complete();
       presenter.predicted(outcome);
-      return false;
+      return Optional.of(outcome);
     }
     if (!agreed(operation.consent(), presenter)) {
       success = false;
       presenter.declined();
       output.error(RunText.NOT_CONFIRMED);
-      return false;
+      return Optional.empty();
     }
     R outcome = apply(operation, presenter);
     success &= outcome.complete();
     presenter.applied(outcome);
-    return true;
+    return Optional.of(outcome);
   }
 
   private boolean agreed(Consent consent, Presenter<?, ?> presenter) {

@@ -14,6 +14,7 @@ import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.SalvageText;
+import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.salvage.RestorePlanner;
@@ -121,14 +122,18 @@ final class ProduceRun {
       RecoveryContext context =
           runner.admit(change.contexts(environment, journal).connect(cluster), connection);
       Journals.notices(context.log()).forEach(output::error);
-      RestoreProposal proposal = review(context, salvage, options, output);
+      RestoreProposal proposal = review(context, salvage, options, runner, output);
       if (proposal.needsNewTimestamps()
           && !change.yes()
           && !change.dryRun()
           && output.agreed("Use new timestamps there, with the original in a header?")) {
         proposal =
             review(
-                context, salvage, options.withTimestamps(RestoreOptions.Timestamps.RENEW), output);
+                context,
+                salvage,
+                options.withTimestamps(RestoreOptions.Timestamps.RENEW),
+                runner,
+                output);
       }
       boolean open = proposal.obstacles().isEmpty();
       if (legacy.plain) {
@@ -216,7 +221,11 @@ final class ProduceRun {
   }
 
   private RestoreProposal review(
-      RecoveryContext context, Salvage salvage, RestoreOptions options, Output output)
+      RecoveryContext context,
+      Salvage salvage,
+      RestoreOptions options,
+      OperationRunner runner,
+      Output output)
       throws InterruptedException {
     output.error("Comparing %s with the topics ...".formatted(SalvageText.size(salvage)));
     // Until something is sent, a signal ends the process.
@@ -231,9 +240,7 @@ final class ProduceRun {
                 .formatted(obstacle.detail()));
       }
     }
-    output.lines(RestoreText.review(proposal, change.dryRun()));
-    RestoreText.warnings(proposal).forEach(output::error);
-    RestoreText.blocked(proposal, this::advice).forEach(output::error);
+    runner.show(new RestoreReview(proposal).withOptions(this::advice));
     return proposal;
   }
 
@@ -286,9 +293,11 @@ final class ProduceRun {
       return Optional.of(RestoreText.progress(progress, proposal.records()) + " ...");
     }
 
-    /** The review has said it all. */
     @Override
-    public void predicted(RestoreProgress outcome) {}
+    public void predicted(RestoreProgress outcome) {
+      output.line(
+          "Dry run: %s would be produced.".formatted(Words.count(proposal.records(), "record")));
+    }
 
     @Override
     public void applied(RestoreProgress outcome) {

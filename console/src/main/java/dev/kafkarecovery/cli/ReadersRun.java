@@ -6,9 +6,9 @@ import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kubernetes.KubernetesCluster;
 import dev.kafkarecovery.kubernetes.ReaderWorkflow;
-import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.ReaderText;
+import dev.kafkarecovery.text.Review;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -54,17 +54,19 @@ final class ReadersRun {
     output.line(
         "Cluster: %s, context %s"
             .formatted(cluster.place(), cluster.context().isEmpty() ? "none" : cluster.context()));
-    output.verbatim(
-        AdviceLine.plain(
-            ReaderText.review(
-                workflow, /* withCommands= */ readOnly.isPresent() || change.dryRun())));
+    OperationRunner runner = change.runner(environment, output);
+    Review review =
+        ReaderText.review(workflow, /* withCommands= */ readOnly.isPresent() || change.dryRun());
+    runner.show(review);
     if (readOnly.isPresent() && !change.dryRun() && !workflow.pods().isEmpty()) {
       output.error(readOnly.get() + " Nothing was changed: run these commands yourself.");
       return ExitStatus.FAILED;
     }
-    OperationRunner runner = change.runner(environment, output);
-    if (!workflow.pods().isEmpty()) {
-      var unused = runner.run(workflow, new Presenter(workflow, output));
+
+    if (!workflow.pods().isEmpty() && !change.dryRun()) {
+      runner.run(workflow, review.title(), none -> Optional.empty()).stream()
+          .flatMap(done -> done.results().stream())
+          .forEach(result -> output.line(ReaderText.result(workflow.action(), result)));
     }
     if (!stop && !change.dryRun()) {
       output.line("Next: " + Program.REPAIR.command("check " + connection.asTyped(journal)));
@@ -84,23 +86,6 @@ final class ReadersRun {
     } catch (ClusterException e) {
       DebugLog.failure("asking for the cluster ID", e);
       return "";
-    }
-  }
-
-  private record Presenter(ReaderWorkflow workflow, Output output)
-      implements OperationRunner.Presenter<Void, ReaderWorkflow.Readers> {
-    @Override
-    public String action() {
-      return ReaderText.action(workflow);
-    }
-
-    @Override
-    public void predicted(ReaderWorkflow.Readers outcome) {}
-
-    @Override
-    public void applied(ReaderWorkflow.Readers outcome) {
-      output.line("");
-      outcome.results().forEach(one -> output.line(ReaderText.result(workflow.action(), one)));
     }
   }
 }

@@ -2,7 +2,6 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.check.RepairCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
-import dev.kafkarecovery.check.replicas.MoveWorkflow;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
@@ -24,6 +23,7 @@ import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.ReportText;
+import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.IncidentLog;
@@ -305,7 +305,9 @@ final class RepairTool {
       inspection.of(repair, found, output);
       changes = repair.changes();
       RepairReview review = RepairReview.of(repair);
-      print(review, output);
+      Review shown = review.on(name());
+      warnings.addAll(shown.warnings());
+      runner.show(shown);
       if (repair.planned() == 0) {
         boolean done = repair.dryRun().complete() && !request.mayMissWork(found);
         output.line(done ? "Nothing to change." : "Nothing can be changed now.");
@@ -325,21 +327,6 @@ final class RepairTool {
       show(found, output, /* details= */ false);
       return finish(output, runner.status());
     }
-  }
-
-  private void print(RepairReview review, Output output) {
-    boolean any = review.repair().planned() > 0;
-    if (any) {
-      output.title(review.action() + " on " + name());
-      RepairText.planned(changes).forEach(line -> output.line("- " + line));
-      output.line("");
-      output.lines(review.remarks());
-    }
-    if (any || review.repair() instanceof MoveWorkflow) {
-      warnings.addAll(review.warnings());
-      review.warnings().forEach(output::error);
-    }
-    RepairText.problems(changes).forEach(output::error);
   }
 
   private final class Presenter implements OperationRunner.Presenter<MoveProgress, Repaired> {

@@ -11,6 +11,7 @@ import dev.kafkarecovery.files.UnfinishedRun;
 import dev.kafkarecovery.jsonv1.OrdersV1;
 import dev.kafkarecovery.text.OrderText;
 import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
 import java.nio.file.Path;
@@ -66,48 +67,31 @@ final class RestoreOrder {
             .appendingTo(journalFile);
     Journals.notices(context.log()).forEach(output::error);
     OrderRestoreWorkflow workflow = new OrderRestoreWorkflow(context, journalFile, changes);
-    Presenter presenter = new Presenter(workflow.dryRun());
-    boolean sent = runner.run(workflow, presenter);
+    OrderRestoreWorkflow.Orders orders = workflow.dryRun();
+    Review review = OrderText.review(orders, journalFile);
+    runner.show(review);
+    Optional<OrderRestoreWorkflow.Orders> outcome =
+        runner.run(workflow, review.title(), none -> Optional.empty());
+    boolean sent = outcome.isPresent() && !options.dryRun();
     if (sent) {
+      orders = outcome.orElseThrow();
+      report.orders(orders.results());
+      for (OrderResult result : orders.results()) {
+        String line = ResultText.order(result);
+        if (result.success()) {
+          output.line(line);
+        } else if (!review.problems().contains(line)) {
+          output.error(line);
+        }
+      }
       context
           .report()
           .ifPresent(incident -> Journals.writeReport(context.log(), incident, connection, output));
     }
     return finish(
         new OrdersV1(journalFile, Optional.of(snapshot), changes, options.dryRun()),
-        presenter.orders.results(),
+        orders.results(),
         sent);
-  }
-
-  private final class Presenter
-      implements OperationRunner.Presenter<Void, OrderRestoreWorkflow.Orders> {
-    private OrderRestoreWorkflow.Orders orders;
-
-    Presenter(OrderRestoreWorkflow.Orders preview) {
-      orders = preview;
-    }
-
-    @Override
-    public String action() {
-      return OrderText.action(orders.restored());
-    }
-
-    @Override
-    public void declined() {
-      predicted(orders);
-    }
-
-    @Override
-    public void predicted(OrderRestoreWorkflow.Orders outcome) {
-      outcome.results().forEach(one -> print(one, OrderText.preview(one)));
-    }
-
-    @Override
-    public void applied(OrderRestoreWorkflow.Orders outcome) {
-      orders = outcome;
-      report.orders(outcome.results());
-      outcome.results().forEach(one -> print(one, ResultText.order(one)));
-    }
   }
 
   private static void checkCluster(String clusterId, List<UnfinishedRun> runs) {
@@ -117,14 +101,6 @@ final class RestoreOrder {
             "%s is a journal of cluster %s, but this is %s"
                 .formatted(run.journal(), run.clusterId(), clusterId));
       }
-    }
-  }
-
-  private void print(OrderResult result, String line) {
-    if (result.success()) {
-      output.line(line);
-    } else {
-      output.error(line);
     }
   }
 

@@ -8,11 +8,10 @@ import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.history.SalvageLedger;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.review.ConsentScreen;
-import dev.kafkarecovery.review.TablePage;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.CollectText;
 import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.App;
@@ -292,26 +291,13 @@ public final class CollectStep {
     if (folder.isEmpty()) {
       app.open(
           TextScreen.of(
-              app,
-              CollectText.action(proposal),
-              List.of("--salvage-dir is none: use kafka-salvage collect.")));
+              app, "Collect", List.of("--salvage-dir is none: use kafka-salvage collect.")));
       return;
     }
     CollectWorkflow workflow =
         new CollectWorkflow(desk.context(), proposal.onlyUnsaved(), folder.get());
-    app.open(
-        new ConsentScreen(
-            app,
-            new TablePage(
-                    CollectText.action(proposal),
-                    List.of(CollectText.plan(folder.get())),
-                    CollectText.doubts(proposal),
-                    CollectText.table(proposal))
-                .page(app),
-            workflow.consent(),
-            Optional::empty,
-            List.of(),
-            () -> apply(workflow, one, folder.get())));
+    Review review = CollectText.review(proposal, folder.get());
+    app.open(operations.consent(review, workflow, () -> apply(workflow, one, folder.get())));
   }
 
   private void apply(CollectWorkflow workflow, Compared one, Path folder) {

@@ -2,7 +2,11 @@ package dev.kafkarecovery.presenter;
 
 import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.presenter.Run.Ending;
+import dev.kafkarecovery.review.ConsentScreen;
+import dev.kafkarecovery.review.Page;
+import dev.kafkarecovery.review.ReviewPage;
 import dev.kafkarecovery.terminal.Key;
+import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
@@ -101,6 +105,22 @@ public final class Operations {
                     () ->
                         TextScreen.of(
                             app, RunText.NOTHING_TO_SEND, List.of(RunText.nothingSent(failure)))));
+  }
+
+  /** The screen with a review and its question. See {@link ConsentScreen}. */
+  Screen consent(
+      Review review,
+      Operation<?, ?> operation,
+      Supplier<Optional<String>> obstacle,
+      List<Binding> options,
+      Runnable agreed) {
+    Page page = new ReviewPage(review).page(desk.app());
+    return new ConsentScreen(desk.app(), page, operation.consent(), obstacle, options, agreed);
+  }
+
+  /** The same without an obstacle or options. */
+  public Screen consent(Review review, Operation<?, ?> operation, Runnable agreed) {
+    return consent(review, operation, Optional::empty, List.of(), agreed);
   }
 
   /** Runs the operation of a step, and tells how it ended in the events and above the footer. */

@@ -5,13 +5,9 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.OrderChange;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.files.UnfinishedRun;
-import dev.kafkarecovery.review.ConsentScreen;
-import dev.kafkarecovery.review.TablePage;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.OrderText;
-import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
@@ -79,7 +75,7 @@ public final class OrderStep {
   }
 
   private void review(Path journal, Map<TopicPartition, OrderChange> changes) {
-    App app = desk.app();
+
     RecoveryContext context = desk.context();
     operations.review(
         "Reading the cluster ...",
@@ -87,26 +83,18 @@ public final class OrderStep {
             () -> {
               OrderRestoreWorkflow workflow = new OrderRestoreWorkflow(context, journal, changes);
               OrderRestoreWorkflow.Orders preview = workflow.dryRun();
+              boolean leaderless =
+                  preview.results().stream()
+                      .anyMatch(result -> result.code() == OrderResult.Code.NO_LEADER);
+              Optional<String> obstacle =
+                  preview.restored() == 0 && leaderless
+                      ? Optional.of("Nothing can be restored now: elect their leaders first.")
+                      : Optional.empty();
               return () ->
-                  new ConsentScreen(
-                      app,
-                      new TablePage(
-                              OrderText.action(preview.restored())
-                                  + " on "
-                                  + desk.connection().name(),
-                              preview.results().stream().map(OrderText::preview).toList(),
-                              List.of(OrderText.origin(journal)),
-                              List.of())
-                          .page(app),
-                      workflow.consent(),
-                      () ->
-                          Optional.of("Nothing can be restored now: elect their leaders first.")
-                              .filter(
-                                  any ->
-                                      preview.restored() == 0
-                                          && preview.results().stream()
-                                              .anyMatch(
-                                                  one -> one.code() == OrderResult.Code.NO_LEADER)),
+                  operations.consent(
+                      OrderText.review(preview, journal).on(desk.connection().name()),
+                      workflow,
+                      () -> obstacle,
                       List.of(),
                       () -> apply(journal, workflow));
             });
@@ -121,11 +109,7 @@ public final class OrderStep {
                 List.of(
                     "Restored the replica order of %s."
                         .formatted(Words.count(done.restored(), "partition"))),
-            done ->
-                done.results().stream()
-                    .filter(one -> !one.success())
-                    .map(ResultText::order)
-                    .toList(),
+            OrderText::problems,
             () -> {
               if (operations.failure(key(journal)).isEmpty()) {
                 left.remove(journal);

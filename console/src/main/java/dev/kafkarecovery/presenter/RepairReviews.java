@@ -17,11 +17,10 @@ import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairRequest;
-import dev.kafkarecovery.review.ConsentScreen;
-import dev.kafkarecovery.review.RepairPage;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.RateText;
 import dev.kafkarecovery.text.RepairReview;
+import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
@@ -101,7 +100,7 @@ record RepairReviews(
    * @param only a group or a transactional ID; empty for all
    */
   void open(Kind<?> kind, RepairRequest request, String only) {
-    App app = desk.app();
+    String cluster = desk.connection().name();
     RecoveryContext context = desk.context();
     operations.review(
         "Reading the cluster ...",
@@ -114,15 +113,15 @@ record RepairReviews(
                       only);
               Repair repair = RepairCheck.propose(context, found, request, disks.partitions());
               RepairReview review = RepairReview.of(repair);
+              Review shown = review.on(cluster);
               Optional<String> nothing =
                   repair.planned() == 0
                       ? Optional.of("Nothing can be changed now.")
                       : Optional.empty();
               return () ->
-                  new ConsentScreen(
-                      app,
-                      new RepairPage(review).page(app, desk.connection().name()),
-                      repair.consent(),
+                  operations.consent(
+                      shown,
+                      repair,
                       () ->
                           operations.running(repair.getClass())
                               ? Optional.of(

@@ -6,8 +6,6 @@ import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.review.ConsentScreen;
-import dev.kafkarecovery.review.TablePage;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SavedRange;
@@ -17,6 +15,7 @@ import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.ApplicationText;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
+import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.App;
@@ -44,7 +43,6 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The step that writes the incident's salvaged records back. */
 public final class RestoreStep {
@@ -205,22 +203,10 @@ public final class RestoreStep {
 
   private Screen screen(
       RestoreWorkflow workflow, RestoreProposal proposal, List<String> warnings, Topics topics) {
-    App app = desk.app();
-    RestoreReview text = new RestoreReview(proposal);
-    return new ConsentScreen(
-        app,
-        new TablePage(
-                text.action() + " on " + desk.connection().name(),
-                Stream.concat(Stream.of(text.effect(), ""), text.classes().stream()).toList(),
-                Stream.of(
-                        warnings,
-                        RestoreText.warnings(proposal),
-                        RestoreText.blocked(proposal, RestoreReview::advice))
-                    .flatMap(List::stream)
-                    .toList(),
-                text.preview(app.clock().instant()))
-            .page(app),
-        workflow.consent(),
+    Review review = new RestoreReview(proposal).withKeys(desk.app().clock().instant());
+    return operations.consent(
+        review.on(desk.connection().name()).warning(warnings),
+        workflow,
         Optional::empty,
         choices(proposal, topics),
         () -> apply(workflow, proposal));

@@ -6,12 +6,11 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.review.ConsentScreen;
-import dev.kafkarecovery.review.TablePage;
 import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.SegmentText;
 import dev.kafkarecovery.text.Words;
@@ -27,7 +26,6 @@ import dev.kafkarecovery.workflow.salvage.SegmentWorkflow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -220,7 +218,6 @@ final class SegmentStep {
   }
 
   private void review(Basis wanted, Path copies, Path folder) {
-    App app = desk.app();
     RecoveryContext context = desk.context();
     operations.review(
         "Reading the copies...",
@@ -228,22 +225,10 @@ final class SegmentStep {
             () -> {
               RemoteSurvey survey = survey(context, wanted, CopiedSegments.read(copies));
               SegmentWorkflow workflow = new SegmentWorkflow(context, survey, folder);
-              SegmentWorkflow.Collected predicted = workflow.dryRun();
-              List<String> sentences =
-                  new ArrayList<>(
-                      List.of(SegmentText.wouldSave(predicted.offsets(), folder), "Afterwards:"));
-              sentences.addAll(SegmentText.listing(predicted.after()));
-              TablePage page =
-                  new TablePage(
-                      SegmentText.TITLE, sentences, SegmentText.problems(predicted), List.of());
-              return () ->
-                  new ConsentScreen(
-                      app,
-                      page.page(app),
-                      workflow.consent(),
-                      Optional::empty,
-                      List.of(),
-                      () -> apply(workflow, folder));
+              Review review =
+                  SegmentText.review(survey, folder)
+                      .warning(SegmentText.problems(workflow.dryRun()));
+              return () -> operations.consent(review, workflow, () -> apply(workflow, folder));
             });
   }
 
@@ -255,9 +240,11 @@ final class SegmentStep {
                 workflow,
                 done -> List.of(SegmentText.saved(done.offsets(), folder)),
                 done ->
-                    Stream.concat(
-                            SegmentText.problems(done).stream(),
-                            SegmentText.listing(done.after()).stream().limit(1))
+                    Stream.of(
+                            SegmentText.refused(done.after()),
+                            SegmentText.problems(done),
+                            SegmentText.listing(done.after()).subList(0, 1))
+                        .flatMap(List::stream)
                         .toList(),
                 () -> {
                   running = Optional.empty();

@@ -4,11 +4,10 @@ import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.kubernetes.ReaderWorkflow;
 import dev.kafkarecovery.presenter.Desk;
 import dev.kafkarecovery.presenter.Operations;
-import dev.kafkarecovery.review.ConsentScreen;
-import dev.kafkarecovery.review.Page;
-import dev.kafkarecovery.text.AdviceLine;
+import dev.kafkarecovery.review.ReviewPage;
 import dev.kafkarecovery.text.ReaderText;
 import dev.kafkarecovery.text.RemedyScript;
+import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.Copying;
@@ -73,43 +72,35 @@ public final class ReaderStep {
 
   private Screen screen(ReaderWorkflow workflow, Optional<String> readOnly) {
     App app = desk.app();
-    List<AdviceLine> lines =
-        new ArrayList<>(ReaderText.review(workflow, /* withCommands= */ readOnly.isPresent()));
-    readOnly.ifPresent(why -> lines.add(0, AdviceLine.of(why + " Run these commands yourself.")));
-    String title =
-        workflow.pods().isEmpty()
-            ? "Readers"
-            : ReaderText.action(workflow) + " of " + desk.connection().name();
-    TextScreen text =
-        new TextScreen(app, () -> title, width -> DownBrokersPane.wrap(lines, width)) {
-          @Override
-          public List<Binding> bindings() {
-            List<String> commands = ReaderText.commands(workflow);
-            List<Binding> bindings = new ArrayList<>(reading());
-            if (!commands.isEmpty()) {
-              bindings.add(
-                  Binding.of(
-                      'Y',
-                      "show commands",
-                      "show the commands as plain text",
-                      () -> Copying.showScript(app, RemedyScript.forSelection(commands))));
-              if (readOnly.isPresent()) {
-                bindings.add(
-                    Binding.of(
-                        'y',
-                        "copy commands",
-                        "copy the commands",
-                        () -> Copying.copy(app, commands, "The script")));
-              }
-            }
-            return bindings;
-          }
-        };
-    if (readOnly.isPresent() || workflow.pods().isEmpty()) {
-      return text;
+    Review review =
+        ReaderText.review(workflow, /* withCommands= */ readOnly.isPresent())
+            .on(desk.connection().name())
+            .warning(readOnly.stream().map(why -> why + " Run these commands yourself.").toList());
+    if (readOnly.isEmpty() && !workflow.pods().isEmpty()) {
+      return operations.consent(review, workflow, () -> apply(workflow));
     }
-    return new ConsentScreen(
-        app, Page.of(text), workflow.consent(), Optional::empty, List.of(), () -> apply(workflow));
+    return new TextScreen(app, review::title, new ReviewPage(review)::lines) {
+      @Override
+      public List<Binding> bindings() {
+        List<String> commands = ReaderText.commands(workflow);
+        List<Binding> bindings = new ArrayList<>(reading());
+        if (!commands.isEmpty()) {
+          bindings.add(
+              Binding.of(
+                  'Y',
+                  "show commands",
+                  "show the commands as plain text",
+                  () -> Copying.showScript(app, RemedyScript.forSelection(commands))));
+          bindings.add(
+              Binding.of(
+                  'y',
+                  "copy commands",
+                  "copy the commands",
+                  () -> Copying.copy(app, commands, "The script")));
+        }
+        return bindings;
+      }
+    };
   }
 
   private void apply(ReaderWorkflow workflow) {

@@ -76,11 +76,11 @@ public final class ApplicationText {
     }
     if (proposal.skipped().containsKey(Fate.APPLICATION_STATE)) {
       lines.add(
-          "Old positions and state can make an application skip records or count them twice. The next check says where they are safe; %s."
+          "Old positions and state can make an application skip records or count them twice. The next check says where they are safe; %s then restores them."
               .formatted(naming));
     }
     if (!lines.isEmpty()) {
-      lines.add("If a guess is wrong, %s.".formatted(correcting));
+      lines.add("If a guess is wrong, correct it with %s.".formatted(correcting));
     }
     if (!proposal.repeatingGroups().isEmpty()) {
       lines.add(

@@ -2,7 +2,6 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.DiskContents;
-import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.TextTable.Align;
@@ -15,20 +14,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** Messages of {@code kafka-salvage collect}. */
+/** The review and the results of collecting from disks. */
 public final class CollectText {
 
-  /** Why the brokers' counts do not add up to the report's. */
   private CollectText() {}
-
-  public static String unreadable(TopicPartition id, Replica replica) {
-    return "%s: broker %d: %s"
-        .formatted(id, replica.broker(), replica.log().why().map(DecisionText::unknown).orElse(""));
-  }
-
-  public static String undecided(TopicPartition id) {
-    return "%s: its next leader is not known yet".formatted(id);
-  }
 
   public static String notSaved(TopicPartition id, String why) {
     return "%s: not saved: %s".formatted(id, why);
@@ -67,7 +56,10 @@ public final class CollectText {
   /** What cannot be read or compared. */
   public static List<String> doubts(CollectProposal proposal) {
     List<String> lines = new ArrayList<>(GapText.sentences(proposal.snapshot()));
-    proposal.unreadable().forEach(one -> lines.add(unreadable(one.id(), one.replica())));
+    for (CollectProposal.Unreadable log : proposal.unreadable()) {
+      String why = log.replica().log().why().map(DecisionText::unknown).orElse("");
+      lines.add("%s: broker %d: %s".formatted(log.id(), log.replica().broker(), why));
+    }
     proposal
         .unlisted()
         .forEach(
@@ -75,7 +67,7 @@ public final class CollectText {
                 lines.add(
                     "Broker %d may have more directories than are collected: %s."
                         .formatted(broker, why)));
-    proposal.undecided().forEach(id -> lines.add(undecided(id)));
+    proposal.undecided().forEach(id -> lines.add(id + ": its next leader is not known yet"));
     return lines;
   }
 
@@ -154,17 +146,29 @@ public final class CollectText {
         .filter(any -> offline > 0);
   }
 
-  public static String action(CollectProposal proposal) {
-    return "Collect " + unsaved(proposal);
-  }
-
-  public static String plan(Path directory) {
-    return "Copies the records that the leaders lack to %s. The cluster and the disks are not changed. Keep these brokers stopped until then: they truncate their logs at startup."
-        .formatted(Words.place(directory));
+  public static Review review(CollectProposal proposal, Path directory) {
+    List<String> remarks = new ArrayList<>();
+    remarks.add(
+        "Copies the records that the leaders lack to %s. The cluster and the disks are not changed. Keep these brokers stopped until then: they truncate their logs at startup."
+            .formatted(Words.place(directory)));
+    afterElections(proposal).ifPresent(remarks::add);
+    if (proposal.saved() > 0) {
+      remarks.add(
+          "Not listed, because this incident has saved them before: %s."
+              .formatted(Words.count(proposal.saved(), "log")));
+    }
+    boolean any = !proposal.unsaved().isEmpty();
+    return new Review(
+        any ? "Collect " + unsaved(proposal) : "Collect from " + Words.brokers(proposal.brokers()),
+        List.of(),
+        remarks,
+        doubts(proposal),
+        Review.Layout.TABLE,
+        any ? table(proposal) : List.of());
   }
 
   /** A line for each log that is not saved yet. */
-  public static List<String> table(CollectProposal proposal) {
+  private static List<String> table(CollectProposal proposal) {
     TextTable table = new TextTable().column("PARTITION", Align.LEFT);
     Stream.of("BROKER", "TRUNCATED FROM", "LOG END")
         .forEach(title -> table.column(title, Align.RIGHT));

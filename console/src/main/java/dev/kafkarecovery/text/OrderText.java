@@ -1,7 +1,10 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.execute.OrderResult;
+import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 
 /** Messages about restoring the replica order after an interrupted run. */
 public final class OrderText {
@@ -19,15 +22,32 @@ public final class OrderText {
                 connectionOptions + " --restore-order " + Words.path(journal)));
   }
 
-  public static String action(long count) {
-    return "Restore the replica order of %s".formatted(Words.count(count, "partition"));
+  /** What would become of each order, by a dry run. */
+  public static Review review(OrderRestoreWorkflow.Orders preview, Path journal) {
+    List<String> rows = new ArrayList<>();
+    for (OrderResult result : preview.results()) {
+      if (result.code() == OrderResult.Code.RESTORED) {
+        rows.add(
+            "%s: its replica order can be restored to %s".formatted(result.id(), result.before()));
+      } else if (result.success()) {
+        rows.add(ResultText.order(result));
+      }
+    }
+    String title = "Restore the replica order of " + Words.count(preview.restored(), "partition");
+    return new Review(
+        title,
+        List.of(origin(journal)),
+        List.of(),
+        problems(preview),
+        Review.Layout.SENTENCES,
+        rows);
   }
 
-  /** What would become of an order. */
-  public static String preview(OrderResult result) {
-    return result.code() == OrderResult.Code.RESTORED
-        ? "%s: its replica order can be restored to %s".formatted(result.id(), result.before())
-        : ResultText.order(result);
+  public static List<String> problems(OrderRestoreWorkflow.Orders orders) {
+    return orders.results().stream()
+        .filter(result -> !result.success())
+        .map(ResultText::order)
+        .toList();
   }
 
   public static String origin(Path journal) {

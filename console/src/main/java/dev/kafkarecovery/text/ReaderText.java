@@ -12,42 +12,31 @@ public final class ReaderText {
 
   private ReaderText() {}
 
-  /** Such as {@code Add a reader to 2 pods}. */
-  public static String action(ReaderWorkflow workflow) {
-    String pods = Words.count(workflow.pods().size(), "pod");
-    return workflow.action() == ReaderWorkflow.Action.ADD
-        ? "Add a reader to " + pods
-        : "End the reader of " + pods;
-  }
-
-  /** What would be done. */
-  public static List<AdviceLine> review(ReaderWorkflow workflow, boolean withCommands) {
+  public static Review review(ReaderWorkflow workflow, boolean withCommands) {
     boolean adding = workflow.action() == ReaderWorkflow.Action.ADD;
+    String title =
+        (adding ? "Add a reader to " : "End the reader of ")
+            + Words.count(workflow.pods().size(), "pod");
+    List<String> remarks = new ArrayList<>();
     if (workflow.pods().isEmpty()) {
-      return List.of(AdviceLine.of(adding ? NO_READER_NEEDED : "No reader runs."));
+      title = "Readers";
+      remarks.add(adding ? NO_READER_NEEDED : "No reader runs.");
+    } else if (adding) {
+      remarks.add(
+          "A reader is a container of the pod's own image that mounts its volumes read-only, without its Secrets. Kafka is neither stopped nor restarted.");
+      remarks.add(
+          "It ends after ten minutes without use, and when the console that added it quits. The pod's status lists it until the pod is replaced.");
+      remarks.add("");
     }
-    List<AdviceLine> lines = new ArrayList<>();
-    if (adding) {
-      lines.add(
-          AdviceLine.of(
-              "A reader is a container of the pod's own image that mounts its volumes read-only, without its Secrets. Kafka is neither stopped nor restarted."));
-      lines.add(
-          AdviceLine.of(
-              "It ends after ten minutes without use, and when the console that added it quits. The pod's status lists it until the pod is replaced."));
+    for (NodePod pod : workflow.pods()) {
+      remarks.add("Node %d: %s".formatted(pod.node(), PodText.summary(pod)));
     }
-    lines.add(AdviceLine.of(""));
-    workflow
-        .pods()
-        .forEach(
-            pod ->
-                lines.add(
-                    AdviceLine.of("Node %d: %s".formatted(pod.node(), PodText.summary(pod)))));
-    if (withCommands) {
-      lines.add(AdviceLine.of(""));
-      lines.add(AdviceLine.of("As commands:"));
-      commands(workflow).forEach(line -> lines.add(AdviceLine.command(line)));
+    List<String> rows = new ArrayList<>();
+    if (withCommands && !workflow.pods().isEmpty()) {
+      remarks.addAll(List.of("", "As commands:"));
+      commands(workflow).forEach(command -> rows.add(AdviceLine.Kind.COMMAND.indent() + command));
     }
-    return lines;
+    return new Review(title, List.of(), remarks, List.of(), Review.Layout.COMMANDS, rows);
   }
 
   /** What the workflow runs, for a shell. */

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.replicas.MoveWorkflow;
 import dev.kafkarecovery.finding.Repair;
 import java.util.List;
 
@@ -13,5 +14,24 @@ public record RepairReview(
     Repair repair, String action, List<String> warnings, List<String> remarks) {
   public static RepairReview of(Repair repair) {
     return Families.review(repair);
+  }
+
+  /** As both front ends show it. */
+  public Review on(String cluster) {
+    List<String> problems = RepairText.problems(repair.changes());
+    if (repair.planned() == 0) {
+      // The warnings of a move say why it has nothing to send.
+      List<String> reasons = repair instanceof MoveWorkflow ? warnings : List.of();
+      return new Review(
+          "Nothing to send", reasons, List.of(), problems, Review.Layout.SENTENCES, List.of());
+    }
+    return new Review(
+            action,
+            warnings,
+            remarks,
+            problems,
+            Review.Layout.SENTENCES,
+            RepairText.planned(repair.changes()))
+        .on(cluster);
   }
 }

@@ -13,15 +13,17 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
 import java.util.HexFormat;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
-/** The console's review of a restore. */
+/**
+ * The review of a restore. The front ends differ in how a choice is made: by an option or a key.
+ */
 public record RestoreReview(RestoreProposal proposal) {
   /** The classes that the operator can add, each with its control key. */
   public static final Map<Fate, Character> KEYS =
@@ -38,6 +40,36 @@ public record RestoreReview(RestoreProposal proposal) {
                   'd')));
 
   private static final int PREVIEW_ROWS = 200;
+
+  private static final Map<Fate, String> INCLUDING =
+      Map.of(Fate.REMOVED_SINCE, "--again", Fate.POSSIBLY_DELETED, "--with-possibly-deleted");
+  private static final Map<Fate, String> EXCLUDING =
+      Map.of(
+          Fate.ABANDONED,
+          "--skip-abandoned",
+          Fate.POSSIBLY_RESENT,
+          "--skip-possibly-resent",
+          Fate.OPEN_TRANSACTION,
+          "--skip-open-transactions");
+
+  /** Without a preview: the output of a command ends up in logs, where records do not belong. */
+  public Review withOptions(Function<Cause, String> advice) {
+    List<String> remarks =
+        remarks(INCLUDING, EXCLUDING, "--topic", "--treat-as TOPIC=ordinary, or another kind");
+    return review(remarks, advice, List.of());
+  }
+
+  public Review withKeys(Instant now) {
+    Map<Fate, String> keys = new EnumMap<>(Fate.class);
+    KEYS.forEach((fate, letter) -> keys.put(fate, "^" + letter));
+    return review(remarks(keys, keys, "^w", "^g"), RestoreReview::advice, preview(now));
+  }
+
+  private Review review(List<String> remarks, Function<Cause, String> advice, List<String> table) {
+    List<String> blocked = RestoreText.blocked(proposal, advice);
+    return new Review(
+        action(), RestoreText.warnings(proposal), remarks, blocked, Review.Layout.TABLE, table);
+  }
 
   public String action() {
     return proposal.records() == 0
@@ -56,49 +88,44 @@ public record RestoreReview(RestoreProposal proposal) {
         : fate.name().toLowerCase(Locale.ROOT).replace('_', ' ');
   }
 
-  public String effect() {
-    return proposal.records() == 0
-        ? "Nothing is written. If you confirm, the incident report lists these records as left out."
+  private String effect() {
+    String topics = Words.few(proposal.topics(), 20);
+    Optional<String> other = proposal.options().topic();
+    if (proposal.records() == 0) {
+      return other.isPresent()
+          ? "Nothing is written."
+          : "Nothing is written. Once this is applied, the incident report accounts for these records.";
+    }
+    return other.isPresent()
+        ? "Appends the records of %s to %s.".formatted(topics, other.get())
         : "Appends to %s, in the original order and after all newer records. Consumers that had read them before the election read them again."
-            .formatted(Words.few(proposal.topics(), 20));
+            .formatted(topics);
   }
 
-  /** Each class with its count, and whether it is restored. */
-  public List<String> classes() {
-    List<String> lines = new ArrayList<>();
-    proposal
-        .sending()
-        .forEach(
-            (fate, count) ->
-                lines.add(
-                    "Restore: %s %s.%s"
-                        .formatted(
-                            Words.number(count),
-                            RestoreText.sentAs(fate),
-                            choice(fate, "leaves them out"))));
-    Map<Fate, Long> skipped = new LinkedHashMap<>(proposal.skipped());
-    // A second copy of a record is neither a choice nor a loss.
-    skipped.remove(Fate.DUPLICATE);
-    skipped.forEach(
-        (fate, count) ->
-            lines.add(
-                "Leave out: %s %s.%s"
-                    .formatted(
-                        Words.number(count),
-                        RestoreText.skippedAs(fate),
-                        choice(fate, "includes them"))));
+  /** Each class with its count, whether it is restored, and the option or key that changes that. */
+  private List<String> remarks(
+      Map<Fate, String> including, Map<Fate, String> excluding, String naming, String correcting) {
+    List<String> lines = new ArrayList<>(List.of(effect(), ""));
+    for (var sent : proposal.sending().entrySet()) {
+      String records = Words.number(sent.getValue()) + " " + RestoreText.sentAs(sent.getKey());
+      lines.add("Restore: " + records + "." + choice(sent.getKey(), excluding, "leaves them out"));
+    }
+    for (var left : proposal.skipped().entrySet()) {
+      String records = Words.number(left.getValue()) + " " + RestoreText.skippedAs(left.getKey());
+      lines.add("Leave out: " + records + "." + choice(left.getKey(), including, "includes them"));
+    }
     if (proposal.internalRanges() > 0) {
       lines.add(
           "Leave out: %s of internal topics."
               .formatted(Words.count(proposal.internalRanges(), "range")));
     }
-    lines.addAll(ApplicationText.review(proposal, "^w then restores them", "correct it with ^g"));
+    lines.addAll(ApplicationText.review(proposal, naming, correcting));
     return lines;
   }
 
-  private static String choice(Fate fate, String effect) {
-    return KEYS.containsKey(fate)
-        ? " %s ^%s %s.".formatted(RestoreText.reason(fate), KEYS.get(fate), effect)
+  private static String choice(Fate fate, Map<Fate, String> controls, String effect) {
+    return controls.containsKey(fate)
+        ? " %s %s %s.".formatted(RestoreText.reason(fate), controls.get(fate), effect)
         : "";
   }
 
@@ -115,7 +142,7 @@ public record RestoreReview(RestoreProposal proposal) {
   }
 
   /** A table of the first records of each partition and class, with the topics taking turns. */
-  public List<String> preview(Instant now) {
+  private List<String> preview(Instant now) {
     List<PartitionReview.Sample> samples =
         proposal.partitions().stream()
             .flatMap(one -> one.samples().stream())

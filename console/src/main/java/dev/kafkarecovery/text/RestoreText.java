@@ -14,9 +14,7 @@ import java.util.EnumMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 
 /** What a restore is about to do, and what it did. */
 public final class RestoreText {
@@ -24,64 +22,10 @@ public final class RestoreText {
 
   private RestoreText() {}
 
-  /** The command's question: each class of records with its count. */
-  public static List<String> review(RestoreProposal proposal, boolean dryRun) {
-    List<String> lines = new ArrayList<>();
-    if (proposal.internalRanges() > 0) {
-      lines.add(
-          "Skipped: %s of internal topics."
-              .formatted(Words.count(proposal.internalRanges(), "range")));
-    }
-    lines.add(
-        (dryRun ? "Dry run: %s of %s would be produced to %s." : "%s of %s to produce to %s.")
-            .formatted(
-                Words.count(proposal.records(), "record"),
-                proposal.topics().isEmpty() ? "all topics" : Words.few(proposal.topics(), 20),
-                proposal.options().topic().orElse("their source partitions")));
-    Map<Fate, Long> skipped = proposal.skipped();
-    if (!skipped.isEmpty()) {
-      lines.add(
-          skipped.entrySet().stream()
-              .map(one -> Words.number(one.getValue()) + " " + skippedAs(one.getKey()))
-              .collect(Collectors.joining(", ", "Skipped: ", ".")));
-    }
-    if (skipped.containsKey(Fate.REMOVED_SINCE)) {
-      lines.add("--again repeats restored records that the topic no longer has.");
-    }
-    if (skipped.containsKey(Fate.POSSIBLY_DELETED)) {
-      lines.add(reason(Fate.POSSIBLY_DELETED) + " --with-possibly-deleted restores them anyway.");
-    }
-    if (proposal.sending().keySet().stream().anyMatch(fate -> fate != Fate.PENDING)) {
-      lines.add("Included:");
-      proposal
-          .sending()
-          .forEach(
-              (fate, count) ->
-                  lines.add(
-                      "  %s %s%s".formatted(Words.number(count), sentAs(fate), exclusion(fate))));
-    }
-    lines.addAll(
-        ApplicationText.review(
-            proposal,
-            "--topic then restores them",
-            "correct it with --treat-as TOPIC=ordinary, or another kind"));
-    return lines;
-  }
-
-  private static String exclusion(Fate fate) {
-    String option =
-        switch (fate) {
-          case ABANDONED -> "--skip-abandoned";
-          case POSSIBLY_RESENT -> "--skip-possibly-resent";
-          case OPEN_TRANSACTION -> "--skip-open-transactions";
-          default -> "";
-        };
-    return option.isEmpty() ? "." : ". %s %s leaves them out.".formatted(reason(fate), option);
-  }
-
   /** The risk of restoring a doubtful class. */
-  public static String reason(Fate fate) {
+  static String reason(Fate fate) {
     return switch (fate) {
+      case REMOVED_SINCE -> "Consumers may have read them already.";
       case ABANDONED -> "Applications have gone on without them.";
       case POSSIBLY_RESENT ->
           "The leader has the same key and value, or its log no longer reaches back.";
@@ -92,11 +36,11 @@ public final class RestoreText {
     };
   }
 
-  public static String sentAs(Fate fate) {
+  static String sentAs(Fate fate) {
     return fate == Fate.PENDING ? "lost from the topic" : BalanceText.fate(fate);
   }
 
-  public static String skippedAs(Fate fate) {
+  static String skippedAs(Fate fate) {
     return switch (fate) {
       case PENDING -> "up to --resume-after";
       case RESTORED -> "that are there already";
@@ -104,7 +48,7 @@ public final class RestoreText {
     };
   }
 
-  public static List<String> warnings(RestoreProposal proposal) {
+  static List<String> warnings(RestoreProposal proposal) {
     List<String> lines = new ArrayList<>();
     long renewed = proposal.partitions().stream().mapToLong(PartitionReview::renewed).sum();
     if (renewed > 0) {
@@ -152,7 +96,7 @@ public final class RestoreText {
   }
 
   /** The partitions that cannot take all their records, with the next steps. */
-  public static List<String> blocked(RestoreProposal proposal, Function<Cause, String> advice) {
+  static List<String> blocked(RestoreProposal proposal, Function<Cause, String> advice) {
     if (proposal.obstacles().isEmpty()) {
       return List.of();
     }
@@ -195,9 +139,10 @@ public final class RestoreText {
                 "... and %s more like these."
                     .formatted(Words.number(details.size() - OBSTACLES_SHOWN)));
           }
-          Optional.of(advice.apply(cause))
-              .filter(next -> !next.isEmpty())
-              .ifPresent(next -> lines.add("  " + next));
+          String next = advice.apply(cause);
+          if (!next.isEmpty()) {
+            lines.add("  " + next);
+          }
         });
     return lines;
   }

@@ -9,6 +9,7 @@ import dev.kafkarecovery.workflow.salvage.SegmentWorkflow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.Collectors;
 
 /** Names the segments to copy from remote storage, and says what came of the copies. */
@@ -152,7 +153,7 @@ public final class SegmentText {
 
   /** What went wrong while saving. */
   public static List<String> problems(SegmentWorkflow.Collected collected) {
-    List<String> lines = new ArrayList<>(refused(collected.after()));
+    List<String> lines = new ArrayList<>();
     collected.failed().forEach((id, why) -> lines.add(CollectText.notSaved(id, why)));
     collected.journalFailure().map(ReportText::notRecorded).ifPresent(lines::add);
     return lines;
@@ -163,9 +164,15 @@ public final class SegmentText {
         .formatted(Words.count(offsets, "offset"), Words.place(directory));
   }
 
-  public static String wouldSave(long offsets, Path directory) {
-    return "Saves %s from the copied segments in %s. The cluster and the copies are not changed."
-        .formatted(Words.count(offsets, "offset"), Words.place(directory));
+  public static Review review(RemoteSurvey survey, Path directory) {
+    RemoteSurvey after = survey.joined(Set.of());
+    List<String> remarks = new ArrayList<>();
+    remarks.add(
+        "Saves %s from the copied segments in %s. The cluster and the copies are not changed. Afterwards:"
+            .formatted(
+                Words.count(survey.missing() - after.missing(), "offset"), Words.place(directory)));
+    remarks.addAll(listing(after));
+    return new Review(TITLE, List.of(), remarks, refused(after), Review.Layout.TABLE, List.of());
   }
 
   /** The step that comes before an election. */

@@ -353,7 +353,7 @@ final class RecoveryTest {
   void order_that_a_killed_run_left_is_put_back_once() {
     killed("fake-cluster");
     Rig.Run dry = rig.recovery("--restore-order", "@killed", "--dry-run");
-    assertThat(dry.out()).isEqualTo("lossy-0: its replica order can be restored to [1, 2, 3]\n");
+    assertThat(dry.out()).contains("lossy-0: its replica order can be restored to [1, 2, 3]\n");
     assertThat(order()).containsExactly(3, 2, 1);
     Rig.Run run = rig.recovery("--restore-order", "@killed", "--yes");
     assertThat(run.status()).as(run.err()).isZero();

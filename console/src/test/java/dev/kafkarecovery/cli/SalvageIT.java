@@ -154,12 +154,13 @@ final class SalvageIT {
 
       String produce = "produce @saved --into-source-topic --yes" + cluster;
       assertThat(run(SalvageCommand::new, produce + " --dry-run").out())
-          .startsWith("Dry run: 1,805 records of clickstream.raw, ")
+          .contains("Dry run: 1,805 records", "Appends to clickstream.raw, ")
           // The disks differed in partitions without a leader, whose last leader then returned.
           .contains(
-              "to their source partitions.\nSkipped: 155 still in the leader's log, 20 duplicated on another replica.");
+              "Leave out: 155 still in the leader's log",
+              "Leave out: 20 duplicated on another replica");
       run(SalvageCommand::new, produce);
-      assertThat(run(SalvageCommand::new, produce).out()).startsWith("0 records of ");
+      assertThat(run(SalvageCommand::new, produce).out()).startsWith("Restore no records");
       Set<String> there = new TreeSet<>();
       held(lab, lab.brokerIds(), name -> !name.startsWith("__")).forEach(there::addAll);
       assertThat(there).isEqualTo(acknowledged);
