@@ -71,11 +71,12 @@ recovery_prepare() {
     esac
   done
   # Logging is off so that Java never writes to standard output by itself. The user's options come last: of two values Java
-  # takes the later one.
+  # takes the later one. The archive stays at the address that it was built for: moving it rewrites most of its pages.
   # shellcheck disable=SC2206,SC2034 # Several options in one variable; the caller runs the command.
   recovery_command=("${recovery_java[@]}" ${KAFKA_RECOVERY_HEAP_OPTS:--Xmx512m}
     -XX:TieredStopAtLevel=1 "-XX:+Use${collector}GC" -XX:MetaspaceSize=96m -XX:-UsePerfData -Xlog:disable
     -Xshare:auto ${recovery_archive:+"-XX:SharedArchiveFile=$recovery_archive" -XX:+VerifySharedSpaces}
+    -XX:+UnlockDiagnosticVMOptions -XX:ArchiveRelocationMode=0
     -Djdk.console=java.base -Drecovery.home="$home" -Drecovery.bin="$recovery_bin" -Drecovery.host="${HOSTNAME:-}" ${login[@]+"${login[@]}"}
     ${KAFKA_RECOVERY_OPTS:-} -cp "$recovery_jars${KAFKA_RECOVERY_CLASSPATH:+:$KAFKA_RECOVERY_CLASSPATH}" "$main")
   set +f

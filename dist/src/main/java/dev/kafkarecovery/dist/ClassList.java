@@ -20,6 +20,7 @@ import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.Handle;
 import org.objectweb.asm.MethodVisitor;
 import org.objectweb.asm.Opcodes;
+import org.objectweb.asm.Type;
 
 /**
  * Writes the list from which an installation builds its class-data archive.
@@ -30,11 +31,15 @@ import org.objectweb.asm.Opcodes;
  */
 public final class ClassList {
   private static final String PRODUCT = "dev/kafkarecovery/";
+  private static final Pattern REPEATED_TYPE = Pattern.compile("([LIJFD])\\1{2,}");
   private static final Pattern LIBRARIES =
       Pattern.compile(
-          "org/apache/kafka/(clients|common/(errors|network|protocol|record(/internal)?|metrics(/stats)?|compress))/[^/]+"
+          "org/apache/kafka/(clients|common/(acl|errors|feature|resource|utils/internals|network|protocol|record(/internal)?|metrics(/stats)?|compress))/[^/]+"
               + "|com/fasterxml/jackson/(annotation|datatype|core/(json|io|util)|databind/(ser|deser|node|jsontype|util))/.+"
-              + "|picocli/CommandLine.*|java/util/(Comparator.*|stream/.+)");
+              + "|org/apache/kafka/common/(requests|message)/(Abstract|Fetch|Metadata|Request|Response).+"
+              + "|picocli/CommandLine.*|java/time/(format|temporal)/.+|sun/nio/(fs/|ch/(File|IO|Native)).+"
+              + "|java/lang/invoke/MethodHandleImpl.*|java/util/(stream|concurrent/locks)/.+"
+              + "|java/util/(Comparator|AbstractList|ArrayList|EnumMap|HashMap|TreeMap|Immutable).*");
 
   /** Directives that every Java from 17 on can read, whichever of them recorded the list. */
   private static final Pattern PORTABLE =
@@ -118,6 +123,7 @@ public final class ClassList {
           public void visitInvokeDynamicInsn(
               String name, String descriptor, Handle bootstrap, Object... arguments) {
             if (bootstrap.getName().equals("metafactory") && arguments[1] instanceof Handle body) {
+              addInvokers(descriptor, body);
               directives.add(
                   String.join(
                       " ",
@@ -143,5 +149,42 @@ public final class ClassList {
           }
         },
         ClassReader.SKIP_DEBUG);
+  }
+
+  /** Adds the adapters that Java would otherwise generate when it links this lambda. */
+  private void addInvokers(String factory, Handle body) {
+    String captured = basicTypes(Type.getArgumentTypes(factory));
+    String called =
+        basicTypes(Type.getArgumentTypes(body.getDesc()))
+            + "_"
+            + basicTypes(Type.getReturnType(body.getDesc()));
+    String direct = "DirectMethodHandle$Holder ";
+    addInvoker(
+        direct
+            + (body.getTag() == Opcodes.H_INVOKESTATIC ? "invokeStatic L" : "invokeSpecial LL")
+            + called);
+    addInvoker(direct + "newInvokeSpecial L" + captured + "_L");
+    addInvoker(direct + "invokeSpecial LL" + captured + "_L");
+    addInvoker("Invokers$Holder linkToTargetMethod " + captured + "L_L");
+  }
+
+  /** Java writes LLL as L3, and builds no archive if one adapter comes in two spellings. */
+  private void addInvoker(String invoker) {
+    String shortened =
+        REPEATED_TYPE.matcher(invoker).replaceAll(run -> run.group(1) + run.group().length());
+    directives.add("@lambda-form-invoker [LF_RESOLVE] java.lang.invoke." + shortened);
+  }
+
+  private static String basicTypes(Type... types) {
+    StringBuilder letters = new StringBuilder();
+    for (Type type : types) {
+      letters.append(
+          switch (type.getSort()) {
+            case Type.OBJECT, Type.ARRAY -> "L";
+            case Type.BOOLEAN, Type.BYTE, Type.CHAR, Type.SHORT -> "I";
+            default -> type.getDescriptor();
+          });
+    }
+    return letters.toString();
   }
 }
