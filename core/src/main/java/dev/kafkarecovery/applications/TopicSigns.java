@@ -22,12 +22,16 @@ public record TopicSigns(
         || TopicKind.STREAMS_REPARTITION.isUsualName(topic);
   }
 
-  /** Whether its name or its settings are like those of an application's topic. */
-  public boolean worthSampling() {
+  /** How many of its first partitions can hold records that tell its kind. */
+  public int partitionsToSample() {
     boolean usualName =
         Stream.of(TopicKind.values())
             .anyMatch(kind -> !kind.ofStreams() && kind.isUsualName(topic));
-    return usualName || (!needsGroups(topic) && (compacted() || keptForever()));
+    if (usualName || (compacted() && !needsGroups(topic))) {
+      return Integer.MAX_VALUE;
+    }
+    // Records alone prove only the logs of schemas, which are written to partition 0.
+    return keptForever() && !needsGroups(topic) ? 1 : 0;
   }
 
   /** The first kind that the evidence suffices for. */

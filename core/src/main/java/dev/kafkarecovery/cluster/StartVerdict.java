@@ -86,6 +86,9 @@ public record StartVerdict(
   }
 
   public StartVerdict with(List<StartRisk> more) {
+    if (risks.isEmpty()) {
+      return new StartVerdict(more, unsaved, offline);
+    }
     Set<StartRisk> all = new LinkedHashSet<>(risks);
     all.addAll(more);
     return new StartVerdict(List.copyOf(all), unsaved, offline);

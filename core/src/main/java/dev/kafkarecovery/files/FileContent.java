@@ -19,6 +19,7 @@ import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.StringJoiner;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjIntConsumer;
@@ -151,18 +152,18 @@ public final class FileContent {
       checkLineCount();
     }
     try (Reader reader = reader(CodingErrorAction.REPLACE)) {
-      StringBuilder line = new StringBuilder();
+      StringJoiner line = new StringJoiner("");
       char[] chunk = new char[CHUNK];
       int number = 1;
       for (int count = reader.read(chunk); count >= 0; count = reader.read(chunk)) {
         int start = 0;
-        for (int i = 0; i < count; i++) {
-          if (chunk[i] == '\n') {
-            emit(line.append(chunk, start, i - start), number++, action);
-            start = i + 1;
-          }
+        String text = new String(chunk, 0, count);
+        for (int end = text.indexOf('\n'); end >= 0; end = text.indexOf('\n', start)) {
+          emit(line.add(text.substring(start, end)), number++, action);
+          line = new StringJoiner("");
+          start = end + 1;
         }
-        if (line.append(chunk, start, count - start).length() > MAX_LINE_MIB * 1024 * 1024) {
+        if (line.add(text.substring(start)).length() > MAX_LINE_MIB * 1024 * 1024) {
           throw new FileException(
               "line %d of %s is longer than %d MiB: check that it is the right file"
                   .formatted(number, file, MAX_LINE_MIB));
@@ -190,9 +191,9 @@ public final class FileContent {
     }
   }
 
-  private static void emit(StringBuilder line, int number, ObjIntConsumer<String> action) {
+  private static void emit(StringJoiner line, int number, ObjIntConsumer<String> action) {
     String text = line.toString().strip();
-    line.setLength(0);
+
     if (!text.isEmpty()) {
       action.accept(text, number);
     }

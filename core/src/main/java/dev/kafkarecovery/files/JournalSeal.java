@@ -51,8 +51,13 @@ public final class JournalSeal {
   }
 
   public static String sum(String text) {
+    return sum(text, 0);
+  }
+
+  private static String sum(String text, int lastBytesLeftOut) {
+    byte[] bytes = text.getBytes(StandardCharsets.UTF_8);
     CRC32 checksum = new CRC32();
-    checksum.update(text.getBytes(StandardCharsets.UTF_8));
+    checksum.update(bytes, 0, bytes.length - lastBytesLeftOut);
     return HexFormat.of().toHexDigits((int) checksum.getValue());
   }
 
@@ -106,7 +111,7 @@ public final class JournalSeal {
 
   /** Whether a sealed line differs from what was written. */
   public static boolean isChanged(String line) {
-    return !sum(line.substring(0, line.length() - SUM_LENGTH)).equals(sumOf(line));
+    return !sum(line, SUM_LENGTH).equals(sumOf(line));
   }
 
   /** Takes the next line, and gives what is wrong with it. */

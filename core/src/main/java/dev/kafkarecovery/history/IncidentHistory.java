@@ -147,21 +147,25 @@ public final class IncidentHistory {
     if (next.at().isBefore(last.plus(QUIET))) {
       return false;
     }
+    boolean anyOffline = false;
+    boolean continues = false;
     for (IncidentEvent event : next.events()) {
-      if (event.equals(new IncidentEvent.QuorumSeen(/* active= */ false))
-          || (isCheck(event) && unsavedElsewhere())
-          || foreign(event).stream().anyMatch(one -> one.foundAt().isAfter(last))) {
+      if (event instanceof Offline seen) {
+        anyOffline = true;
+        continues |=
+            knows(seen.id(), seen.leaderEpoch()) && current(seen.id()).orElseThrow().state().open();
+      } else if (event instanceof IncidentEvent.QuorumSeen seen && !seen.active()) {
+        return true;
+      } else if (isCheck(event) && unsavedElsewhere()) {
         return true;
       }
+      for (ForeignElection election : foreign(event)) {
+        if (election.foundAt().isAfter(last)) {
+          return true;
+        }
+      }
     }
-    List<Offline> seen =
-        next.events().stream().filter(Offline.class::isInstance).map(Offline.class::cast).toList();
-    return !seen.isEmpty()
-        && seen.stream()
-            .noneMatch(
-                one ->
-                    knows(one.id(), one.leaderEpoch())
-                        && current(one.id()).orElseThrow().state().open());
+    return anyOffline && !continues;
   }
 
   static boolean isCheck(IncidentEvent event) {
@@ -392,10 +396,13 @@ public final class IncidentHistory {
 
   /** Oldest first, with those that others ended. */
   private List<Outage> outages(TopicPartition id) {
-    List<Outage> seen =
-        outages.getOrDefault(id, List.of()).stream().map(OutageTracker::outage).toList();
-    return ForeignOutages.merge(
-        seen, repairs.foreign().of(id).stream().filter(this::ofIncident).toList());
+    List<Outage> seen = new ArrayList<>(1);
+    for (OutageTracker tracker : outages.getOrDefault(id, List.of())) {
+      seen.add(tracker.outage());
+    }
+    List<ForeignElection> foreign = new ArrayList<>(repairs.foreign().of(id));
+    foreign.removeIf(election -> !ofIncident(election));
+    return ForeignOutages.merge(seen, foreign);
   }
 
   private boolean ofIncident(ForeignElection election) {

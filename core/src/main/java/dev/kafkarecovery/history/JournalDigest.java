@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 
 /**
  * What a cluster's journals until some time have left unfinished, so that they need not be read
@@ -25,6 +26,17 @@ record JournalDigest(int version, Instant until, List<Covered> files, List<Incid
 
   /** By which a file is known to be unchanged. */
   record Stamp(long size, long modifiedMs) {
+    /** Written out because linking the generated method delays every check. */
+    @Override
+    public boolean equals(Object other) {
+      return other instanceof Stamp that && size == that.size && modifiedMs == that.modifiedMs;
+    }
+
+    @Override
+    public int hashCode() {
+      return Objects.hash(size, modifiedMs);
+    }
+
     static Stamp of(Path file) {
       return new Stamp(file.toFile().length(), file.toFile().lastModified());
     }

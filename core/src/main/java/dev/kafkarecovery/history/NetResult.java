@@ -246,6 +246,9 @@ public record NetResult(
 
     /** Those that were restored since have another fate, and show as more than was counted. */
     private static long savedAbandoned(SalvageBalance balance, long counted) {
+      if (balance.fates().isEmpty()) {
+        return 0;
+      }
       long all = balance.fates().stream().mapToLong(FateRange::records).sum();
       return Math.max(balance.records(Fate.ABANDONED), all - counted);
     }

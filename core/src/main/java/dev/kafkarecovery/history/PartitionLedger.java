@@ -175,6 +175,9 @@ final class PartitionLedger {
 
   /** Without their details, which {@link #balance} sums up. */
   List<Saved> saved() {
+    if (saved.isEmpty()) {
+      return List.of();
+    }
     return saved.stream()
         .filter(one -> one.span().records() > 0)
         .map(one -> new Saved(one.span(), one.directory()))
@@ -197,7 +200,9 @@ final class PartitionLedger {
   }
 
   private List<String> targets() {
-    return accounts.stream().map(IncidentEvent.Accounted::topic).distinct().toList();
+    Set<String> topics = new LinkedHashSet<>();
+    accounts.forEach(account -> topics.add(account.topic()));
+    return List.copyOf(topics);
   }
 
   List<Restored> restored() {
@@ -233,6 +238,9 @@ final class PartitionLedger {
   }
 
   List<FateRange> fates() {
+    if (saved.isEmpty() && accounts.isEmpty()) {
+      return List.of();
+    }
     FateLayers source = accountsOf(id.topic());
     FateLayers layers = new FateLayers();
     List<String> others = targets().stream().filter(topic -> !topic.equals(id.topic())).toList();
@@ -266,6 +274,13 @@ final class PartitionLedger {
     return kept.contains(one)
         ? fates.stream().map(range -> range.withFate(Fate.NOT_TRUNCATED)).toList()
         : fates;
+  }
+
+  private static OptionalInt lastEpoch(Saved event) {
+    return event.detail().stream()
+        .flatMap(detail -> detail.fates().stream())
+        .mapToInt(FateRange::leaderEpoch)
+        .max();
   }
 
   private static long end(Saved one) {
@@ -322,10 +337,14 @@ final class PartitionLedger {
               ? outage.leaderEpoch()
               : after;
     }
-    Optional<IncidentEvent.Accounted> last = accounts.stream().findFirst();
+    Optional<IncidentEvent.Accounted> last = Optional.ofNullable(accounts.peekFirst());
     OptionalInt leader =
         outages.isEmpty() ? OptionalInt.empty() : outages.get(outages.size() - 1).leader();
     gone.addAll(uncounted(unsaved, outages, leader));
+    long intact = 0;
+    for (Offsets part : remote.intact(leader)) {
+      intact += part.to() - part.from();
+    }
     return new SalvageBalance(
         id.partition(),
         fates,
@@ -333,7 +352,7 @@ final class PartitionLedger {
         interrupted(),
         last.flatMap(IncidentEvent.Accounted::stoppedBy),
         remote.open(leader),
-        remote.intact(leader).stream().mapToLong(part -> part.to() - part.from()).sum(),
+        intact,
         untracked());
   }
 
@@ -341,27 +360,18 @@ final class PartitionLedger {
    * @param epochs those in which the history that this election cut was written
    */
   private List<Gone> gone(Impact impact, List<FateRange> fates, IntPredicate epochs) {
-    List<Saved> own =
-        saved.stream()
-            .filter(
-                one ->
-                    one.detail().stream()
-                        .flatMap(detail -> detail.fates().stream())
-                        .mapToInt(FateRange::leaderEpoch)
-                        .max()
-                        .stream()
-                        .allMatch(epochs))
-            .toList();
+    List<Saved> own = new ArrayList<>(saved);
+    own.removeIf(event -> !lastEpoch(event).stream().allMatch(epochs));
     List<Offsets> covered = new ArrayList<>();
     own.forEach(one -> covered.addAll(covered(one)));
-    fates.stream()
-        .filter(
-            range ->
-                range.fate() != Fate.ABANDONED && epochs.test(range.leaderEpoch()) && own.isEmpty())
-        .forEach(range -> covered.add(new Offsets(range.fromOffset(), range.toOffset())));
+    for (FateRange range : fates) {
+      if (own.isEmpty() && range.fate() != Fate.ABANDONED && epochs.test(range.leaderEpoch())) {
+        covered.add(new Offsets(range.fromOffset(), range.toOffset()));
+      }
+    }
     DataLoss loss = impact.loss();
-    List<Integer> unread =
-        loss.unreadBrokers().stream().filter(broker -> !collected.contains(broker)).toList();
+    List<Integer> unread = new ArrayList<>(loss.unreadBrokers());
+    unread.removeAll(collected);
     OptionalLong none = OptionalLong.empty();
     if (impact.fromOffset().isEmpty()) {
       OptionalLong offsets =
@@ -372,12 +382,11 @@ final class PartitionLedger {
     }
     List<Gone> gone = new ArrayList<>();
     long from = impact.fromOffset().getAsLong();
-    long tail = loss.lost().orElse(0) - loss.older();
-    long to =
-        impact
-            .toOffset()
-            .orElseGet(
-                () -> covered.stream().mapToLong(Offsets::to).reduce(from + tail, Math::max));
+    long end = from + loss.lost().orElse(0) - loss.older();
+    for (Offsets part : covered) {
+      end = Math.max(end, part.to());
+    }
+    long to = impact.toOffset().orElse(end);
     if (loss.older() > 0) {
       gone.add(new Gone(none, none, OptionalLong.of(loss.older()), List.of()));
     }
@@ -428,11 +437,12 @@ final class PartitionLedger {
 
   /** A run that could not read the target does not settle what a killed one wrote. */
   private boolean interrupted() {
-    return accounts.stream()
-        .filter(one -> one.running() || !one.fates().isEmpty() || one.stoppedBy().isEmpty())
-        .findFirst()
-        .filter(IncidentEvent.Accounted::running)
-        .isPresent();
+    for (IncidentEvent.Accounted account : accounts) {
+      if (account.running() || !account.fates().isEmpty() || account.stoppedBy().isEmpty()) {
+        return account.running();
+      }
+    }
+    return false;
   }
 
   /** Empty once a later salvage or restore has accounted for the records. */

@@ -69,13 +69,13 @@ public record SalvageBalance(
 
   /** How many of these offsets were last seen in remote storage. */
   public long remote(Gone lost) {
-    return remote.stream()
-        .filter(RemoteRange::lost)
-        .mapToLong(
-            range ->
-                Math.min(range.to(), lost.toOffset().orElse(0))
-                    - Math.max(range.from(), lost.fromOffset().orElse(0)))
-        .filter(overlap -> overlap > 0)
-        .sum();
+    long offsets = 0;
+    for (RemoteRange range : remote) {
+      if (range.lost()) {
+        long to = Math.min(range.to(), lost.toOffset().orElse(0));
+        offsets += Math.max(0, to - Math.max(range.from(), lost.fromOffset().orElse(0)));
+      }
+    }
+    return offsets;
   }
 }

@@ -8,6 +8,7 @@ import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.Unrestored;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumMap;
@@ -216,9 +217,14 @@ public final class SalvageLedger {
 
   /** The records of a partition that were restored to a topic since its last election. */
   public List<FateRange> restored(TopicPartition source, String topic) {
-    return Stream.concat(Stream.ofNullable(earlier.get(source)), Stream.of(of(source)))
-        .flatMap(ledger -> ledger.restoredSinceElection(topic).stream())
-        .toList();
+    List<FateRange> restored = new ArrayList<>();
+    for (Map<TopicPartition, PartitionLedger> ledgers : List.of(earlier, partitions)) {
+      PartitionLedger ledger = ledgers.get(source);
+      if (ledger != null) {
+        restored.addAll(ledger.restoredSinceElection(topic));
+      }
+    }
+    return restored;
   }
 
   /** How many records of this incident have each fate, without those that are dismissed. */

@@ -283,8 +283,12 @@ public final class RepairHistory {
 
   /** Whether an election may have removed records of this partition that clients had seen. */
   public boolean diverged(PartitionHealth partition) {
-    return !partition.offline()
-        && elections(partition).stream().anyMatch(one -> !one.divergence().branches().isEmpty());
+    for (Election election : elections(partition)) {
+      if (!election.divergence().branches().isEmpty()) {
+        return !partition.offline();
+      }
+    }
+    return false;
   }
 
   /** The partitions in which an election has cut a log that was not read. */

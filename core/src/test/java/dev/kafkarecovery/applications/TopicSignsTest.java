@@ -111,4 +111,24 @@ final class TopicSignsTest {
                 .schemaIds())
         .containsExactly(2L);
   }
+
+  @ParameterizedTest
+  @CsvSource({
+    "orders,delete,1000,0",
+    "orders,delete,-1,1",
+    "orders,compact,-1,25",
+    "connect-offsets,delete,-1,25",
+    "app-store-changelog,compact,-1,0"
+  })
+  void only_partitions_that_can_tell_the_kind_are_sampled(
+      String topic, String cleanup, String retention, int of25) {
+    TopicSigns signs =
+        new TopicSigns(
+            topic,
+            Map.of("cleanup.policy", cleanup, "retention.ms", retention),
+            List.of(),
+            new ConsumerGroups(List.of(), Map.of(), Map.of(), List.of()));
+
+    assertThat(Math.min(25, signs.partitionsToSample())).isEqualTo(of25);
+  }
 }

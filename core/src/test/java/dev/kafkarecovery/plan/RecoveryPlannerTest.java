@@ -460,4 +460,20 @@ final class RecoveryPlannerTest {
     assertThat(Situation.of(planner.decide(orders)).step())
         .isEqualTo(Situation.Step.KEEP_DOWN_AND_ELECT);
   }
+
+  @Test
+  void step_before_a_start_depends_on_what_the_disk_lacks_and_who_else_has_it() {
+    assertThat(beforeStart(foo().onDisk(3, "0:9").alive(1, "0:5"))).isEqualTo(Situation.Step.NONE);
+    assertThat(beforeStart(foo().notOnDisk(3, Reason.NOT_SUPPLIED).alive(1, "0:5")))
+        .isEqualTo(Situation.Step.SUPPLY_DIRS);
+    assertThat(beforeStart(foo().notOnDisk(3, Reason.NO_REPLICA).alive(1, "0:5")))
+        .isEqualTo(Situation.Step.KEEP_DOWN_AND_ELECT);
+    assertThat(beforeStart(foo().notOnDisk(3, Reason.NO_REPLICA)))
+        .isEqualTo(Situation.Step.INSPECT);
+  }
+
+  private static Situation.Step beforeStart(Partitions partition) {
+    Decision decision = decide(partition.isr(3));
+    return decision.beforeStart(decision.partition().replica(3).orElseThrow());
+  }
 }

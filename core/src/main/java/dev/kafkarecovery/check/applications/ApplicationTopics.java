@@ -116,7 +116,7 @@ record ApplicationTopics(
       boolean listsUsers =
           guess.kind() == TopicKind.CONNECT_STATUS || guess.kind() == TopicKind.MIRROR_OFFSET_SYNCS;
       if (listsUsers && info.isPresent()) {
-        found.addUsers(guess, recognizer.current(topic, info.get(), MAX_RECORDS));
+        found.addUsers(guess, recognizer.current(topic, info.get().partitions(), MAX_RECORDS));
         found.addUsers(guess, recognizer.lost(topic, MAX_RECORDS));
       }
     }

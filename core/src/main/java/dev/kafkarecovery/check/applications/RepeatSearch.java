@@ -57,13 +57,9 @@ final class RepeatSearch {
       List<Rewind> skips = new ArrayList<>();
       boolean unavoidable = false;
       for (TopicPartition id : new TreeSet<>(group.commits().keySet())) {
-        Optional<PartitionHealth> partition =
-            evidence.health().partition(id).filter(evidence.history()::diverged);
-        List<FateRange> restored =
-            partition.isEmpty()
-                ? List.of()
-                : evidence.incident().salvage().restored(id, id.topic());
-        if (restored.isEmpty()) {
+        Optional<PartitionHealth> partition = evidence.health().partition(id);
+        List<FateRange> restored = evidence.incident().salvage().restored(id, id.topic());
+        if (restored.isEmpty() || partition.filter(evidence.history()::diverged).isEmpty()) {
           continue;
         }
         List<RepairChange.Reset> own = resets.getOrDefault(List.of(group.name(), id), List.of());

@@ -270,6 +270,9 @@ final class CommitComparison {
   }
 
   private OptionalLong divergenceOffset(List<Divergence> among) {
+    if (among.isEmpty()) {
+      return OptionalLong.empty();
+    }
     return among.stream().flatMapToLong(one -> one.rewindTo(commit.offset()).stream()).min();
   }
 

@@ -55,8 +55,12 @@ public final class TopicRecognizer {
       return signs.corrected(corrected);
     }
     TopicSamples sample = lost(topic, SAMPLE);
-    if (sample.records().isEmpty() && info.isPresent() && signs.worthSampling()) {
-      sample = current(topic, info.get(), SAMPLE);
+    if (sample.records().isEmpty() && info.isPresent()) {
+      sample =
+          current(
+              topic,
+              info.get().partitions().stream().limit(signs.partitionsToSample()).toList(),
+              SAMPLE);
     }
     return new TopicSigns(topic, config, sample.records(), groups).guess();
   }
@@ -73,13 +77,11 @@ public final class TopicRecognizer {
   }
 
   /** The first records of the partitions that have a leader. */
-  public TopicSamples current(String topic, TopicClient.TopicInfo info, int limit)
+  public TopicSamples current(String topic, List<TopicClient.PartitionInfo> partitions, int limit)
       throws InterruptedException {
     TopicSamples sample = new TopicSamples(limit);
-    for (int partition = 0;
-        partition < info.partitions().size() && sample.complete();
-        partition++) {
-      if (info.partitions().get(partition).leader().isPresent()) {
+    for (int partition = 0; partition < partitions.size() && sample.complete(); partition++) {
+      if (partitions.get(partition).leader().isPresent()) {
         sample.addFromLeader(client, new TopicPartition(topic, partition), Long.MAX_VALUE);
       }
     }
