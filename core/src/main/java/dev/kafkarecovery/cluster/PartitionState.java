@@ -188,4 +188,15 @@ public record PartitionState(
     }
     return false;
   }
+
+  /** Whether a log that was read has offsets only in tiered storage. */
+  public boolean offloaded() {
+    for (Replica replica : replicas) {
+      if (replica.log() instanceof Observed.Known<ReplicaLog> log
+          && log.value().localStartOffset().isPresent()) {
+        return true;
+      }
+    }
+    return false;
+  }
 }

@@ -125,16 +125,10 @@ public record Decision(
 
   /** Whether the recommended election endangers records that only tiered storage has. */
   public boolean risksRemote() {
-    if (leader.isEmpty() || loss.none()) {
-      return false;
-    }
-    for (Replica replica : partition.replicas()) {
-      if (replica.log() instanceof Observed.Known<ReplicaLog> log
-          && log.value().localStartOffset().isPresent()) {
-        return !RemoteRange.of(partition, leader.getAsInt()).isEmpty();
-      }
-    }
-    return false;
+    return partition.offloaded()
+        && leader.isPresent()
+        && !loss.none()
+        && !RemoteRange.of(partition, leader.getAsInt()).isEmpty();
   }
 
   /** Brokers whose return would help this partition, but truncate another. */

@@ -127,10 +127,11 @@ public record ElectionWarning(Kind kind, int broker, Optional<LogDirectory> dire
     if (Impact.offloadedAtRisk(partition, leader).isPresent()) {
       warn.accept(new ElectionWarning(Kind.OFFLOADED_AT_RISK, leader));
     }
+    boolean offloaded = partition.offloaded();
     boolean legacy = false;
     for (Replica replica : partition.replicas()) {
       legacy |= replica.log().asOptional().filter(ReplicaLog::legacyFormat).isPresent();
-      if (Truncation.offloaded(partition, leader, replica.broker()) > 0) {
+      if (offloaded && Truncation.offloaded(partition, leader, replica.broker()) > 0) {
         warn.accept(new ElectionWarning(Kind.OFFLOADED_NOT_SALVAGEABLE, replica.broker()));
       }
     }

@@ -100,15 +100,13 @@ public record Impact(
    * not tell where remote segments end.
    */
   public static OptionalLong offloadedAtRisk(PartitionState partition, int leader) {
-    return partition
-        .log(leader)
-        .filter(
-            log ->
-                log.localStartOffset().isPresent()
-                    && !DataLoss.of(partition, leader, Set.of()).none())
-        .stream()
-        .mapToLong(log -> log.localStartOffset().getAsLong() - log.startOffset())
-        .findFirst();
+    Optional<ReplicaLog> tiered =
+        partition.log(leader).filter(log -> log.localStartOffset().isPresent());
+    if (tiered.isEmpty() || DataLoss.of(partition, leader, Set.of()).none()) {
+      return OptionalLong.empty();
+    }
+    return OptionalLong.of(
+        tiered.get().localStartOffset().getAsLong() - tiered.get().startOffset());
   }
 
   /**

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.plan.PlannedElection.Basis;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Whether a planned election still fits what is seen right before it is sent. */
 public final class Preconditions {
@@ -37,7 +38,8 @@ public final class Preconditions {
       return Optional.of(ResultCode.TOPIC_RECREATED);
     }
     List<Integer> assignment = now.assignment();
-    if (!assignment.containsAll(basis.replicas()) || !basis.replicas().containsAll(assignment)) {
+    if (!assignment.equals(basis.replicas())
+        && !Set.copyOf(assignment).equals(Set.copyOf(basis.replicas()))) {
       return Optional.of(ResultCode.REPLICAS_CHANGED);
     }
     return basis.leaderEpoch() == now.leaderEpoch()

@@ -48,8 +48,10 @@ public final class ElectionWorkflow extends LeaderWorkflow {
       Set<Integer> declaredLost,
       Map<TopicPartition, Integer> overrides,
       Map<TopicPartition, String> notes) {
-    List<PlannedElection> elections = new ArrayList<>();
+    List<PlannedElection> internal = new ArrayList<>();
+    List<PlannedElection> others = new ArrayList<>();
     for (Decision decision : decisions) {
+      List<PlannedElection> elections = decision.id().internal() ? internal : others;
       Integer chosen = overrides.get(decision.id());
       String note = notes.getOrDefault(decision.id(), "");
       if (chosen != null) {
@@ -59,9 +61,10 @@ public final class ElectionWorkflow extends LeaderWorkflow {
         elections.add(PlannedElection.of(decision.partition(), leader, decision.loss(), note));
       }
     }
-    elections.sort(
-        Comparator.comparing((PlannedElection one) -> !one.id().internal())
-            .thenComparing(PlannedElection::id));
+    internal.sort(Comparator.comparing(PlannedElection::id));
+    others.sort(Comparator.comparing(PlannedElection::id));
+    List<PlannedElection> elections = new ArrayList<>(internal);
+    elections.addAll(others);
     return new RecoveryPlan(
         Optional.of(snapshot.clusterId()),
         Optional.of(snapshot.takenAt()),

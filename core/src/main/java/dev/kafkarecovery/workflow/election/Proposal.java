@@ -99,7 +99,7 @@ public record Proposal(
   /** How many offsets that the newest logs lose are only in tiered storage. */
   public long offloaded() {
     return plan.elections().stream()
-        .filter(one -> !copied.contains(one.id()))
+        .filter(election -> state(election).offloaded() && !copied.contains(election.id()))
         .mapToLong(
             one ->
                 Truncation.offloaded(
@@ -129,9 +129,9 @@ public record Proposal(
 
   /** The recommended leader, if this election designates another. */
   public OptionalInt overrides(PlannedElection election) {
-    return decision(election).leader().stream()
-        .filter(leader -> newReplicas.isEmpty() && leader != election.leader())
-        .findFirst();
+    OptionalInt recommended = decision(election).leader();
+    boolean differs = recommended.isPresent() && recommended.getAsInt() != election.leader();
+    return differs && newReplicas.isEmpty() ? recommended : OptionalInt.empty();
   }
 
   PartitionState state(PlannedElection election) {
