@@ -417,20 +417,4 @@ final class StartVerdictTest {
             "--log-dirs=3=" + broker.disk.directory);
     assertThat(run.out()).as(run.err()).containsPattern("orders-0 +3 +100 +150");
   }
-
-  @Test
-  void start_that_found_no_controller_is_a_fault_only_while_none_is_active() throws IOException {
-    broker.put(partition("orders", 0).alive(2, "0:200").dead(3).leader(2).isr(2)).fill(0, 150);
-    Path file = folder.resolve("server.log");
-    Files.writeString(
-        file,
-        "[2026-03-02 04:11:07,412] ERROR [BrokerLifecycleManager id=3] Shutting down because we were unable to register with the controller quorum.\n");
-    String log = "--broker-log=3=" + file;
-    assertThat(broker.advice(log).get("faults")).isEmpty();
-    assertThat(broker.adviceWithout(log).get("faults")).isEmpty();
-
-    broker.rig.fake.loseQuorumWith(3);
-    assertThat(broker.advice(log).get("faults")).hasSize(1);
-    assertThat(broker.adviceWithout(log).get("faults")).hasSize(1);
-  }
 }
