@@ -1,13 +1,14 @@
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.files.SnapshotFile;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.RecoveryPlanner;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 
 /** Times the planner. Arguments: the number of partitions, and a file for their snapshot. */
 final class PlanningSpeed {
@@ -29,7 +30,7 @@ final class PlanningSpeed {
         new ClusterSnapshot("made-up", Instant.EPOCH, List.of(), count, partitions, List.of());
 
     long began = System.nanoTime();
-    List<Decision> decisions = RecoveryPlanner.SNAPSHOT_ONLY.decide(snapshot);
+    List<Decision> decisions = Advised.decide(Set.of(), snapshot);
     long millis = (System.nanoTime() - began) / 1_000_000;
 
     if (!decisions.stream().allMatch(one -> one.loss().abandoned() == 50)) {

@@ -45,6 +45,7 @@ final class ArchitectureTest {
     "disk, cluster host",
     "startup, cluster plan host disk progress",
     "quorum, cluster plan host disk startup files salvage history workflow",
+    "advice, cluster plan execute files history workflow finding check disk progress startup quorum",
     "kubernetes, cluster host disk files workflow",
     "kafka, cluster plan execute progress disk host"
   })
@@ -80,7 +81,7 @@ final class ArchitectureTest {
   void decisions_hang_on_no_clock() {
     noClasses()
         .that()
-        .resideInAnyPackage("..cluster..", "..plan..")
+        .resideInAnyPackage("..cluster..", "..plan..", "..advice..")
         .should()
         .callMethod(java.time.Instant.class, "now")
         .orShould()

@@ -3,7 +3,6 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.salvage.CopiedSegments;
@@ -149,7 +148,10 @@ final class CollectRun {
         status = runner.status();
         tiered |= proposal.offloaded();
       }
+      CommandAdvice advice =
+          CommandAdvice.of(environment, connection, disks, journal, context, output);
       if (!tiered || environment.stop().requested()) {
+        advice.printNext();
         return status;
       }
       // Without copies this still joins a disk's records with segments that were saved earlier.
@@ -164,6 +166,7 @@ final class CollectRun {
       runner
           .run(workflow, SegmentText.TITLE, CollectRun::gauge)
           .ifPresent(collected -> print(collected, context.log(), directory, output));
+      advice.printNext();
       return segments == null ? status : Math.max(status, runner.status());
     }
   }
@@ -218,14 +221,6 @@ final class CollectRun {
     log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
     if (segments != null) {
       output.line(SegmentText.saved(collected.offsets(), directory));
-    }
-    String typed = connection.asTyped(journal);
-    if (after.missing() > 0) {
-      SegmentText.next(directory, Objects.requireNonNullElse(segments, SegmentsRun.COPIES), typed)
-          .forEach(output::error);
-    } else if (segments != null && collected.complete()) {
-      boolean offline = after.seen().stream().anyMatch(PartitionState::offline);
-      output.error(offline ? SegmentText.elect(directory, typed) : SegmentText.check(typed));
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterException;
@@ -10,17 +11,21 @@ import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.progress.SourceAddresses;
 import dev.kafkarecovery.progress.SourceTrial;
 import dev.kafkarecovery.screen.ProgressSources;
-import dev.kafkarecovery.startup.StoppedCluster;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /** The console's sources of log recovery, backed by its options and the configuration file. */
 record ConfiguredSources(
-    ConnectionOptions connection, ConfigFile config, Environment environment, BrokerDisks disks)
+    ConnectionOptions connection,
+    ConfigFile config,
+    Environment environment,
+    BrokerDisks disks,
+    @Nullable Path journal)
     implements ProgressSources, ProgressSources.Editor {
   @Override
   public Optional<RecoveryWatch> apply(Consumer<Map<Integer, BrokerRecovery>> listener) {
@@ -28,8 +33,8 @@ record ConfiguredSources(
   }
 
   @Override
-  public StoppedCluster stopped() throws InterruptedException {
-    return DownBrokers.stopped(environment, connection, disks);
+  public void readStopped(Collector collector) throws InterruptedException {
+    collector.readJournals(connection.stopped(disks), Journals.store(journal, environment));
   }
 
   @Override

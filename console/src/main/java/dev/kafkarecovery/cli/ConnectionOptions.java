@@ -233,10 +233,6 @@ final class ConnectionOptions {
     return copy;
   }
 
-  Cluster open(Environment environment) {
-    return open(environment, disks(environment));
-  }
-
   Cluster open(Environment environment, BrokerDisks disks) {
     hosts.requireNodeIds();
     legacy.rpcNotice().ifPresent(environment.err()::println);

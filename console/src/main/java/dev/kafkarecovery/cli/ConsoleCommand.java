@@ -185,7 +185,7 @@ public final class ConsoleCommand implements Callable<Integer> {
                   saved.isPresent()
                       ? listener -> Optional.empty()
                       : new ConfiguredSources(
-                          connection, ConfigFile.of(command), environment, disks),
+                          connection, ConfigFile.of(command), environment, disks, journal),
                   saved.isPresent()
                       ? Optional.empty()
                       : Optional.of(

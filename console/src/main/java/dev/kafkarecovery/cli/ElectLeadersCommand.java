@@ -3,11 +3,12 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.PlanFile;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
-import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.ProposalText;
@@ -19,7 +20,6 @@ import dev.kafkarecovery.workflow.election.Proposal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -122,7 +122,11 @@ public final class ElectLeadersCommand implements Callable<Integer> {
       output.line("The plan is empty: nothing to do.");
       return elections.finish();
     }
-    try (Cluster cluster = connection.open(environment);
+    BrokerDisks disks = connection.disks(environment);
+    CommandAdvice sources =
+        new CommandAdvice(
+            environment, connection, disks, options.journal(), output, plan.declaredLost());
+    try (Cluster cluster = connection.open(environment, disks);
         WaitingNotice waiting = new WaitingNotice(cluster, environment)) {
       Targets targets =
           Targets.of(
@@ -139,20 +143,28 @@ public final class ElectLeadersCommand implements Callable<Integer> {
       }
       RecoveryContext context = elections.admit(options.context(environment, cluster, seen));
       context.log().witness().learn(plan);
-      Recall recall = new Recall(context, seen, targets);
-      ClusterSnapshot snapshot = recall.snapshot();
-      List<Decision> decisions =
-          new RecoveryPlanner(plan.declaredLost(), Map.of()).decide(snapshot);
-      report.seen(snapshot, decisions, Map.of());
+      var unused = sources.selectSavedSources(ConfigFile.of(command), seen.clusterId());
+      boolean atOnce = options.yes() && !options.dryRun();
+      // A pod has to be held even then, and Kubernetes has told of it already.
+      boolean readsNodes = !atOnce || connection.kubernetes().isPresent();
+      ElectionBasis basis;
+      try (RecoveryWatch watch = readsNodes ? sources.watch(known -> {}) : null) {
+        ElectionBasis.Reading reading =
+            atOnce ? ElectionBasis.Reading.AT_ONCE : ElectionBasis.Reading.ALL;
+        basis = ElectionBasis.read(sources, context, seen, targets, watch, reading, output);
+      }
+      ClusterSnapshot snapshot = basis.snapshot();
+      List<Decision> decisions = basis.advice().partitions().decide(snapshot, plan.declaredLost());
+      report.seen(snapshot, decisions, basis.advice().recovery());
       report.planned(plan);
       GapText.sentences(snapshot).forEach(output::error);
-      Journals.leftUndone(context.log(), options.journal(), connection).forEach(output::error);
-      elections.warn(recall.notices());
+      Journals.leftUndone(basis.advice(), options.journal(), connection).forEach(output::error);
+      elections.warn(Journals.notices(context.log(), basis.history()));
       ElectionWorkflow workflow =
           ElectionWorkflow.propose(
                   context, plan, snapshot, decisions, options.maxLoss(), BrokerWait.NONE)
-              .reviewed(recall.choices());
-      elections.record(recall);
+              .reviewed(basis.choices());
+      elections.record(basis);
       Proposal proposal = workflow.withClients();
       if (!proposal.plan().elections().isEmpty()) {
         output.title(
@@ -161,11 +173,11 @@ public final class ElectLeadersCommand implements Callable<Integer> {
                     Words.count(proposal.plan().elections().size(), "election"),
                     snapshot.clusterId(),
                     plan.created().map(at -> ", planned " + Words.moment(at)).orElse("")));
-        output.table(new ProposalText(proposal).table());
+        output.table(new ProposalText(proposal, basis.advice()).table());
       }
       elections.warn(LostBrokerText.warnings(plan.declaredLost(), snapshot));
-      elections.run(workflow, BrokerWait.NONE);
-      elections.conclude(recall);
+      elections.run(basis, workflow, BrokerWait.NONE);
+      elections.conclude(sources, basis);
     }
     return elections.finish();
   }

@@ -1,7 +1,6 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.check.RepairCheck;
-import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionListener;
@@ -9,8 +8,6 @@ import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.salvage.SalvageException;
-import dev.kafkarecovery.text.PodText;
-import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
@@ -46,7 +43,6 @@ final class ElectionOutput {
 
   private final OperationRunner runner;
   private Optional<Path> journal = Optional.empty();
-  private Optional<Proposal> reviewed = Optional.empty();
 
   ElectionOutput(
       Environment environment,
@@ -88,8 +84,8 @@ final class ElectionOutput {
    * Journals what a review rests on, before its question can be interrupted. The election reports
    * an unusable journal.
    */
-  void record(Recall recall) {
-    var unused = options.yes() ? recall.recordLogs() : recall.recordReview();
+  void record(ElectionBasis basis) {
+    var unused = basis.record(/* reviewed= */ !options.yes());
   }
 
   /** Reports elections that {@code --max-loss} leaves out. */
@@ -108,19 +104,19 @@ final class ElectionOutput {
    *
    * @param wait what the workflow holds back
    */
-  void run(LeaderWorkflow workflow, BrokerWait wait) throws InterruptedException {
+  void run(ElectionBasis basis, LeaderWorkflow workflow, BrokerWait wait)
+      throws InterruptedException {
     Proposal proposal = workflow.withClients();
     leaveOut(proposal.overLimit());
     List<PlannedElection> elections = proposal.plan().elections();
     if (elections.isEmpty() && proposal.unsent().isEmpty() && wait.partitions().isEmpty()) {
       return;
     }
-    ProposalText text = new ProposalText(proposal);
+    ProposalText text = new ProposalText(proposal, basis.advice());
     text.cost().forEach(options.dryRun() ? output::line : output::error);
     warn(text.warnings());
     text.remarks().forEach(output::error);
-    reviewed = Optional.of(proposal);
-    warn(holds());
+
     try {
       var unused = runner.run(workflow, new Presenter(proposal, text, wait));
     } catch (NotStartedException e) {
@@ -130,13 +126,6 @@ final class ElectionOutput {
       failed();
       warn(List.of(RunText.nothingSent(e)));
     }
-  }
-
-  private List<String> holds() {
-    if (reviewed.isEmpty() || connection.kubernetes().isEmpty()) {
-      return List.of();
-    }
-    return PodText.holdUnread(PodText.unread(reviewed.get(), connection.kubernetes().get()::of));
   }
 
   private final class Presenter implements OperationRunner.Presenter<ElectionProgress, Applied> {
@@ -238,46 +227,50 @@ final class ElectionOutput {
     unprinted.clear();
   }
 
+  /** Ends a run that has changed nothing. A script that reads JSON does not wait for a check. */
+  void printNext(CommandAdvice sources) throws InterruptedException {
+    Advice advice = sources.advice();
+    if (options.format() != Output.Format.json && !environment.stop().requested()) {
+      sources
+          .next(advice.findings().isPresent() ? advice : sources.withFindings())
+          .forEach(output::error);
+    }
+  }
+
   /** After a change: writes the incident report, and says what still blocks applications. */
-  void conclude(Recall recall) throws InterruptedException {
-    RecoveryContext context = recall.context();
+  void conclude(CommandAdvice sources, ElectionBasis basis) throws InterruptedException {
+    RecoveryContext context = basis.context();
     if (journal.isEmpty()) {
+      // The review may have been open for a long time.
+      if (options.dryRun()) {
+        printNext(sources);
+      } else if (options.format() != Output.Format.json) {
+        sources.printNext();
+      }
       return;
     }
-    recall.recordLogs().ifPresent(output::error);
+    basis.record(/* reviewed= */ false).ifPresent(output::error);
     output.line("journal: " + journal.get());
-    Optional<FindingsOutput> findings = Optional.empty();
-    try {
-      if (!environment.stop().requested()) {
-        findings =
-            Optional.of(
-                FindingsOutput.of(
-                    new RepairCheck(context).confirmed(), connection, options.journal()));
-      }
-    } catch (ClusterException e) {
-      warn(
-          List.of(
-              "Applications were not checked (%s). Next: %s"
-                  .formatted(
-                      e.getMessage(),
-                      Program.REPAIR.command("check " + connection.asTyped(options.journal())))));
-    }
+    Optional<Advice> advice =
+        environment.stop().requested() ? Optional.empty() : Optional.of(sources.tryToReadAll());
     context
         .report()
         .ifPresent(
             incident ->
                 output.lines(
                     Journals.writeReport(context.log(), incident, connection, output).result()));
-    findings.ifPresent(
-        found -> {
-          // The released JSON has no place for findings.
-          if (options.format() == Output.Format.json) {
-            found.sentences().forEach(output::error);
-          } else {
-            found.print(output, /* details= */ false);
-          }
-        });
-    holds().forEach(output::error);
+    if (advice.isEmpty()) {
+      return;
+    }
+    if (advice.get().findings().isEmpty()) {
+      report.warn("Applications were not checked.");
+      sources.next(advice.get()).forEach(output::error);
+    } else if (options.format() == Output.Format.json) {
+      // The released JSON has no place for findings.
+      new FindingsOutput(advice.get(), sources.options()).sentences().forEach(output::error);
+    } else {
+      new FindingsOutput(advice.get(), sources.options()).print(output, /* details= */ false);
+    }
   }
 
   /** Prints the document in JSON mode; gives the exit status. */

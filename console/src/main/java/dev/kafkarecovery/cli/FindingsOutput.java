@@ -1,7 +1,7 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.check.controller.ControllerCheck;
-import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
@@ -11,27 +11,29 @@ import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.repair.FindingSummary;
 import dev.kafkarecovery.text.FindingText;
+import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.ReportText;
-import dev.kafkarecovery.text.SegmentText;
 import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.text.TextTable;
 import dev.kafkarecovery.text.TextTable.Align;
 import dev.kafkarecovery.text.VerdictText;
 import dev.kafkarecovery.text.Words;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Prints the findings of a check.
  *
  * @param connection the options that the next command needs
  */
-record FindingsOutput(Findings findings, String connection) {
+record FindingsOutput(Advice advice, Findings findings, String connection) {
   private static final int DETAILS = 6;
+
+  FindingsOutput(Advice checked, String connection) {
+    this(checked, checked.findings().orElseThrow(), connection);
+  }
 
   /** A finding in the JSON document. */
   record Row(
@@ -59,9 +61,9 @@ record FindingsOutput(Findings findings, String connection) {
    */
   record Script(String host, long userId, String script, StartVerdict.Kind verdict) {}
 
-  static List<Stopped> stopped(Findings findings) {
+  static List<Stopped> stopped(Advice all) {
     List<Stopped> rows = new ArrayList<>();
-    for (StartAdvice advice : findings.offline().starts().values()) {
+    for (StartAdvice advice : all.nodes().values()) {
       Optional<Script> script =
           advice
               .remedy()
@@ -77,11 +79,6 @@ record FindingsOutput(Findings findings, String connection) {
               advice.node(), advice.verdict().kind(), VerdictText.sentence(advice), script));
     }
     return rows;
-  }
-
-  static FindingsOutput of(
-      Findings findings, ConnectionOptions connection, @Nullable Path journal) {
-    return new FindingsOutput(findings, connection.asTyped(journal));
   }
 
   private List<FindingText> texts() {
@@ -131,16 +128,15 @@ record FindingsOutput(Findings findings, String connection) {
         printDetails(output, text);
       }
     }
-    output.line(FindingText.verdict(findings.summaries()));
+    boolean otherStepsLeft = findings.finished() && !advice.steps().isEmpty();
+    output.line(
+        otherStepsLeft ? FindingText.UNFINISHED : FindingText.verdict(findings.summaries()));
     if (details) {
       findings.report().ifPresent(report -> output.lines(new ReportText(report, "").records()));
       FindingText.limit(findings).ifPresent(output::line);
       FindingText.leftOut(findings).ifPresent(output::line);
     }
-    for (StartAdvice advice : findings.offline().withoutLost().starts().values()) {
-      VerdictText.beforeElections(advice).ifPresent(output::line);
-    }
-    next().forEach(output::line);
+    NextText.lines(advice, connection).forEach(output::line);
   }
 
   private void printDetails(Output output, FindingText text) {
@@ -166,21 +162,8 @@ record FindingsOutput(Findings findings, String connection) {
   List<String> sentences() {
     List<String> sentences = new ArrayList<>();
     texts().forEach(text -> sentences.add("%s: %s.".formatted(text.problem(), text.effect())));
-    sentences.addAll(next());
+    sentences.addAll(NextText.lines(advice, connection));
     return sentences;
-  }
-
-  private List<String> next() {
-    List<String> lines = new ArrayList<>();
-    if (ElectionCheck.segmentsUnlisted(findings)
-        || findings.report().filter(report -> report.net().needsRemoteCopy()).isPresent()) {
-      lines.add(SegmentText.first(connection));
-    }
-    findings.next().stream()
-        .map(finding -> step(finding).line(connection))
-        .distinct()
-        .forEach(lines::add);
-    return lines;
   }
 
   private StepText step(Finding<?> finding) {

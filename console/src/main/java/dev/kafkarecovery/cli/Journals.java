@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.JournalStore;
@@ -90,8 +91,8 @@ final class Journals {
 
   /** What earlier runs on this cluster left undone, each with the command that helps. */
   static List<String> leftUndone(
-      IncidentLog log, @Nullable Path asked, ConnectionOptions connection) {
-    return log.unfinishedRuns().stream()
+      Advice advice, @Nullable Path asked, ConnectionOptions connection) {
+    return advice.changedOrders().stream()
         .map(
             run ->
                 OrderText.leftChanged(

@@ -294,8 +294,8 @@ final class JsonReport {
   }
 
   /** What is known of brokers without a cluster. */
-  synchronized void told(DownBrokers.Told told) {
-    recovery = told.recovery();
-    warnings.addAll(told.sentences());
+  synchronized void told(Map<Integer, BrokerRecovery> recovery, List<String> sentences) {
+    recovery = recovery;
+    warnings.addAll(sentences);
   }
 }

@@ -1,92 +1,51 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.jsonv1.BrokersV1;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.RecoveryPlanner;
-import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.plan.UnsavedRecords;
-import dev.kafkarecovery.progress.RecoveryWatch;
-import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LogRecoveryTable;
-import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.time.Ahead;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Reads the log recovery of brokers that do not serve, and prints it for --show-log-recovery.
- *
- * @param watch null if neither a source of progress nor a disk is given
- */
+/** Prints the log recovery of brokers that do not serve, for --show-log-recovery. */
 record LogRecoveryRun(
-    Environment environment, RunOptions options, Output output, @Nullable RecoveryWatch watch) {
-  /** How long to wait for the first estimate of starting brokers. */
-  private static final Duration ESTIMATE = Duration.ofSeconds(12);
+    Environment environment, RunOptions options, Output output, CommandAdvice sources) {
 
-  /** Takes a new snapshot. */
-  interface Snapshots {
-    ClusterSnapshot next() throws InterruptedException;
+  /** Prints one report; returns the exit status. */
+  int once(ElectionBasis seen) {
+    Object document = report(seen.snapshot(), Optional.empty());
+    output.document(() -> document);
+    return status(seen.snapshot());
   }
 
   /**
-   * Takes readings until the time left is known. With --yes nobody reads how long it takes.
+   * Prints reports until a signal comes or nobody reads them. JSON has one per line.
    *
-   * @param waits whether the readings decide what --wait holds back
+   * @param nodes the latest readings, which go on while no broker answers
    */
-  Map<Integer, BrokerRecovery> estimate(ClusterSnapshot snapshot, boolean waits)
-      throws InterruptedException {
-    return read(
-        snapshot,
-        waits,
-        broker ->
-            options.yes()
-                || (broker.comingBack()
-                    ? broker.timeLeft().isKnown() || broker.sourceFailed()
-                    : !broker.timeLeft().isUnknown(Reason.NOT_RESPONDING)));
-  }
-
-  private Map<Integer, BrokerRecovery> read(
-      ClusterSnapshot snapshot, boolean waits, Predicate<BrokerRecovery> enough)
-      throws InterruptedException {
-    if (watch == null) {
-      return Map.of();
-    }
-    watch.watch(snapshot.down());
-    boolean needsLogs = waits || !options.yes();
-    var unused =
-        watch.await(one -> !needsLogs || !one.start().pending(), DownBrokers.FIRST_READING);
-    Map<Integer, BrokerRecovery> known = watch.awaitAll(enough, ESTIMATE);
-
-    return known;
-  }
-
-  /** Prints one report; returns the exit status. */
-  int once(ClusterSnapshot snapshot) throws InterruptedException {
-    Object document = report(snapshot, estimate(snapshot, /* waits= */ false), Optional.empty());
-    output.document(() -> document);
-    return status(snapshot);
-  }
-
-  /** Prints reports until a signal comes or nobody reads them. JSON has one per line. */
-  int repeat(ClusterSnapshot first, Snapshots snapshots, Duration interval)
+  int repeat(
+      ElectionBasis first,
+      Ahead.Task<ElectionBasis> again,
+      Supplier<Map<Integer, BrokerRecovery>> nodes,
+      Duration interval)
       throws InterruptedException {
     environment.stop().lastWords((reason, status) -> {});
-    ClusterSnapshot snapshot = first;
+    ClusterSnapshot snapshot = first.snapshot();
     Optional<String> failure = Optional.empty();
     while (!environment.stop().requested()) {
-      Object document = report(snapshot, read(snapshot, /* waits= */ false, any -> true), failure);
+      Object document = report(snapshot, failure);
       output.line("");
       boolean hasReader =
           options.format() == Output.Format.json
@@ -97,9 +56,10 @@ record LogRecoveryRun(
       }
       Thread.sleep(interval.toMillis());
       try {
-        snapshot = snapshots.next();
+        snapshot = again.run().snapshot();
         failure = Optional.empty();
       } catch (ClusterException e) {
+        var unused = sources.collector().takeNodes(nodes.get());
         failure = Optional.of("The metadata shown is out of date: " + e.getMessage());
       }
     }
@@ -107,9 +67,10 @@ record LogRecoveryRun(
   }
 
   /** Prints the table, and returns the same as a JSON document. */
-  private Object report(
-      ClusterSnapshot snapshot, Map<Integer, BrokerRecovery> recovery, Optional<String> failure) {
-    List<Decision> decisions = new RecoveryPlanner(Set.of(), recovery).decide(snapshot);
+  private Object report(ClusterSnapshot snapshot, Optional<String> failure) {
+    Advice advice = sources.advice();
+    Map<Integer, BrokerRecovery> recovery = advice.recovery();
+    List<Decision> decisions = advice.partitions().decide(snapshot, Set.of());
     LogRecoveryTable brokers = new LogRecoveryTable(snapshot.brokers(), decisions, recovery);
     long offline = snapshot.partitions().stream().filter(PartitionState::offline).count();
     output.line(
@@ -119,10 +80,7 @@ record LogRecoveryRun(
                 Words.moment(snapshot.takenAt()),
                 Words.count(offline, "partition")));
     output.table(brokers.table());
-    Map<Integer, StartAdvice> advice =
-        StartAdvice.of(Optional.of(snapshot), recovery, UnsavedRecords.NONE);
-    output.verbatim(
-        AdviceLine.plain(new StartText(recovery, advice, UnsavedRecords.NONE, "").all()));
+    var unused = sources.verdicts(advice);
     List<String> problems =
         Stream.concat(GapText.sentences(snapshot).stream(), failure.stream()).toList();
     problems.forEach(output::error);

@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.applications.TopicKind;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
@@ -10,7 +11,7 @@ import dev.kafkarecovery.salvage.restore.Obstacle;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
 import dev.kafkarecovery.salvage.restore.TopicChoices;
 import dev.kafkarecovery.text.ApplicationText;
-import dev.kafkarecovery.text.Program;
+import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.SalvageText;
@@ -119,10 +120,19 @@ final class ProduceRun {
     RestoreOptions options = options(broker, legacy.resumeAfter(salvage), choices(salvage, named));
     try (Cluster cluster = connection.open(environment, new BrokerDisks(List.of()))) {
       OperationRunner runner = change.runner(environment, output);
-      RecoveryContext context =
-          runner.admit(change.contexts(environment, journal).connect(cluster), connection);
+      Contexts contexts = change.contexts(environment, journal);
+      RecoveryContext context = runner.admit(contexts.connect(cluster), connection);
       Journals.notices(context.log()).forEach(output::error);
+      // Another topic may be in another cluster, and no step of the incident concerns it.
+      boolean partOfRecovery = topic == null && !legacy.plain;
+
       RestoreProposal proposal = review(context, salvage, options, runner, output);
+      if (partOfRecovery) {
+        CommandAdvice.separately(environment, connection, contexts, output)
+            .ifPresent(
+                advice ->
+                    NextText.warnings(advice, advice.before(Stage.RESTORE)).forEach(output::error));
+      }
       if (proposal.needsNewTimestamps()
           && !change.yes()
           && !change.dryRun()
@@ -149,6 +159,9 @@ final class ProduceRun {
           runner.run(
               new RestoreWorkflow(context, proposal),
               new Presenter(proposal, context.log(), environment.stop(), output));
+      if (partOfRecovery) {
+        CommandAdvice.printNextSeparately(environment, connection, contexts, output);
+      }
       return runner.status();
     }
   }
@@ -304,9 +317,6 @@ final class ProduceRun {
       log.report().ifPresent(report -> Journals.writeReport(log, report, connection, output));
       if (proposal.records() > 0) {
         report(proposal, outcome, outcome.complete(), output);
-      }
-      if (outcome.complete() && topic == null && !legacy.plain) {
-        output.error("Next: " + Program.REPAIR.command("check " + connection.asTyped(journal)));
       }
     }
   }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.debug.DebugLog;
@@ -131,7 +132,7 @@ final class QuorumRun {
       var unused =
           connection
               .hosts()
-              .select(ConfigFile.of(command), cluster.clusterId(DownBrokers.FIRST_READING));
+              .select(ConfigFile.of(command), cluster.clusterId(Collector.READ_LIMIT));
     } catch (ClusterException e) {
       // Without a broker the options alone lead to the nodes, and the advice says what is missing.
       DebugLog.failure("asking for the cluster ID", e);

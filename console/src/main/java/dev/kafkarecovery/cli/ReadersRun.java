@@ -1,12 +1,12 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kubernetes.KubernetesCluster;
 import dev.kafkarecovery.kubernetes.ReaderWorkflow;
-import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.ReaderText;
 import dev.kafkarecovery.text.Review;
 import java.nio.file.Path;
@@ -69,7 +69,8 @@ final class ReadersRun {
           .forEach(result -> output.line(ReaderText.result(workflow.action(), result)));
     }
     if (!stop && !change.dryRun()) {
-      output.line("Next: " + Program.REPAIR.command("check " + connection.asTyped(journal)));
+      cluster.lookAgain();
+      CommandAdvice.printNextSeparately(environment, connection, contexts, output);
     }
     return runner.status();
   }
@@ -82,7 +83,7 @@ final class ReadersRun {
       return "";
     }
     try (Cluster cluster = connection.open(environment, new BrokerDisks(List.of()))) {
-      return cluster.clusterId(DownBrokers.FIRST_READING);
+      return cluster.clusterId(Collector.READ_LIMIT);
     } catch (ClusterException e) {
       DebugLog.failure("asking for the cluster ID", e);
       return "";

@@ -5,9 +5,11 @@ import dev.kafkarecovery.files.PlanFile;
 import dev.kafkarecovery.files.SnapshotFile;
 import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.PlanFileText;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -48,9 +50,9 @@ record RecoveryFiles(
     }
   }
 
-  void saveSnapshot(SnapshotFile.Saved seen, Output output) {
+  void saveSnapshot(SnapshotFile.Saved seen, Map<Integer, StartAdvice> verdicts, Output output) {
     if (snapshot != null && !dryRun) {
-      SnapshotFile.write(snapshot, seen, overwrite);
+      SnapshotFile.write(snapshot, seen, verdicts, overwrite);
       output.line("snapshot: " + snapshot);
     }
   }

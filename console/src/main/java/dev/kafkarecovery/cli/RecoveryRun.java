@@ -1,5 +1,6 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cli.RecoveryRequest.Detail;
 import dev.kafkarecovery.cli.RecoveryRequest.Mode;
 import dev.kafkarecovery.cluster.BrokerRecovery;
@@ -13,11 +14,8 @@ import dev.kafkarecovery.files.SnapshotFile;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
-import dev.kafkarecovery.plan.RecoveryPlanner;
-import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.progress.RecoveryWatch;
-import dev.kafkarecovery.text.AdviceLine;
+import dev.kafkarecovery.startup.LogSources;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LogRecoveryTable;
 import dev.kafkarecovery.text.LostBrokerText;
@@ -25,8 +23,6 @@ import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.text.PartitionReport;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.RecoveryText;
-import dev.kafkarecovery.text.RunText;
-import dev.kafkarecovery.text.SegmentText;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.WarningText;
@@ -45,6 +41,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -103,8 +100,10 @@ final class RecoveryRun {
         opened
             .cluster()
             .only(one -> targets.listed().map(ids -> ids.contains(one.id())).orElse(true));
-    StartText starts = starts(saved, opened.recovery(), opened.unsaved());
-    report(saved, decide(saved, starts), starts).ifPresent(this::writePlan);
+    CommandAdvice sources = sources(new BrokerDisks(List.of()));
+    sources.collector().take(opened);
+    Advice advice = sources.advice();
+    report(sources, saved, decide(saved, advice), advice).ifPresent(this::writePlan);
     return elections.finish();
   }
 
@@ -115,9 +114,9 @@ final class RecoveryRun {
         mode.choosesLeaders()
             ? connection.disks(environment)
             : connection.disksIncludingRunning(environment);
-    DownBrokers down = new DownBrokers(environment, connection, disks, output);
+    CommandAdvice sources = sources(disks);
     if (connection.withoutCluster()) {
-      report.told(down.alone());
+      withoutCluster(sources);
       output.error(StartText.NO_CLUSTER);
       elections.failed();
       return elections.finish();
@@ -133,7 +132,7 @@ final class RecoveryRun {
         snapshot =
             new MetadataLogsRun(disks, timeLimit, output, report).snapshotOrRank(cluster, targets);
       } catch (ClusterException e) {
-        report.told(down.alone());
+        withoutCluster(sources);
         request.files().sayNoSnapshot(output);
         throw e;
       }
@@ -147,42 +146,74 @@ final class RecoveryRun {
       if (request.waitLimit().isPresent()) {
         connection.checkCanWait();
       }
-      return onSnapshot(cluster, disks, snapshot);
+      return onSnapshot(cluster, sources, snapshot);
     }
   }
 
-  private int onSnapshot(Cluster cluster, BrokerDisks disks, ClusterSnapshot seen)
+  private CommandAdvice sources(BrokerDisks disks) {
+    return new CommandAdvice(
+        environment, connection, disks, options.journal(), output, request.lostBrokers());
+  }
+
+  private void withoutCluster(CommandAdvice sources) throws InterruptedException {
+    List<String> sentences = sources.withoutCluster();
+    Map<Integer, BrokerRecovery> named = new TreeMap<>(sources.advice().recovery());
+    named.remove(LogSources.UNNAMED);
+    report.told(named, sentences);
+  }
+
+  private ElectionBasis.Reading reading() {
+    if (options.yes() && !options.dryRun() && mode.changesLeaders()) {
+      return request.waitLimit().isEmpty()
+          ? ElectionBasis.Reading.AT_ONCE
+          : ElectionBasis.Reading.VERDICTS;
+    }
+    if (options.yes() || mode == Mode.WATCH_LOG_RECOVERY) {
+      return ElectionBasis.Reading.VERDICTS;
+    }
+    return mode.changesLeaders() ? ElectionBasis.Reading.ALL : ElectionBasis.Reading.ESTIMATES;
+  }
+
+  private int onSnapshot(Cluster cluster, CommandAdvice sources, ClusterSnapshot seen)
       throws InterruptedException {
     SourceWarnings warnings = new SourceWarnings(output);
-    try (@Nullable RecoveryWatch watch =
-        connection.tellsOfBrokers()
-            ? connection.recoveryWatch(environment, disks, warnings)
-            : null) {
-      LogRecoveryRun logRecovery = new LogRecoveryRun(environment, options, output, watch);
+    try (@Nullable RecoveryWatch watch = sources.watch(warnings)) {
+      RecoveryContext opened = options.context(environment, cluster, seen);
+      RecoveryContext context = mode.changesLeaders() ? elections.admit(opened) : opened;
+      ElectionBasis basis =
+          ElectionBasis.read(sources, context, seen, targets, watch, reading(), output);
+      LogRecoveryRun logRecovery = new LogRecoveryRun(environment, options, output, sources);
       if (mode == Mode.SHOW_LOG_RECOVERY) {
-        return logRecovery.once(seen);
+        int status = logRecovery.once(basis);
+        elections.printNext(sources);
+        return status;
       }
       if (mode == Mode.WATCH_LOG_RECOVERY) {
         return logRecovery.repeat(
-            seen,
-            () -> cluster.snapshot(targets, request.timeLimit()),
+            basis,
+            () ->
+                ElectionBasis.read(
+                    sources,
+                    context,
+                    cluster.snapshot(targets, request.timeLimit()),
+                    targets,
+                    watch,
+                    reading(),
+                    output),
+            () -> watch == null ? Map.of() : watch.latest(),
             connection.progressInterval());
       }
-      RecoveryContext context = options.context(environment, cluster, seen);
-      Recall recall =
-          new Recall(mode.changesLeaders() ? elections.admit(context) : context, seen, targets);
-      ClusterSnapshot snapshot = recall.snapshot();
+      ClusterSnapshot snapshot = basis.snapshot();
       Optional<WaitLimit> wait = request.waitLimit();
-      Map<Integer, BrokerRecovery> recovery = logRecovery.estimate(snapshot, wait.isPresent());
-      StartText starts = starts(snapshot, recovery, recall.unsaved(recovery, output));
-      List<Decision> decisions = decide(snapshot, starts);
+      Map<Integer, BrokerRecovery> recovery = basis.advice().recovery();
+      List<Decision> decisions = decide(snapshot, basis.advice());
       if (decisions.stream().anyMatch(Decision::risksRemote)) {
         copied =
             RemoteCopies.settled(context.log(), plan(snapshot, decisions).elections(), decisions);
       }
       Runnable print =
           () -> {
-            print(context, recall, snapshot, decisions, starts);
+            print(sources, basis, decisions);
             warnings.start(recovery);
           };
       if (mode.changesLeaders()) {
@@ -191,30 +222,27 @@ final class RecoveryRun {
                 ? BrokerWait.NONE
                 : new BrokerWait(
                     awaited(decisions, recovery), wait.get().duration(), watch::latest);
-        change(recall, decisions, held, print);
+        change(basis, decisions, held, print);
+        elections.conclude(sources, basis);
       } else {
         print.run();
-        recall.recordReview().ifPresent(output::error);
-        suggestElection(decisions);
+        basis.record(/* reviewed= */ true).ifPresent(output::error);
+        elections.printNext(sources);
       }
     }
     return elections.finish();
   }
 
   /** Prints what was seen and what earlier runs left, and writes the plan if one was asked for. */
-  private void print(
-      RecoveryContext context,
-      Recall recall,
-      ClusterSnapshot snapshot,
-      List<Decision> decisions,
-      StartText starts) {
-    Optional<RecoveryPlan> asked = report(snapshot, decisions, starts);
-    Journals.leftUndone(context.log(), options.journal(), connection).forEach(output::error);
-    if (decisions.stream().anyMatch(one -> one.risksRemote() && !copied.contains(one.id()))) {
-      output.error(SegmentText.first(connection.asTyped(options.journal())));
-    }
-    elections.warn(recall.notices());
-    elections.warn(recall.declaredEarlier(request.lostBrokers()).stream().toList());
+  private void print(CommandAdvice sources, ElectionBasis basis, List<Decision> decisions) {
+    RecoveryContext context = basis.context();
+    ClusterSnapshot snapshot = basis.snapshot();
+    Optional<RecoveryPlan> asked = report(sources, snapshot, decisions, basis.advice());
+    Journals.leftUndone(basis.advice(), options.journal(), connection).forEach(output::error);
+    elections.warn(Journals.notices(context.log(), basis.history()));
+    elections.warn(
+        Journals.declaredEarlier(basis.history(), snapshot, request.lostBrokers()).stream()
+            .toList());
     if (asked.isEmpty()) {
       return;
     }
@@ -222,49 +250,27 @@ final class RecoveryRun {
     ElectionWorkflow workflow =
         ElectionWorkflow.propose(
             context, plan, snapshot, decisions, OptionalLong.empty(), BrokerWait.NONE);
-    elections.warn(MemoryText.replaced(workflow.reviewed(recall.choices()).proposal()));
+    elections.warn(MemoryText.replaced(workflow.reviewed(basis.choices()).proposal()));
     writePlan(plan);
     if (!options.dryRun()) {
-      recall.planned(plan);
+      basis.planned(plan);
     }
   }
 
-  private void suggestElection(List<Decision> decisions) {
-    boolean askedForAllOffline = request.target().isPresent() && targets.listed().isEmpty();
-    boolean electable = decisions.stream().anyMatch(one -> one.leader().isPresent());
-    if (mode == Mode.SHOW
-        && askedForAllOffline
-        && electable
-        && options.format() == Output.Format.table) {
-      output.error(RunText.electNext(request.lostBrokers(), connection.asTyped(options.journal())));
-    }
-  }
-
-  private StartText starts(
-      ClusterSnapshot snapshot, Map<Integer, BrokerRecovery> recovery, UnsavedRecords unsaved) {
-    return new StartText(
-        recovery,
-        StartAdvice.withoutLost(
-            StartAdvice.of(Optional.of(snapshot), recovery, unsaved), request.lostBrokers()),
-        unsaved,
-        connection.asTyped(options.journal()));
-  }
-
-  private List<Decision> decide(ClusterSnapshot snapshot, StartText starts) {
-    return new RecoveryPlanner(request.lostBrokers(), starts.recovery())
-        .decide(snapshot, starts.advice()).stream()
-            // What keeps whole applications from working comes first.
-            .sorted(Comparator.comparing((Decision one) -> !one.id().internal()))
-            .toList();
+  private List<Decision> decide(ClusterSnapshot snapshot, Advice advice) {
+    return advice.partitions().decide(snapshot, request.lostBrokers()).stream()
+        // What keeps whole applications from working comes first.
+        .sorted(Comparator.comparing((Decision one) -> !one.id().internal()))
+        .toList();
   }
 
   /** Prints what was seen and saves the snapshot; gives the plan, if one was asked for. */
   private Optional<RecoveryPlan> report(
-      ClusterSnapshot snapshot, List<Decision> decisions, StartText starts) {
-    Map<Integer, BrokerRecovery> recovery = starts.recovery();
+      CommandAdvice sources, ClusterSnapshot snapshot, List<Decision> decisions, Advice advice) {
+    Map<Integer, BrokerRecovery> recovery = advice.recovery();
     report.seen(snapshot, decisions, recovery);
     output.line(PartitionReport.heading(snapshot, targets, decisions));
-    output.lines(PartitionReport.brokers(snapshot, decisions, recovery, starts.advice()));
+    output.lines(PartitionReport.brokers(snapshot, decisions, recovery, advice.shownNodes()));
     if (request.snapshotFile().isEmpty()
         && !connection.tellsOfRecovery()
         && snapshot.brokers().stream()
@@ -289,9 +295,7 @@ final class RecoveryRun {
         output.table(PartitionReport.reasons(decisions, recovery));
       }
     }
-    List<String> remedies = AdviceLine.plain(starts.all());
-    output.verbatim(remedies);
-    remedies.stream().filter(line -> !line.isEmpty()).forEach(report::warn);
+    sources.verdicts(advice).forEach(report::warn);
     GapText.sentences(snapshot, request.detail() == Detail.REASONS).forEach(output::error);
 
     if (snapshot.mayHidePartitions()) {
@@ -319,7 +323,8 @@ final class RecoveryRun {
     }
     request
         .files()
-        .saveSnapshot(new SnapshotFile.Saved(snapshot, recovery, starts.unsaved()), output);
+        .saveSnapshot(
+            new SnapshotFile.Saved(snapshot, recovery, advice.unsaved()), advice.nodes(), output);
     if (writesPlan) {
       RecoveryPlan plan = plan(snapshot, decisions);
       Predicate<PlannedElection> within =
@@ -349,10 +354,10 @@ final class RecoveryRun {
   }
 
   private void change(
-      Recall recall, List<Decision> decisions, BrokerWait held, Runnable printSnapshot)
+      ElectionBasis basis, List<Decision> decisions, BrokerWait held, Runnable printSnapshot)
       throws InterruptedException {
-    RecoveryContext context = recall.context();
-    ClusterSnapshot snapshot = recall.snapshot();
+    RecoveryContext context = basis.context();
+    ClusterSnapshot snapshot = basis.snapshot();
     if (mode.elects()) {
       Ahead<ElectionWorkflow> proposed =
           new Ahead<>(
@@ -366,22 +371,22 @@ final class RecoveryRun {
                             decisions,
                             options.maxLoss(),
                             held)
-                        .reviewed(recall.choices());
+                        .reviewed(basis.choices());
                 var unused = made.withClients();
                 return made;
               });
       printSnapshot.run();
-      var unused = recall.recordLogs();
+      var unused = basis.record(/* reviewed= */ false);
       ElectionWorkflow workflow = proposed.get();
-      elections.record(recall);
+      elections.record(basis);
       Proposal proposal = workflow.proposal();
       if (!proposal.plan().elections().isEmpty() && (options.dryRun() || !options.yes())) {
-        output.table(new ProposalText(proposal).table());
+        output.table(new ProposalText(proposal, basis.advice()).table());
       }
-      elections.run(workflow, held);
+      elections.run(basis, workflow, held);
     } else {
       printSnapshot.run();
-      elections.record(recall);
+      elections.record(basis);
     }
     if (mode.recreates() && !environment.stop().requested()) {
       EmptyReplicasWorkflow empty =
@@ -391,11 +396,10 @@ final class RecoveryRun {
       if (proposal.partitions().isEmpty()) {
         output.line(StatusText.NOTHING_TO_RECREATE);
       } else {
-        output.table(new ProposalText(proposal).table());
+        output.table(new ProposalText(proposal, basis.advice()).table());
       }
-      elections.run(empty, BrokerWait.NONE);
+      elections.run(basis, empty, BrokerWait.NONE);
     }
-    elections.conclude(recall);
   }
 
   /** The partitions that {@code --wait} holds back. */

@@ -1,12 +1,13 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.check.RepairCheck;
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.finding.Findings;
@@ -20,6 +21,7 @@ import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.MemoryText;
+import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.ReportText;
@@ -32,7 +34,6 @@ import dev.kafkarecovery.workflow.SalvageTarget;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -85,7 +86,7 @@ final class RepairTool {
 
   private final List<String> warnings = new CopyOnWriteArrayList<>();
   private volatile String clusterId = "";
-  private volatile Optional<Findings> findings = Optional.empty();
+  private volatile Optional<Advice> checked = Optional.empty();
   private volatile List<RepairResult> changes = List.of();
 
   boolean dryRun() {
@@ -98,9 +99,10 @@ final class RepairTool {
         connection.tellsOfRecovery()
             ? connection.disksIncludingRunning(environment)
             : connection.disks(environment);
-    DownBrokers down = new DownBrokers(environment, connection, disks, output);
+    CommandAdvice sources =
+        new CommandAdvice(environment, connection, disks, journal, output, Set.of());
     if (connection.withoutCluster()) {
-      warnings.addAll(down.alone().sentences());
+      warnings.addAll(sources.withoutCluster());
       warnings.add(StartText.NO_CLUSTER);
       output.error(StartText.NO_CLUSTER);
       return finish(output, ExitStatus.FAILED);
@@ -108,36 +110,36 @@ final class RepairTool {
     disks.trustTopicIds(partitions -> connection.topicIds(environment, partitions));
     try (Cluster cluster = connection.open(environment, disks)) {
       RecoveryContext context;
-      Map<Integer, BrokerRecovery> recovery;
+      Advice advice;
       try {
         context =
-            context(
-                environment,
-                cluster,
-                connection.electionSources(disks, /* throughShells= */ true),
-                Optional.empty(),
-                output);
-        recovery = down.read(cluster);
+            sources.connect(
+                context(environment, cluster, sources, Optional.empty(), output),
+                /* throughShells= */ true);
+        advice = sources.readAll(Collector.Scope.WATCHED);
       } catch (ClusterException e) {
-        warnings.addAll(down.alone().sentences());
+        warnings.addAll(sources.withoutCluster());
         throw e;
       }
-      Findings found =
-          new RepairCheck(context, () -> recovery, connection.errorLog(disks)).watched();
+      Findings found = advice.findings().orElseThrow();
       recall(context, found, found.health().downBrokers(), output);
       output.title(
           "%s on %s"
               .formatted(Words.count(found.health().partitions().size(), "partition"), name()));
-      warnings.addAll(
-          down.beside(recovery, found.offline().withoutLost(), connection.asTyped(journal))
-              .sentences());
-      List<String> declared = LostBrokerText.declared(found.offline());
+      for (BrokerRecovery broker : advice.recovery().values()) {
+        if (broker.comingBack() || broker.sourceFailed()) {
+          warnings.add(StartText.line(broker));
+          output.line(StartText.line(broker));
+        }
+      }
+      warnings.addAll(sources.verdicts(advice));
+      List<String> declared = LostBrokerText.declared(advice);
       warnings.addAll(declared);
       output.lines(declared);
       List<String> paused = connection.leftOnKubernetes();
       warnings.addAll(paused);
       output.verbatim(paused);
-      show(found, output, /* details= */ true);
+      show(advice, output, /* details= */ true);
       return finish(
           output,
           environment
@@ -165,17 +167,19 @@ final class RepairTool {
     Output output = new Output(environment, format);
     BrokerDisks disks = connection.disks(environment);
     try (Cluster cluster = connection.open(environment, disks)) {
+      CommandAdvice sources =
+          new CommandAdvice(environment, connection, disks, journal, output, Set.of());
       RecoveryContext context =
-          context(
-              environment,
-              cluster,
-              connection.electionSources(disks, /* throughShells= */ true),
-              Optional.empty(),
-              output);
-      Findings found = new RepairCheck(context).confirmed();
+          sources.connect(
+              context(environment, cluster, sources, Optional.empty(), output),
+              /* throughShells= */ true);
+      Advice advice = sources.readAll(Collector.Scope.CONFIRMED);
+      Findings found = advice.findings().orElseThrow();
       recall(context, found, found.health().downBrokers(), output);
       Optional<IncidentReport> report = context.report().map(one -> one.checked(found.asCheck()));
-      return print(context.log(), report, topic, context.readOnly().isEmpty(), environment);
+      int status = print(context.log(), report, topic, context.readOnly().isEmpty(), environment);
+      sources.next(advice).forEach(output::error);
+      return status;
     } catch (ClusterException e) {
       throw new ClusterException(
           e.kind(),
@@ -285,27 +289,32 @@ final class RepairTool {
         new OperationRunner(environment, output, change.yes(), dryRun() || what.isEmpty());
     BrokerDisks disks = connection.disks(environment);
     try (Cluster cluster = connection.open(environment, disks)) {
-      // A repair must not wait for files that the check before it has searched.
-      ElectionSources sources = connection.electionSources(disks, /* throughShells= */ false);
+      Set<Integer> lost = request instanceof MoveRequest asked ? asked.lost() : Set.of();
+      CommandAdvice sources =
+          new CommandAdvice(environment, connection, disks, journal, output, lost);
       RecoveryContext context =
-          runner.admit(context(environment, cluster, sources, salvage, output), connection);
+          sources.connect(
+              runner.admit(context(environment, cluster, sources, salvage, output), connection),
+              /* throughShells= */ false);
       if (what.isPresent()) {
         context.log().journals().check();
       }
-      RepairCheck check = new RepairCheck(context, Map::of, connection.errorLog(disks));
-      Findings found = check.before(request);
+      Advice advice = sources.readAll(Collector.Scope.of(request));
+      Findings found = advice.findings().orElseThrow();
       recall(
           context,
           found,
           request instanceof MoveRequest move ? move.lost() : found.health().downBrokers(),
           output);
       Repair repair =
-          RepairCheck.propose(
-              context, found, request, salvage.isPresent() ? disks.partitions() : Set.of());
+          sources
+              .collector()
+              .propose(found, request, salvage.isPresent() ? disks.partitions() : Set.of());
       inspection.of(repair, found, output);
       changes = repair.changes();
       RepairReview review = RepairReview.of(repair);
-      Review shown = review.on(name());
+      List<Step> earlier = repair.planned() == 0 ? List.of() : advice.before(request);
+      Review shown = review.on(name()).warning(NextText.warnings(advice, earlier));
       warnings.addAll(shown.warnings());
       runner.show(shown);
       if (repair.planned() == 0) {
@@ -316,7 +325,8 @@ final class RepairTool {
         }
       } else if (runner.run(repair, new Presenter(review, output))) {
 
-        found = check.confirmed();
+        advice = sources.readAll(Collector.Scope.CONFIRMED);
+        found = advice.findings().orElseThrow();
         context
             .report()
             .ifPresent(report -> Journals.writeReport(context.log(), report, connection, output));
@@ -324,7 +334,7 @@ final class RepairTool {
       if (request.mayMissWork(found)) {
         runner.failed();
       }
-      show(found, output, /* details= */ false);
+      show(advice, output, /* details= */ false);
       return finish(output, runner.status());
     }
   }
@@ -391,14 +401,13 @@ final class RepairTool {
   private RecoveryContext context(
       Environment environment,
       Cluster cluster,
-      ElectionSources sources,
+      CommandAdvice sources,
       Optional<Path> salvage,
       Output output)
       throws InterruptedException {
     RecoveryContext context =
         change
             .contexts(environment, journal)
-            .searching(sources)
             .savingTo(
                 id ->
                     salvage.map(
@@ -408,7 +417,7 @@ final class RepairTool {
             .identify(cluster);
     clusterId = context.log().clusterId();
     context.readOnly().ifPresent(any -> connection.hosts().repeatSources());
-    var unused = connection.hosts().select(ConfigFile.of(command), clusterId);
+    var unused = sources.selectSavedSources(ConfigFile.of(command), clusterId);
     context
         .log()
         .journals()
@@ -426,10 +435,10 @@ final class RepairTool {
     return connection.clusterName().isEmpty() ? clusterId : connection.clusterName();
   }
 
-  private void show(Findings found, Output output, boolean details) {
-    findings = Optional.of(found);
-    FindingText.limit(found).ifPresent(warnings::add);
-    FindingsOutput.of(found, connection, journal).print(output, details);
+  private void show(Advice advice, Output output, boolean details) {
+    checked = Optional.of(advice);
+    advice.findings().flatMap(FindingText::limit).ifPresent(warnings::add);
+    new FindingsOutput(advice, connection.asTyped(journal)).print(output, details);
   }
 
   private Output output(Environment environment) {
@@ -450,6 +459,7 @@ final class RepairTool {
   }
 
   private Document document(int status) {
+    Optional<Findings> findings = checked.flatMap(Advice::findings);
     return new Document(
         1,
         clusterId,
@@ -457,8 +467,8 @@ final class RepairTool {
         dryRun(),
         findings.map(Findings::applicationsWork),
         findings.map(Findings::finished),
-        findings.map(found -> FindingsOutput.of(found, connection, journal).rows()),
-        findings.map(FindingsOutput::stopped),
+        checked.map(advice -> new FindingsOutput(advice, connection.asTyped(journal)).rows()),
+        checked.map(FindingsOutput::stopped),
         changes,
         warnings);
   }

@@ -4,10 +4,12 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.execute.OrderChange;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.files.JournalReader;
 import dev.kafkarecovery.files.UnfinishedRun;
+import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.jsonv1.OrdersV1;
 import dev.kafkarecovery.text.OrderText;
 import dev.kafkarecovery.text.ResultText;
@@ -39,7 +41,7 @@ final class RestoreOrder {
   }
 
   /** Does it; gives the exit status. */
-  int run(Cluster cluster, Path journalFile, ConnectionOptions connection)
+  int run(Cluster cluster, BrokerDisks disks, Path journalFile, ConnectionOptions connection)
       throws InterruptedException {
     JournalReader.Findings findings = JournalReader.read(journalFile);
     List<UnfinishedRun> runs = findings.unfinished();
@@ -68,7 +70,10 @@ final class RestoreOrder {
     Journals.notices(context.log()).forEach(output::error);
     OrderRestoreWorkflow workflow = new OrderRestoreWorkflow(context, journalFile, changes);
     OrderRestoreWorkflow.Orders orders = workflow.dryRun();
-    Review review = OrderText.review(orders, journalFile);
+    CommandAdvice advice =
+        CommandAdvice.of(environment, connection, disks, options.journal(), context, output);
+    Review review =
+        OrderText.review(orders, journalFile).warning(advice.warningsBefore(Stage.ASSIGNMENTS));
     runner.show(review);
     Optional<OrderRestoreWorkflow.Orders> outcome =
         runner.run(workflow, review.title(), none -> Optional.empty());
@@ -88,6 +93,7 @@ final class RestoreOrder {
           .report()
           .ifPresent(incident -> Journals.writeReport(context.log(), incident, connection, output));
     }
+    advice.printNext();
     return finish(
         new OrdersV1(journalFile, Optional.of(snapshot), changes, options.dryRun()),
         orders.results(),

@@ -10,7 +10,6 @@ import dev.kafkarecovery.workflow.salvage.DiskComparison;
 import dev.kafkarecovery.workflow.salvage.RemoteComparison;
 import dev.kafkarecovery.workflow.salvage.RemoteSurvey;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
@@ -18,8 +17,6 @@ import picocli.CommandLine.Option;
 
 /** Names the remote segments to copy: a picocli mixin with the options of it. */
 final class SegmentsRun {
-  static final Path COPIES = Path.of("segments");
-
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
   @Option(
@@ -56,13 +53,8 @@ final class SegmentsRun {
       survey.record(context.log(), dismiss);
       if (dismiss && !survey.open().isEmpty()) {
         output.line(SegmentText.DISMISSED);
-      } else if (survey.missing() > 0) {
-        List<Path> used = context.log().history().salvage().directories();
-        Path directory = used.isEmpty() ? Path.of("salvage") : used.get(used.size() - 1);
-        SegmentText.next(directory, COPIES, connection.asTyped(journal)).forEach(output::error);
-      } else if (!survey.open().isEmpty()) {
-        output.error(SegmentText.dismiss(connection.asTyped(journal)));
       }
+      CommandAdvice.of(environment, connection, disks, journal, context, output).printNext();
       return survey.unread().isEmpty() && survey.uncompared().isEmpty()
           ? ExitStatus.FINE
           : ExitStatus.FAILED;

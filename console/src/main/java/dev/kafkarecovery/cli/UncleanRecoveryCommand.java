@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.cli.RecoveryRequest.Detail;
 import dev.kafkarecovery.cli.RecoveryRequest.Mode;
 import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.progress.SourceAddresses;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -161,9 +162,10 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
 
   private int restoreOrder(Path journal, Output output, JsonReport report)
       throws InterruptedException {
-    try (Cluster cluster = connection.open(environment)) {
+    BrokerDisks disks = connection.disks(environment);
+    try (Cluster cluster = connection.open(environment, disks)) {
       return new RestoreOrder(environment, options, output, report)
-          .run(cluster, journal, connection);
+          .run(cluster, disks, journal, connection);
     }
   }
 

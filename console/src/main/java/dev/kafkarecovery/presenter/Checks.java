@@ -1,15 +1,13 @@
 package dev.kafkarecovery.presenter;
 
-import dev.kafkarecovery.check.RepairCheck;
+import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
-import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.history.NetResult;
-import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.salvage.Fate;
@@ -27,7 +25,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Checks in the background whether applications work, and keeps the last result. */
@@ -66,22 +63,16 @@ public final class Checks {
   }
 
   private final Desk desk;
-  private final ErrorLog errorLog;
+
   private final List<Runnable> listeners = new ArrayList<>();
-  private Optional<RepairCheck> check = Optional.empty();
+
   private Optional<Checked> last = Optional.empty();
   private Optional<String> trouble = Optional.empty();
   private Deadline rest = Deadline.after(Duration.ZERO);
   private boolean checking;
-  private boolean comparedDisks;
 
-  public Checks(Desk desk, ErrorLog errorLog) {
-    this.errorLog = errorLog;
+  public Checks(Desk desk) {
     this.desk = desk;
-  }
-
-  ErrorLog errorLog() {
-    return errorLog;
   }
 
   /** Runs after each check that gave findings. */
@@ -91,7 +82,6 @@ public final class Checks {
 
   /** Begins anew on the present cluster. */
   public void connect() {
-    check = Optional.of(new RepairCheck(desk.context(), desk.incident()::recovery, errorLog));
     last = Optional.empty();
   }
 
@@ -99,10 +89,10 @@ public final class Checks {
   public void refresh() {
     if (rest.passed() && !checking) {
       checking = true;
-      RepairCheck current = check.orElseThrow();
+
       desk.jobs()
           .start(
-              () -> run(current),
+              this::run,
               took -> {
                 checking = false;
                 rest =
@@ -115,39 +105,29 @@ public final class Checks {
 
   /** The check that follows an operation, for that operation's job. */
   Jobs.Task<Duration> afterChange() {
-    RepairCheck current = check.orElseThrow();
-    return () -> run(current);
+
+    return this::run;
   }
 
   /** One at a time, so that results arrive in order. Gives the time that it took. */
-  private synchronized Duration run(RepairCheck current) throws InterruptedException {
+  private synchronized Duration run() throws InterruptedException {
     long begun = Ticker.SYSTEM.nanoTime();
     try {
-      Checked checked = worded(current.confirmed());
+      Checked checked = worded(desk.incident().collector().check(Collector.Scope.CONFIRMED));
       desk.jobs()
           .post(
               () -> {
                 last = Optional.of(checked);
                 trouble = Optional.empty();
-                takeUnsaved(checked.findings().offline().unsaved());
+                desk.incident().evidenceChanged();
                 listeners.forEach(Runnable::run);
               });
     } catch (RuntimeException e) {
       DebugLog.failure("a check", e);
       desk.jobs().post(() -> trouble = Optional.of(RunText.cause(e)));
+      desk.jobs().post(desk.incident()::evidenceChanged);
     }
     return Ticker.SYSTEM.since(begun);
-  }
-
-  /** A check that ran before any disk was read does not replace what the console resumed with. */
-  private void takeUnsaved(UnsavedRecords unsaved) {
-    comparedDisks |= !unsaved.withUnread(Set.of()).equals(UnsavedRecords.NONE);
-    UnsavedRecords known = desk.incident().unsaved();
-    if (comparedDisks) {
-      desk.incident().unsaved(unsaved);
-    } else if (!known.unread().equals(unsaved.unread())) {
-      desk.incident().unsaved(known.withUnread(unsaved.unread()));
-    }
   }
 
   private static Checked worded(Findings findings) {
@@ -264,7 +244,7 @@ public final class Checks {
           Role.WAITING);
     }
     boolean clear = recent.get().findings().finished();
-    if (clear && busy) {
+    if (clear && (busy || !desk.incident().advice().steps().isEmpty())) {
       return new TextScreen.Line(FindingText.UNFINISHED, Role.WAITING);
     }
     Optional<String> unsearched = FindingText.unsearched(recent.get().findings());

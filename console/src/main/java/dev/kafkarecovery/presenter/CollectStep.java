@@ -1,6 +1,6 @@
 package dev.kafkarecovery.presenter;
 
-import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -77,7 +77,7 @@ public final class CollectStep {
     this.checks = checks;
     this.operations = operations;
     this.disks = disks;
-    segments = new SegmentStep(desk, checks, operations, disks);
+    segments = new SegmentStep(desk, operations, disks);
   }
 
   /** Compares the disks again if something has changed. */
@@ -87,15 +87,8 @@ public final class CollectStep {
     // Elections come first, and save what they truncate.
     boolean early =
         !desk.incident().decisions().isEmpty()
-            && desk.incident().decisions().stream()
-                .noneMatch(decision -> decision.start() == StartAdvice.Step.SAVE)
-            && checks
-                .findings()
-                .filter(
-                    found ->
-                        found.history().anyElection()
-                            || !found.offline().unsaved().open().isEmpty())
-                .isEmpty();
+            && desk.incident().advice().nodesTo(Action.SAVE).isEmpty()
+            && checks.findings().filter(found -> found.history().anyElection()).isEmpty();
     basis =
         Optional.of(
                 new Basis(
@@ -181,7 +174,7 @@ public final class CollectStep {
                     note.saved(),
                     desk.incident().lostBrokers().contains(broker),
                     desk.incident()
-                        .advice(broker)
+                        .verdict(broker)
                         .map(StartAdvice::step)
                         .orElse(StartAdvice.Step.CHECK)));
   }
@@ -195,18 +188,6 @@ public final class CollectStep {
   /** Whether disks or remote segments may hold records that a restore should include. */
   public boolean open() {
     return rows().stream().anyMatch(row -> row.role() != Role.DIM);
-  }
-
-  /**
-   * Whether the remote segments that the elections endanger are saved, dismissed or not at risk.
-   */
-  public boolean remoteSettled() {
-    return segments.settled();
-  }
-
-  /** The row that saves records from the disks, if any are unsaved. */
-  public Optional<StepRow> toReview() {
-    return diskRows().stream().filter(row -> row.review().isPresent()).findFirst();
   }
 
   public List<StepRow> rows() {
@@ -264,19 +245,13 @@ public final class CollectStep {
       Role role,
       List<String> details,
       Optional<Runnable> review) {
-    int order =
-        role == Role.DIM
-            ? Integer.MAX_VALUE
-            : StepRow.order(ReplicaCheck.INTERNAL_BELOW_MIN_ISR) - 1;
     return new StepRow(
         role == Role.DIM ? "COLLECTED" : KEY,
-        order,
         problem,
         effect,
         next,
         role,
         OptionalDouble.empty(),
-        review.isPresent(),
         details,
         review);
   }

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.presenter;
 
-import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionListener;
@@ -9,7 +10,6 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
-import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.ElectionPage;
 import dev.kafkarecovery.terminal.Key;
@@ -32,10 +32,8 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -105,17 +103,20 @@ public final class Elections {
     if (proposal.plan().elections().isEmpty()) {
       if (!proposal.unsent().isEmpty()) {
         app.open(
-            TextScreen.of(app, RunText.NOTHING_TO_SEND, new ProposalText(proposal).rejected()));
+            TextScreen.of(
+                app,
+                RunText.NOTHING_TO_SEND,
+                new ProposalText(proposal, incident.advice()).rejected()));
       }
       return;
     }
-    Map<Integer, BrokerRecovery> recovery = new TreeMap<>(incident.recovery());
+    Advice advice = incident.advice();
     ElectionPage page =
         new ElectionPage(
             app,
             desk.connection().name(),
             proposal,
-            one -> new ProposalText(one, recovery),
+            one -> new ProposalText(one, advice),
             notices,
             draft.workflow().isPresent());
     ConsentScreen screen =
@@ -343,7 +344,10 @@ public final class Elections {
 
     private List<TopicPartition> rest() {
       return electable(
-          incident.decisions().stream().filter(one -> Situation.of(one).allowsElection()));
+          incident.advice().steps().stream()
+              .filter(next -> next.action() == Action.ELECT)
+              .flatMap(next -> next.groups().stream())
+              .flatMap(group -> group.decisions().stream()));
     }
 
     private Optional<Binding> next() {

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.check.replicas.MoveWorkflow;
-import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.files.FileException;
@@ -148,14 +148,14 @@ public final class FilePrompts {
 
   private void writeReview(RecoveryPlan plan, Path planFile, Path file) {
     Draft draft = Draft.elections(desk, plan);
-    Map<Integer, BrokerRecovery> recovery = incident.recovery();
+    Advice advice = incident.advice();
     String cluster = desk.connection().name();
     desk.jobs()
         .start(
             () -> {
               TextFile.write(
                   file,
-                  new ProposalText(draft.withClients(), recovery).markdown(cluster),
+                  new ProposalText(draft.withClients(), advice).markdown(cluster),
                   /* overwrite= */ false);
               return "%s and %s".formatted(written(planFile), file.getFileName());
             },
@@ -186,7 +186,10 @@ public final class FilePrompts {
           SnapshotFile.write(
               file,
               new SnapshotFile.Saved(
-                  incident.snapshot().orElseThrow(), incident.recovery(), incident.unsaved()),
+                  incident.snapshot().orElseThrow(),
+                  incident.recovery(),
+                  incident.advice().unsaved()),
+              incident.advice().nodes(),
               /* overwrite= */ false);
           return written(file);
         });

@@ -1,57 +1,58 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Advisor;
+import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.advice.OperatorChoices;
+import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Decision.Kind;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlan;
-import dev.kafkarecovery.plan.RecoveryPlanner;
-import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ResultText;
-import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.workflow.election.ElectionWorkflow;
 import dev.kafkarecovery.workflow.election.Proposal;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
-import java.util.LinkedHashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** What all screens share: what was seen, what is decided, and what the operator chose. */
 public final class Incident {
   private static final int MOST_EVENTS = 200;
 
-  /** In the order of the snapshot, by name. */
-  private Map<TopicPartition, Decision> decisions = new LinkedHashMap<>();
+  private final Collector collector;
+  private Advice advice;
 
-  /** Who made them. */
-  private RecoveryPlanner planner = RecoveryPlanner.SNAPSHOT_ONLY;
+  /** Whether the evidence or the choices have changed since the advice. */
+  private boolean stale;
 
-  /** What they rest on. Most refreshes change nothing, and keys wait while one is processed. */
-  private List<PartitionState> decided = List.of();
+  /** Those of the snapshot's partitions that are still offline. */
+  private List<PartitionState> offline = List.of();
 
-  private List<Gap> decidedGaps = List.of();
+  /** Those that were elected from here since the advice. */
+  private final Set<TopicPartition> elected = new HashSet<>();
 
   /** Null after the decisions have changed, until they are needed again. */
   private @Nullable Map<Integer, BrokerOutlook> outlooks;
@@ -66,18 +67,47 @@ public final class Incident {
 
   private final List<String> events = new ArrayList<>();
 
-  /** The checks read it on their own thread. */
-  private volatile Map<Integer, BrokerRecovery> recovery = Map.of();
-
-  private UnsavedRecords unsaved = UnsavedRecords.NONE;
-  private Map<Integer, StartAdvice> advice = Map.of();
-
-  /** What the advice rests on, besides the partitions and gaps. */
-  private List<Object> advisedBy = List.of();
-
   private @Nullable ClusterSnapshot snapshot;
 
   private int changes;
+
+  public Incident(Collector collector) {
+    this.collector = collector;
+    advice = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of()));
+  }
+
+  /** Whoever makes it read calls {@link #evidenceChanged} afterwards. */
+  public Collector collector() {
+    return collector;
+  }
+
+  public void evidenceChanged() {
+    stale = true;
+  }
+
+  /** By the latest evidence and choices. Many results arrive between two frames, so it is lazy. */
+  public Advice advice() {
+    if (!stale) {
+      return advice;
+    }
+    stale = false;
+    if (!elected.isEmpty()) {
+      offline = offline.stream().filter(partition -> !elected.contains(partition.id())).toList();
+      elected.clear();
+      collector.take(snapshot().orElseThrow().with(offline));
+    }
+    Advice earlier = advice;
+    OperatorChoices chosen =
+        new OperatorChoices(
+            Set.copyOf(lostBrokers()), choices.leaders(), new HashSet<>(electing.keySet()));
+    advice = Advisor.advise(collector.evidence(), chosen, earlier);
+    if (!advice.partitions().unchangedSince(earlier.partitions())
+        || !advice.nextSituation().equals(earlier.nextSituation())) {
+      outlooks = null;
+      changes++;
+    }
+    return advice;
+  }
 
   public Optional<ClusterSnapshot> snapshot() {
     return Optional.ofNullable(snapshot);
@@ -89,8 +119,17 @@ public final class Incident {
     List<ElectionResult> returned = new ArrayList<>();
     Map<TopicPartition, Decision> before = new HashMap<>();
     nowLed.keySet().forEach(id -> decision(id).ifPresent(last -> before.put(id, last)));
+    // A failure is shown as past once the gap that caused it is gone.
+    changes +=
+        results.isEmpty() || snapshot().map(ClusterSnapshot::gaps).equals(Optional.of(next.gaps()))
+            ? 0
+            : 1;
     snapshot = next;
-    decide(next.partitions().stream().filter(one -> !outdated(one)).toList());
+    offline = next.partitions().stream().filter(partition -> !outdated(partition)).toList();
+    elected.clear();
+    collector.take(next.with(offline));
+    stale = true;
+    Map<TopicPartition, Decision> decisions = advice().partitions().decisions();
     if (!nowLed.isEmpty()) {
       changes++;
       event(StatusText.backOnline(next.takenAt(), nowLed.size()));
@@ -137,155 +176,43 @@ public final class Incident {
     return events;
   }
 
-  public void recovery(Map<Integer, BrokerRecovery> newest) {
-    recovery = newest;
-    decideAgain();
-  }
-
   public Map<Integer, BrokerRecovery> recovery() {
-    return recovery;
+    return advice().recovery();
   }
 
-  private void decide(List<PartitionState> partitions) {
-    List<Gap> gaps = snapshot().map(ClusterSnapshot::gaps).orElse(List.of());
-    boolean sameEvidence =
-        decisions.size() == decided.size()
-            && lostBrokers().equals(planner.declaredLost())
-            && gaps.equals(decidedGaps)
-            && partitions.equals(decided);
-    advise(partitions, sameEvidence);
-    RecoveryPlanner next = new RecoveryPlanner(lostBrokers(), recovery, StartAdvice.steps(advice));
-    if (sameEvidence && next.equals(planner)) {
-      return;
-    }
-    Map<TopicPartition, Decision> last = decisions;
-    decisions = new LinkedHashMap<>();
-
-    boolean samePlanner = next.equals(planner);
-    boolean same = true;
-    for (PartitionState partition : partitions) {
-      Decision before = last.get(partition.id());
-      Decision decision;
-      if (before == null) {
-        decision = next.decide(partition);
-        same = false;
-      } else if (samePlanner && before.partition().equals(partition)) {
-        decision = before;
-      } else {
-        decision = next.decide(partition, before, planner);
-        same &= same(decision, before);
-      }
-      if (decision.kind() != Kind.HAS_LEADER) {
-        decisions.put(partition.id(), decision);
-      }
-    }
-    planner = next;
-    decided = decisions.values().stream().map(Decision::partition).toList();
-    same &= results.isEmpty() || gaps.equals(decidedGaps);
-    decidedGaps = gaps;
-    if (!sameEvidence || !same) {
-      outlooks = null;
-    }
-    changes += same && decisions.size() == last.size() ? 0 : 1;
-  }
-
-  private void advise(List<PartitionState> partitions, boolean samePartitions) {
-    List<Object> basis = new ArrayList<>(List.of(unsaved, Set.copyOf(lostBrokers())));
-    snapshot()
-        .ifPresent(
-            seen -> seen.brokers().forEach(broker -> basis.add(broker.live() ? "" : broker.id())));
-    recovery.forEach(
-        (broker, known) ->
-            basis.add(
-                List.of(
-                    broker,
-                    known.start().verdict(),
-                    known.start().remedy(),
-                    known.start().faults(),
-                    known.start().pending())));
-    if (samePartitions && basis.equals(advisedBy)) {
-      return;
-    }
-    advisedBy = basis;
-    advice =
-        StartAdvice.withLost(
-            StartAdvice.of(snapshot().map(seen -> seen.with(partitions)), recovery, unsaved),
-            lostBrokers());
-    if (snapshot != null) {
-      advice.replaceAll((broker, one) -> one.asOf(partitions));
-    }
-  }
-
-  UnsavedRecords unsaved() {
-    return unsaved;
-  }
-
-  /** Takes what the last check found out about the records on stopped brokers. */
-  public void unsaved(UnsavedRecords checked) {
-    unsaved = checked;
-    decideAgain();
-  }
-
-  /** Whether the step is to start a broker only because its first reading is not complete. */
-  public boolean awaitsVerdict(Situation situation) {
-    return situation.step() == Situation.Step.START_IF_INTACT
-        && situation.actOn().stream()
-            .flatMap(broker -> advice(broker).stream())
-            .anyMatch(one -> one.verdict().has(StartRisk.Kind.BEING_READ));
+  /** What a review says of these steps, by all that its proposal has read. */
+  List<String> warnings(Function<Advice, List<Step>> earlier) {
+    evidenceChanged();
+    return NextText.warnings(advice(), earlier.apply(advice()));
   }
 
   /** Whether to start a broker; empty if it is live. */
-  public Optional<StartAdvice> advice(int broker) {
-    return Optional.ofNullable(advice.get(broker));
-  }
-
-  /**
-   * The advice for all stopped brokers in words.
-   *
-   * @param connection the options that reach this cluster
-   */
-  public StartText starts(String connection) {
-    return new StartText(
-        recovery, StartAdvice.withoutLost(advice, lostBrokers()), unsaved, connection);
-  }
-
-  private void decideAgain() {
-    decide(decisions.values().stream().map(Decision::partition).toList());
-  }
-
-  /** True if they differ in nothing but the time that is left. */
-  private static boolean same(Decision one, Decision other) {
-    return one.partition().equals(other.partition())
-        && one.kind() == other.kind()
-        && Situation.of(one).equals(Situation.of(other))
-        && one.keepDown().equals(other.keepDown())
-        && one.start() == other.start()
-        && one.better().equals(other.better())
-        && one.brokers().equals(other.brokers())
-        && one.stopped().equals(other.stopped())
-        && one.loss().equals(other.loss());
+  public Optional<StartAdvice> verdict(int broker) {
+    return Optional.ofNullable(advice().nodes().get(broker));
   }
 
   /** Grows whenever partitions come, go or get another decision. */
   public int changes() {
+    var unused = advice();
     return changes;
   }
 
   /** What starting this broker would do; empty if no partition depends on it. */
   public Optional<BrokerOutlook> outlook(int broker) {
+    Collection<Decision> decisions = decisions();
     if (outlooks == null) {
-      outlooks = BrokerOutlook.of(decisions.values());
+      outlooks = BrokerOutlook.of(decisions);
     }
     return Optional.ofNullable(outlooks.get(broker));
   }
 
   /** The decisions about all offline partitions, by name. */
   public Collection<Decision> decisions() {
-    return decisions.values();
+    return advice().partitions().decisions().values();
   }
 
   public Optional<Decision> decision(TopicPartition id) {
-    return Optional.ofNullable(decisions.get(id));
+    return Optional.ofNullable(advice().partitions().decisions().get(id));
   }
 
   /** A partition of the table: offline, or led again. */
@@ -310,7 +237,7 @@ public final class Incident {
 
   private void chosen() {
     changes++;
-    decideAgain();
+    stale = true;
   }
 
   public Set<Integer> lostBrokers() {
@@ -408,6 +335,7 @@ public final class Incident {
             one ->
                 decision(one.id())
                     .ifPresent(decision -> electing.put(one.id(), decision.partition())));
+    stale = true;
   }
 
   public boolean isBeingElected(TopicPartition id) {
@@ -418,6 +346,7 @@ public final class Incident {
   void ended(Collection<TopicPartition> ids) {
     changes++;
     ids.forEach(id -> notElected(id, electing.remove(id)));
+    stale = true;
   }
 
   /** Whoever leads the partition was not elected from here. */
@@ -430,6 +359,7 @@ public final class Incident {
 
   void result(ElectionResult result, Proposal proposal) {
     changes++;
+    stale = true;
     results.put(result.id(), result);
     PartitionState before = electing.remove(result.id());
     if (result.leader().isEmpty() && result.code().sent()) {
@@ -438,8 +368,7 @@ public final class Incident {
     } else if (result.leader().isEmpty()) {
       notElected(result.id(), before);
     } else if (before != null) {
-      decisions.remove(result.id());
-      outlooks = null;
+      elected.add(result.id());
       ledAgain.put(
           result.id(),
           LedAgain.of(
@@ -478,7 +407,7 @@ public final class Incident {
   List<Decision> idle(Collection<TopicPartition> ids) {
     List<Decision> idle = new ArrayList<>(ids.size());
     for (TopicPartition id : ids) {
-      Decision decision = decisions.get(id);
+      Decision decision = advice().partitions().decisions().get(id);
       if (decision != null && !isBeingElected(id)) {
         idle.add(decision);
       }

@@ -103,7 +103,7 @@ public final class Memory {
     Incident incident = desk.incident();
     connected = true;
     resumed.earlier().disks().forEach(disk -> recordedDisks.add(disk.directory()));
-    incident.unsaved(resumed.earlier().saved());
+
     incident.choices().resume(resumed.earlier());
     incident.resume(resumed.earlier().outages(), resumed.led());
     Optional<String> taken = MemoryText.resumed(resumed.earlier(), resumed.disks());

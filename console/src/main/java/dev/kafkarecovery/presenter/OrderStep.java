@@ -1,17 +1,18 @@
 package dev.kafkarecovery.presenter;
 
-import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.OrderChange;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.files.UnfinishedRun;
+import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.OrderText;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.election.LeaderWorkflow;
 import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -21,36 +22,31 @@ import java.util.stream.Collectors;
 
 /** The step that puts back the replica orders that a killed run left changed. */
 public final class OrderStep {
+  static final String KEY = "ORDER";
+
   private final Desk desk;
   private final Operations operations;
-
-  /** By the journal of the run. */
-  private final Map<Path, Map<TopicPartition, OrderChange>> left = new TreeMap<>();
 
   public OrderStep(Desk desk, Operations operations) {
     this.desk = desk;
     this.operations = operations;
   }
 
-  /** Reads the journals of earlier runs on the present cluster. */
-  public void connect() {
-    IncidentLog log = desk.context().log();
-    left.clear();
-    desk.jobs()
-        .start(
-            log::unfinishedRuns,
-            runs ->
-                runs.stream()
-                    .collect(Collectors.groupingBy(UnfinishedRun::journal))
-                    .forEach((journal, own) -> left.put(journal, UnfinishedRun.merged(own))));
-  }
-
   public List<StepRow> rows() {
-    return left.entrySet().stream()
-        .map(
-            one ->
-                operations.withFailure(row(one.getKey(), one.getValue()), "incomplete: see below"))
-        .toList();
+    Map<Path, List<UnfinishedRun>> byJournal = new TreeMap<>();
+    // An election from here puts back the orders that it has changed.
+    if (!operations.running(LeaderWorkflow.class)) {
+      byJournal.putAll(
+          desk.incident().advice().changedOrders().stream()
+              .collect(Collectors.groupingBy(UnfinishedRun::journal)));
+    }
+    List<StepRow> rows = new ArrayList<>();
+    byJournal.forEach(
+        (journal, runs) ->
+            rows.add(
+                operations.withFailure(
+                    row(journal, UnfinishedRun.merged(runs)), "incomplete: see below")));
+    return rows;
   }
 
   private StepRow row(Path journal, Map<TopicPartition, OrderChange> changes) {
@@ -59,19 +55,17 @@ public final class OrderStep {
         changes.keySet().stream().allMatch(id -> desk.incident().decision(id).isPresent());
     return new StepRow(
         key(journal),
-        StepRow.order(ReplicaCheck.REPLICAS_SWAPPED) + 1,
         Words.count(changes.size(), "changed replica order"),
         "preferred leaders differ",
         running ? "working ..." : offline ? "restore, after electing" : "restore the order",
         Role.WAITING,
         OptionalDouble.empty(),
-        !running && !offline,
         List.of(OrderText.origin(journal)),
         running ? Optional.empty() : Optional.of(() -> review(journal, changes)));
   }
 
   private static String key(Path journal) {
-    return "ORDER " + journal;
+    return KEY + " " + journal;
   }
 
   private void review(Path journal, Map<TopicPartition, OrderChange> changes) {
@@ -92,7 +86,10 @@ public final class OrderStep {
                       : Optional.empty();
               return () ->
                   operations.consent(
-                      OrderText.review(preview, journal).on(desk.connection().name()),
+                      OrderText.review(preview, journal)
+                          .on(desk.connection().name())
+                          .warning(
+                              desk.incident().warnings(advice -> advice.before(Stage.ASSIGNMENTS))),
                       workflow,
                       () -> obstacle,
                       List.of(),
@@ -110,10 +107,6 @@ public final class OrderStep {
                     "Restored the replica order of %s."
                         .formatted(Words.count(done.restored(), "partition"))),
             OrderText::problems,
-            () -> {
-              if (operations.failure(key(journal)).isEmpty()) {
-                left.remove(journal);
-              }
-            });
+            () -> {});
   }
 }

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.presenter;
 
-import dev.kafkarecovery.check.RepairCheck;
+import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
 import dev.kafkarecovery.check.groups.Uncertain;
@@ -27,11 +27,9 @@ import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.PromptScreen;
 import dev.kafkarecovery.ui.QuestionScreen;
 import dev.kafkarecovery.ui.Screen;
-import dev.kafkarecovery.workflow.RecoveryContext;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
@@ -101,17 +99,14 @@ record RepairReviews(
    */
   void open(Kind<?> kind, RepairRequest request, String only) {
     String cluster = desk.connection().name();
-    RecoveryContext context = desk.context();
+    Collector collector = desk.incident().collector();
     operations.review(
         "Reading the cluster ...",
         stop ->
             () -> {
               Findings found =
-                  request.narrowed(
-                      new RepairCheck(context, Map::of, checks.errorLog()).before(request),
-                      kind,
-                      only);
-              Repair repair = RepairCheck.propose(context, found, request, disks.partitions());
+                  request.narrowed(collector.check(Collector.Scope.of(request)), kind, only);
+              Repair repair = collector.propose(found, request, disks.partitions());
               RepairReview review = RepairReview.of(repair);
               Review shown = review.on(cluster);
               Optional<String> nothing =
@@ -120,7 +115,7 @@ record RepairReviews(
                       : Optional.empty();
               return () ->
                   operations.consent(
-                      shown,
+                      shown.warning(desk.incident().warnings(advice -> advice.before(request))),
                       repair,
                       () ->
                           operations.running(repair.getClass())

@@ -1,7 +1,6 @@
 package dev.kafkarecovery.presenter;
 
-import dev.kafkarecovery.check.applications.ApplicationCheck;
-import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.check.controller.ControllerCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.unfinished.DismissWorkflow;
@@ -11,7 +10,7 @@ import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.finding.MoveProgress;
 import dev.kafkarecovery.finding.NextStep;
 import dev.kafkarecovery.finding.Severity;
-import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.Families;
@@ -19,13 +18,12 @@ import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.ui.Binding;
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
-import java.util.TreeMap;
 
 /** Shows the findings of the last check as steps, and runs their repairs. */
 public final class Repairs {
@@ -61,12 +59,13 @@ public final class Repairs {
                 .filter(
                     found -> found.history().anyElection() || found.has(TemporarySettings.IN_FORCE))
                 .isEmpty();
-    Map<Kind<?>, StepRow> rows = new TreeMap<>(Comparator.comparing(StepRow::order));
+    Map<Kind<?>, StepRow> rows = new LinkedHashMap<>();
     for (Checks.Step step : checks.steps()) {
       if (!step.kind().equals(ReplicaCheck.OFFLINE)
           && !step.kind().equals(UnfinishedCheck.NOT_RESTORED)
           && (!early
-              || step.kind().equals(ApplicationCheck.MUST_WAIT)
+              || (step.kind().stage().compareTo(Stage.ELECTIONS) < 0
+                  && !step.kind().equals(ControllerCheck.NO_CONTROLLER))
               || step.kind().severity() == Severity.BLOCKING
               || dismissible(step.kind()).isPresent())) {
         rows.put(step.kind(), operations.withFailure(row(step), "incomplete: see below"));
@@ -82,13 +81,11 @@ public final class Repairs {
               one.kind(),
               new StepRow(
                   one.kind().code(),
-                  StepRow.order(one.kind()),
                   one.action(),
                   "",
                   "",
                   Role.WAITING,
                   OptionalDouble.empty(),
-                  /* ready= */ false,
                   List.of(),
                   Optional.empty()));
       rows.put(
@@ -103,26 +100,6 @@ public final class Repairs {
     return List.copyOf(rows.values());
   }
 
-  private boolean movesUndeclared(Checks.Step step) {
-    return step.finding().step().action() == ReplicaCheck.Step.MOVE
-        && desk.incident().lostBrokers().isEmpty();
-  }
-
-  /** The stopped brokers whose return is better than the move of this row, with their steps. */
-  public Map<Integer, StartAdvice.Step> toBringBack(StepRow row) {
-    Map<Integer, StartAdvice.Step> brokers = new TreeMap<>();
-    for (Checks.Step step : checks.steps()) {
-      if (step.kind().code().equals(row.key())
-          && movesUndeclared(step)
-          && step.finding().step().repair().orElse(null) instanceof MoveRequest move) {
-        for (int broker : move.lost()) {
-          desk.incident().advice(broker).ifPresent(advice -> brokers.put(broker, advice.step()));
-        }
-      }
-    }
-    return brokers;
-  }
-
   private StepRow row(Checks.Step step) {
     Role role =
         switch (step.kind().severity()) {
@@ -133,14 +110,11 @@ public final class Repairs {
     NextStep next = step.finding().step();
     return new StepRow(
         step.kind().code(),
-        StepRow.order(step.kind()),
         step.problem(),
         step.effect(),
-        movesUndeclared(step) ? "bring back, or move" : step.label(),
+        step.label(),
         role,
         OptionalDouble.empty(),
-        step.finding().due()
-            && (next.repair().isPresent() || step.kind().severity() == Severity.BLOCKING),
         step.details(),
         next.repair().map(request -> () -> reviews.begin(step.finding(), request)));
   }

@@ -6,6 +6,7 @@ import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SavedRange;
@@ -75,10 +76,6 @@ public final class RestoreStep {
         .findFirst();
   }
 
-  private List<String> warnings() {
-    return step().map(one -> RestoreText.tooEarly(one.finding().step())).orElse(List.of());
-  }
-
   public List<StepRow> rows() {
     if (running.isPresent()) {
       return List.of(running.get().get());
@@ -97,7 +94,6 @@ public final class RestoreStep {
                   "left out as doubtful",
                   "restore if wanted",
                   Role.DIM,
-                  /* ready= */ false,
                   List.of(
                       "Decide on these with the topics' owners. Some may have been acknowledged, but restoring them could repeat records, or bring back ones that were dropped, deleted or never committed. They stay in the salvage directory, and the review shows them."),
                   review));
@@ -106,7 +102,7 @@ public final class RestoreStep {
         checks.findings().orElseThrow().evidence(UnfinishedCheck.NOT_RESTORED);
     Set<String> topics = new TreeSet<>();
     pending.forEach(one -> topics.addAll(one.topics()));
-    List<String> details = new ArrayList<>(warnings());
+    List<String> details = new ArrayList<>();
     details.add(
         "Topics: %s. The review compares the records with them, and shows a preview."
             .formatted(Words.few(topics, 20)));
@@ -123,7 +119,6 @@ public final class RestoreStep {
             missing(topics),
             collect ? "restore, after collecting" : step.get().label(),
             Role.WAITING,
-            !collect && !step.get().finding().step().waits(),
             details,
             review);
     return List.of(operations.withFailure(row, "incomplete: " + row.next()));
@@ -148,7 +143,6 @@ public final class RestoreStep {
             "left out for applications",
             "restore if advised",
             Role.DIM,
-            /* ready= */ false,
             List.of(
                 "They belong to applications' own topics, and stay in the salvage directory. In the review, ^w restores positions and state, and ^g corrects a wrong guess."),
             review));
@@ -159,7 +153,8 @@ public final class RestoreStep {
    */
   private void review(RestoreOptions options, Set<String> leftOut) {
     RecoveryContext context = desk.context();
-    List<String> warnings = new ArrayList<>(warnings());
+    List<String> warnings =
+        new ArrayList<>(desk.incident().warnings(advice -> advice.before(Stage.RESTORE)));
     if (uncollected.getAsBoolean()) {
       warnings.add(
           "The disks may hold more records. Collect them first, so that all return in order.");
@@ -217,22 +212,15 @@ public final class RestoreStep {
   }
 
   private static StepRow row(
-      long records,
-      String effect,
-      String next,
-      Role role,
-      boolean ready,
-      List<String> details,
-      Runnable action) {
+      long records, String effect, String next, Role role, List<String> details, Runnable action) {
+
     return new StepRow(
         KEY,
-        StepRow.order(UnfinishedCheck.NOT_RESTORED),
         Words.count(records, "salvaged record"),
         effect,
         next,
         role,
         OptionalDouble.empty(),
-        ready,
         details,
         Optional.of(action));
   }
@@ -369,7 +357,6 @@ public final class RestoreStep {
             missing(proposal.topics()),
             "",
             Role.WAITING,
-            /* ready= */ false,
             List.of(),
             () -> operations.offerStop(run));
     running =

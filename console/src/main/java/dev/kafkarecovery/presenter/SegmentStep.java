@@ -1,7 +1,6 @@
 package dev.kafkarecovery.presenter;
 
-import dev.kafkarecovery.check.elections.ElectionCheck;
-import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.FileException;
@@ -36,7 +35,7 @@ import java.util.stream.Stream;
 
 /** The step that names the remote segments to copy, and saves the records of the copies. */
 final class SegmentStep {
-  private static final String KEY = "SEGMENTS";
+  static final String KEY = "SEGMENTS";
   private static final Duration REFRESH = Duration.ofMinutes(1);
 
   /** What a comparison depends on. */
@@ -50,7 +49,7 @@ final class SegmentStep {
   private record Compared(Basis basis, RemoteSurvey survey, int open, List<String> listing) {}
 
   private final Desk desk;
-  private final Checks checks;
+
   private final Operations operations;
   private final BrokerDisks disks;
 
@@ -62,9 +61,9 @@ final class SegmentStep {
   private Optional<Run<Long>> running = Optional.empty();
   private String lastCopies = "segments";
 
-  SegmentStep(Desk desk, Checks checks, Operations operations, BrokerDisks disks) {
+  SegmentStep(Desk desk, Operations operations, BrokerDisks disks) {
     this.desk = desk;
-    this.checks = checks;
+
     this.operations = operations;
     this.disks = disks;
   }
@@ -81,8 +80,8 @@ final class SegmentStep {
             .map(Decision::id)
             .collect(Collectors.toSet());
     boolean reminded =
-        checks.result().filter(result -> result.net().needsRemoteCopy()).isPresent()
-            || checks.findings().filter(ElectionCheck::segmentsUnlisted).isPresent();
+        desk.incident().advice().steps().stream()
+            .anyMatch(step -> step.action() == Action.COPY_SEGMENTS);
     boolean needed =
         offloaded
             || reminded
@@ -143,17 +142,6 @@ final class SegmentStep {
         .compare(suspects, /* all= */ false, copies);
   }
 
-  /** Whether the segments that the elections endanger are known to need no copy. */
-  boolean settled() {
-    return compared
-        .filter(
-            one ->
-                basis.equals(Optional.of(one.basis()))
-                    && one.open() == 0
-                    && one.survey().uncompared().isEmpty())
-        .isPresent();
-  }
-
   List<StepRow> rows() {
     if (compared.isEmpty() || compared.get().open() == 0) {
       return List.of();
@@ -163,13 +151,11 @@ final class SegmentStep {
     StepRow row =
         new StepRow(
             KEY,
-            StepRow.order(ReplicaCheck.INTERNAL_BELOW_MIN_ISR) - 2,
             SegmentText.problem(one.open()),
             one.survey().beforeElection() ? "at risk after elections" : "Kafka may delete them",
             "copy, then collect",
             Role.WAITING,
             OptionalDouble.empty(),
-            /* ready= */ true,
             Stream.concat(trouble.stream(), one.listing().stream()).toList(),
             Optional.of(action));
     if (running.isPresent()) {

@@ -75,7 +75,7 @@ final class BrokersPane {
 
   private boolean warns(Broker broker) {
     return incident
-        .advice(broker.id())
+        .verdict(broker.id())
         .map(StartAdvice::outcome)
         .filter(verdict -> verdict.harmful() || verdict.has(StartRisk.Kind.LOGS_NOT_FOUND))
         .isPresent();
@@ -83,7 +83,7 @@ final class BrokersPane {
 
   private String outlook(Broker broker, boolean starting) {
     return RecoveryText.outlook(
-        incident.outlook(broker.id()), incident.advice(broker.id()), starting);
+        incident.outlook(broker.id()), incident.verdict(broker.id()), starting);
   }
 
   private boolean silent(Broker broker) {
@@ -102,7 +102,7 @@ final class BrokersPane {
   }
 
   private String hint(int broker) {
-    boolean fix = incident.advice(broker).flatMap(StartAdvice::remedy).isPresent();
+    boolean fix = incident.verdict(broker).flatMap(StartAdvice::remedy).isPresent();
     return (focused ? "enter" : "f") + (fix ? " shows the fix" : " shows advice");
   }
 

@@ -184,8 +184,7 @@ public final class ConsoleProgram {
       session.progress().seeNoCluster();
     }
     if (setup.snapshot().isPresent()) {
-      session.incident().recovery(setup.snapshot().get().recovery());
-      session.incident().unsaved(setup.snapshot().get().unsaved());
+      session.incident().collector().take(setup.snapshot().get());
       see(new Watcher.Look(setup.snapshot().get().cluster(), Map.of()), display);
     }
     setup

@@ -1,10 +1,8 @@
 package dev.kafkarecovery.screen;
 
-import dev.kafkarecovery.cluster.BrokerRecovery;
-import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Gap;
-import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.startup.StoppedCluster;
@@ -27,10 +25,7 @@ import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.Copying;
 import dev.kafkarecovery.ui.TextScreen;
 import java.util.ArrayList;
-import java.util.Comparator;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.IntFunction;
 
@@ -42,7 +37,7 @@ record DownBrokersPane(App app, Session session) {
 
   /** Opens the same page. The footer promises a fix only if there is one. */
   Binding enter(boolean onBrokers) {
-    boolean fix = text().advice().values().stream().anyMatch(one -> one.remedy().isPresent());
+    boolean fix = advice().shownNodes().values().stream().anyMatch(one -> one.remedy().isPresent());
     String label = onBrokers ? "details" : "";
     return Binding.of(
         Key.Kind.ENTER,
@@ -68,18 +63,17 @@ record DownBrokersPane(App app, Session session) {
       List<Binding> bindings = new ArrayList<>(reading());
       bindings.addAll(session.readers().bindings());
       List<StartAdvice> fixes =
-          text().advice().values().stream()
+          advice().shownNodes().values().stream()
               .filter(one -> one.remedy().isPresent() || !script(one).isEmpty())
               .toList();
-      List<String> resume = AdviceLine.commands(PodText.resume(session.pausedInVain()));
+      List<String> resume = AdviceLine.commands(PodText.resume(advice().paused()));
       if (!fixes.isEmpty()) {
         StartAdvice one = fixes.get(copied % fixes.size());
         String what =
             (one.remedy().isPresent() ? "the fix for broker " : "the commands for broker ")
                 + one.node();
         bindings.addAll(
-            copyKeys(
-                what, script(one), start(one).pod().isPresent() ? "with kubectl" : "on its host"));
+            copyKeys(what, script(one), one.pod().isPresent() ? "with kubectl" : "on its host"));
       } else if (!resume.isEmpty()) {
         bindings.addAll(copyKeys("the command", resume, "with kubectl"));
       } else {
@@ -110,46 +104,22 @@ record DownBrokersPane(App app, Session session) {
     }
   }
 
-  private BrokerStart start(StartAdvice advice) {
-    return Optional.ofNullable(session.incident().recovery().get(advice.node()))
-        .map(BrokerRecovery::start)
-        .orElse(BrokerStart.NONE);
-  }
-
   /** Its remedy, or else the commands that hold or start its pod; may be empty. */
   private List<String> script(StartAdvice advice) {
     return advice
         .remedy()
         .map(RemedyScript::lines)
-        .orElseGet(() -> PodText.commands(advice, start(advice)));
+        .orElseGet(() -> PodText.commands(advice(), advice));
   }
 
-  private StartText text() {
-    return session.incident().starts(session.options());
-  }
-
-  /** A small window shows one or two verdicts: warnings come first, then the brokers to start. */
-  private StartText mostUrgentFirst() {
-    StartText text = text();
-    Map<Integer, Integer> behind = session.progress().stopped().behind();
-    List<StartAdvice> all = new ArrayList<>(text.advice().values());
-    all.sort(
-        Comparator.comparing((StartAdvice one) -> one.step().compareTo(StartAdvice.Step.SAVE) < 0)
-            .thenComparing(
-                one ->
-                    -session
-                        .incident()
-                        .outlook(one.node())
-                        .map(BrokerOutlook::bringsBack)
-                        .orElse(0))
-            .thenComparing(one -> behind.getOrDefault(one.node(), Integer.MAX_VALUE)));
-    Map<Integer, StartAdvice> ordered = new LinkedHashMap<>();
-    all.forEach(one -> ordered.put(one.node(), one));
-    return new StartText(text.recovery(), ordered, text.unsaved(), text.connection());
+  private Advice advice() {
+    return session.incident().advice();
   }
 
   private static boolean hasCommand(AdviceLine line) {
-    return line.kind() == AdviceLine.Kind.COMMAND || line.kind() == AdviceLine.Kind.NEXT;
+    return line.kind() == AdviceLine.Kind.COMMAND
+        || line.kind() == AdviceLine.Kind.COMMENTED
+        || line.kind() == AdviceLine.Kind.NEXT;
   }
 
   static List<Copying.Paragraph> paragraphs(List<AdviceLine> lines) {
@@ -164,7 +134,7 @@ record DownBrokersPane(App app, Session session) {
       String indent = line.kind().indent();
       Role role =
           switch (line.kind()) {
-            case COMMAND, NEXT -> Role.STRONG;
+            case COMMAND, COMMENTED, NEXT -> Role.STRONG;
             case WARNING -> Role.LOSS;
             case TEXT, DETAIL -> Role.TEXT;
           };
@@ -180,10 +150,10 @@ record DownBrokersPane(App app, Session session) {
   }
 
   private List<AdviceLine> lines() {
-    StartText text = mostUrgentFirst();
+    StartText text = new StartText(advice(), session.options());
     Incident incident = session.incident();
     if (incident.snapshot().isEmpty()) {
-      return text.withoutCluster(session.progress().stopped());
+      return text.withoutCluster();
     }
     List<AdviceLine> lines = new ArrayList<>();
     incident
@@ -195,10 +165,8 @@ record DownBrokersPane(App app, Session session) {
         lines.add(AdviceLine.of(GapText.sentence(gap)));
       }
     }
-    text.order(BrokerOutlook.of(incident.decisions()))
-        .ifPresent(order -> lines.add(AdviceLine.of(order)));
     lines.addAll(text.all());
-    lines.addAll(PodText.resume(session.pausedInVain()));
+    lines.addAll(PodText.resume(advice().paused()));
     return lines.isEmpty()
         ? List.of(AdviceLine.of("Nothing is known about a broker that is down."))
         : lines;
@@ -207,13 +175,11 @@ record DownBrokersPane(App app, Session session) {
   /** The main screen before any broker has answered. */
   void drawWithoutCluster(Canvas canvas) {
     StoppedCluster stopped = session.progress().stopped();
-    OutageText outage = new OutageText(stopped, text().recovery(), text().advice());
+    OutageText outage = new OutageText(advice());
     int width = canvas.width() - 2;
     List<TextScreen.Line> above = connection(width);
-    PodText.firstStep(text())
-        .map(step -> "First: " + step)
-        .ifPresent(first -> add(above, first, Role.STRONG, width));
-    outage.next().ifPresent(next -> add(above, next, Role.STRONG, width));
+    NextLine.withoutCluster(advice(), width)
+        .ifPresent(line -> add(above, line, Role.STRONG, width));
     List<TextScreen.Line> below = new ArrayList<>();
     List<String> problems = stopped.problems();
     if (!problems.isEmpty()) {

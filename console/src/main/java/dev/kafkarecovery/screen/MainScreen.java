@@ -1,5 +1,6 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -25,6 +26,7 @@ import dev.kafkarecovery.ui.Screen;
 import dev.kafkarecovery.ui.TextScreen;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
@@ -214,7 +216,9 @@ final class MainScreen extends Screen {
     if (electable == 0) {
       return anyAllLost() ? "create empty replicas" : "elect";
     }
-    Predicate<Situation> early = cause -> !cause.allowsElection() || incident.awaitsVerdict(cause);
+    List<Integer> beingRead = incident.advice().nodesTo(Action.AWAIT_VERDICT);
+    Predicate<Situation> early =
+        cause -> !cause.allowsElection() || !Collections.disjoint(cause.actOn(), beingRead);
     boolean advised = table.count(one -> one.electable() && early.test(one.cause())) == 0;
     return (app.readOnly() ? "review (" : advised ? "elect (" : "elect anyway (")
         + Words.number(electable)
@@ -409,20 +413,14 @@ final class MainScreen extends Screen {
             canvas.part(0, 1 + above, canvas.width(), canvas.height() - 1 - above), snapshot.get());
     above += diagnosis;
     boolean live = session.live(app.clock().instant(), OLD);
-    // Advice from a state that may have passed is not put first.
-    boolean onStepRow = whole.nextRepair().isPresent();
-    if ((live || session.saved()) && !onStepRow) {
-      above +=
-          new NextLine(
-                  incident, table, onTable(), app.readOnly(), session.collect().remoteSettled())
-              .draw(canvas.part(0, 1 + above, canvas.width(), canvas.height()), session);
-    }
     above +=
         ResultPane.draw(
             canvas.part(0, 1 + above, canvas.width(), canvas.height() - 1 - above), session);
-    if (live && (onStepRow || incident.decisions().isEmpty())) {
+    // Advice from a state that may have passed is not shown.
+    if (live || session.saved()) {
       above +=
-          NextLine.draw(canvas.part(0, 1 + above, canvas.width(), canvas.height()), whole, session);
+          new NextLine(incident.advice(), table, whole, onTable())
+              .draw(canvas.part(0, 1 + above, canvas.width(), canvas.height()));
     }
     if (1 + above >= canvas.height()) {
       return;

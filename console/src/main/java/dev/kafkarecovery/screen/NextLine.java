@@ -1,170 +1,127 @@
 package dev.kafkarecovery.screen;
 
-import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.plan.Situation;
-import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.NextText;
-import dev.kafkarecovery.text.PodText;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 
 /**
- * The line above the table, with the best step for the whole incident. The groups come in the order
- * of their steps, so it is that of the first group for which something can be done.
+ * The advisor's next step above the table, with the keys that take it.
  *
  * @param onTable whether the cursor is on the partitions
- * @param remoteSettled whether no remote segment is left to copy
  */
-record NextLine(
-    Incident incident,
-    PartitionTable table,
-    boolean onTable,
-    boolean readOnly,
-    boolean remoteSettled) {
+record NextLine(Advice advice, PartitionTable table, RecoveryTable rows, boolean onTable) {
   private static final String LABEL = "Next: ";
 
   /** Gives the lines that it used. */
-  int draw(Canvas canvas, Session session) {
-    return draw(
-        canvas,
-        session.quorum().unfinished() ? List.of(NextText.REBUILDING) : afterPods(steps(), session));
-  }
-
-  /** The same for a step below the partitions. */
-  static int draw(Canvas canvas, RecoveryTable table, Session session) {
-
-    if (session.quorum().unfinished()) {
-      return draw(canvas, List.of(NextText.REBUILDING));
-    }
-    List<String> steps = new ArrayList<>();
-    if (table.nextRepair().isPresent()) {
-      StepRow step = table.nextRepair().get();
-      steps.add(words(step, session.repairs().toBringBack(step), keys(table.atNextRepair())));
-    }
-    return draw(canvas, afterPods(steps, session));
-  }
-
-  /** The incident's own step is always shown too, since a Role may forbid the step for a pod. */
-  private static List<String> afterPods(List<String> steps, Session session) {
-    if (steps.isEmpty() && !session.pausedInVain().isEmpty()) {
-      return List.of(PodText.RESUME);
-    }
-    Optional<String> first = PodText.firstStep(session.incident().starts(""));
-    if (first.isEmpty()) {
-      return steps;
-    }
-    return List.of(first.get() + (steps.isEmpty() ? "" : " Then " + steps.get(0)));
-  }
-
-  private static String words(StepRow step, Map<Integer, StartAdvice.Step> stopped, String keys) {
-    if (step.progress().isPresent()) {
-      return NextText.running(step.problem());
-    }
-    return stopped.isEmpty()
-        ? NextText.repair(step.problem(), step.next(), keys, step.review().isPresent())
-        : NextText.bringBack(stopped, keys);
-  }
-
-  private static int draw(Canvas canvas, List<String> steps) {
-    int width = canvas.width() - LABEL.length() - 2;
-
-    if (steps.isEmpty()) {
-      return 0;
-    }
-    List<String> lines = Text.wrap(steps.get(0), width);
-    if (steps.size() > 1) {
-      List<String> both = Text.wrap(steps.get(0) + " Then " + steps.get(1), width);
-      lines = both.size() == lines.size() ? both : lines;
-    }
-    canvas.put(1, 0, LABEL, Role.KEY);
+  int draw(Canvas canvas) {
+    List<String> lines = lines(advice, this::keys, canvas.width() - LABEL.length() - 2);
     for (int y = 0; y < lines.size(); y++) {
+      canvas.put(1, y, y == 0 ? LABEL : "", Role.KEY);
       canvas.put(1 + LABEL.length(), y, lines.get(y), Role.STRONG);
     }
     return lines.size();
   }
 
-  /** The best step, and the one after it unless that is an election. */
-  List<String> steps() {
-    if (table.causes().isEmpty()) {
+  /** The same while there is no table; empty if nothing is known. */
+  static Optional<String> withoutCluster(Advice advice, int width) {
+    List<String> lines = lines(advice, NextLine::key, width - LABEL.length());
+    return lines.isEmpty() ? Optional.empty() : Optional.of(LABEL + String.join(" ", lines));
+  }
+
+  /** The step after the next is shown if it fits, or if the next may stand for a long time. */
+  private static List<String> lines(Advice advice, Function<Step, String> keys, int width) {
+    // The console checks by itself.
+    List<Step> steps =
+        advice.upcoming().stream().filter(step -> step.action() != Action.CHECK).toList();
+    if (steps.isEmpty()) {
       return List.of();
     }
-    if (incident.snapshot().filter(seen -> seen.has(Gap.Kind.CONTROLLER)).isPresent()) {
-      return List.of(NextText.NO_CONTROLLER);
+    String first = new NextText(advice, steps.get(0)).sentence(keys.apply(steps.get(0)));
+    List<String> lines = Text.wrap(first, width);
+    if (steps.size() == 1) {
+      return lines;
     }
-    List<PartitionGroup> open = table.causes().stream().filter(PartitionGroup::open).toList();
-    if (open.isEmpty()) {
-      boolean stuck = table.causes().get(0).count(PartitionIndex.Profile::stuck) > 0;
-      return List.of(stuck ? NextText.CANNOT_LEAD : NextText.ELECTING);
+    List<String> both =
+        Text.wrap(
+            first
+                + " Then "
+                + new NextText(advice, steps.get(1)).sentence(keys.apply(steps.get(1))),
+            width);
+    int room = lines.size() + (steps.get(0).action() == Action.ELECT ? 0 : 1);
+    return both.size() <= room ? both : lines;
+  }
+
+  private String keys(Step step) {
+    Optional<StepRow> row = rows.rowOf(step);
+    if (row.isPresent() && row.get().progress().isPresent()) {
+      return "under way";
     }
-    Situation first = open.get(0).cause();
-    List<String> steps = new ArrayList<>(List.of(words(open.get(0), open, keys())));
-    int beyondWaiting = beyondWaiting(open);
-    if (first.step() == Situation.Step.WAIT && beyondWaiting > 0) {
-      return List.of(steps.get(0) + NextText.beyondWaiting(beyondWaiting));
-    }
-    for (PartitionGroup group : open) {
-      if (!sameStep(first, group.cause())) {
-        if (!group.cause().actOn().isEmpty() && !group.cause().elects()) {
-          steps.add(words(group, open, ""));
-        }
-        break;
+    if (row.isPresent() && (row.get().review().isPresent() || step.action() == Action.FINDING)) {
+      String key = row.get().review().isPresent() ? "c" : "enter";
+      if (rows.step().equals(row)) {
+        return key;
       }
+      return rows.nextRepair().equals(row) ? "tab, then " + key : key + " on its row";
     }
-    return steps;
+    if (step.action() != Action.ELECT && step.action() != Action.RECREATE) {
+      return key(step);
+    }
+    boolean wholeGroup = step.situation().orElseThrow().step() != Situation.Step.KEEP_DOWN;
+    if (!wholeGroup
+        || !step.situation().equals(advice.nextSituation())
+        || rows.nextRepair().isPresent()) {
+      return "c on their rows";
+    }
+    return (table.selection().count() > 0 ? "esc, " : "")
+        + (onTable && table.atNextStep() ? "c" : "tab, then c");
   }
 
-  /** How many partitions get nothing from the return of any broker. */
-  private static int beyondWaiting(List<PartitionGroup> groups) {
-    int partitions = 0;
-    for (PartitionGroup group : groups) {
-      boolean noReturn = group.cause().elects() || group.cause().step() == Situation.Step.RECREATE;
-      partitions += noReturn ? group.entries().size() : 0;
-    }
-    return partitions;
-  }
-
-  /** What has to be pressed before a key acts on the partitions of the next step. */
-  private String keys() {
-    return (table.selection().count() > 0 ? "esc, " : "") + keys(onTable && table.atNextStep());
-  }
-
-  private static String keys(boolean underCursor) {
-    return underCursor ? "" : "tab, then ";
-  }
-
-  private String words(PartitionGroup group, List<PartitionGroup> all, String keys) {
-    Situation cause = group.cause();
-    if (cause.elects()) {
-      int electable = group.count(PartitionIndex.Profile::electable);
-      String first =
-          !remoteSettled && group.count(PartitionIndex.Profile::risksRemote) > 0
-              ? NextText.COPY_FIRST
-              : "";
-      return first + NextText.election(cause, electable, group.loss(), keys + "c", readOnly);
-    }
-    if (incident.awaitsVerdict(cause)) {
-      return NextText.checking(cause.actOn());
-    }
-    int partitions = 0;
-    for (PartitionGroup other : all) {
-      partitions += other == group || sameStep(cause, other.cause()) ? other.entries().size() : 0;
-    }
-    return NextText.other(cause, partitions, keys, incident.recovery());
-  }
-
-  /** Whether one action on brokers serves both, with the same outcome. */
-  private static boolean sameStep(Situation one, Situation other) {
-    return one.equals(other)
-        || (one.step() == other.step()
-            && !one.actOn().isEmpty()
-            && one.actOn().equals(other.actOn())
-            && one.returnsWhole() == other.returnsWhole());
+  /** The key that works wherever the cursor is; empty if there is none. */
+  private static String key(Step step) {
+    return switch (step.action()) {
+      case HOLD_POD, RESUME_OPERATOR -> "f, then y";
+      case ADD_READER -> "R";
+      case KEEP_ALL_DOWN, RESTORE_CONTROLLER, START_CONTROLLERS -> "Q";
+      case FINDING -> step.stage() == Stage.CONTROLLER ? "Q" : "";
+      case STOP_STARTING,
+          SAVE_DIFFERENCES,
+          START,
+          START_AT_RISK,
+          START_UNCOMPARED,
+          SAVE_LATER,
+          FIX,
+          FIX_LOG,
+          REPAIR_DIRS,
+          SETTLE_VERDICT,
+          CHECK_PROCESS,
+          KEEP_DOWN ->
+          "f";
+      case SAVE, READ_DISK -> "r or p adds a disk";
+      case SUPPLY_DIRS -> "r";
+      case AWAIT_ANSWER -> "d";
+      case DECLARE_LOST -> "b";
+      case AWAIT_LEADER -> "o";
+      case INSPECT -> "enter";
+      case STOP_EMPTY_LEADER,
+          AWAIT_VERDICT,
+          WAIT,
+          COPY_SEGMENTS,
+          ELECT,
+          RECREATE,
+          AWAIT_ELECTIONS,
+          CHECK,
+          RESTORE_ORDER ->
+          "";
+    };
   }
 }

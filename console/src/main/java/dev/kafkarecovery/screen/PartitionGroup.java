@@ -55,11 +55,6 @@ final class PartitionGroup {
     return key.cause().orElseThrow();
   }
 
-  /** Whether the step of this group by cause can be taken now. */
-  boolean open() {
-    return !cause().elects() || count(PartitionIndex.Profile::electable) > 0;
-  }
-
   List<PartitionIndex.Entry> entries() {
     return entries;
   }

@@ -45,7 +45,6 @@ final class PartitionIndex {
    * What many partitions have in common, so that totals visit it once.
    *
    * @param doubt the loss without its counts
-   * @param risksRemote see {@link Decision#risksRemote}
    * @param stuck whether the designated leader cannot lead
    * @param alarm whether it got a leader in a way that the operator has to check
    */
@@ -53,7 +52,6 @@ final class PartitionIndex {
       Situation cause,
       OptionalInt leader,
       DataLoss doubt,
-      boolean risksRemote,
       boolean electable,
       boolean stuck,
       Failure failure,
@@ -143,13 +141,12 @@ final class PartitionIndex {
                 .map(one -> incident.isPast(one, decision) ? Failure.PAST : Failure.PRESENT)
                 .orElse(Failure.NONE);
     boolean alarm = led && incident.ledAgain(decision.id()).filter(LedAgain::alarm).isPresent();
-    boolean risksRemote = decision.risksRemote();
+
     // A list is hashed much faster than a record.
     return ids.computeIfAbsent(
         List.of(
             cause,
             leader,
-            risksRemote,
             loss.unseen(),
             loss.gone(),
             loss.lost().isPresent(),
@@ -171,7 +168,6 @@ final class PartitionIndex {
                       loss.unseen(),
                       loss.gone(),
                       loss.upperBound()),
-                  risksRemote,
                   electable,
                   stuck,
                   failure,

@@ -48,9 +48,6 @@ final class PartitionTable {
   private int lines;
   private int spare;
 
-  /** The offline partitions by cause, whatever the view and the filter; the best step first. */
-  private List<PartitionGroup> causes = List.of();
-
   /** The cursor stays on the next step until the operator moves it. */
   private boolean following = true;
 
@@ -67,17 +64,14 @@ final class PartitionTable {
     index = new PartitionIndex(incident);
     selection.moveTo(index);
     version++;
-    causes = group(View.CAUSE, index.all());
-    causes.removeIf(group -> group.key().online());
     regroup();
   }
 
-  List<PartitionGroup> causes() {
-    return causes;
-  }
-
   private Optional<PartitionGroup.Key> nextStep() {
-    return causes.stream().filter(PartitionGroup::open).findFirst().map(PartitionGroup::key);
+    return incident
+        .advice()
+        .nextSituation()
+        .map(cause -> new PartitionGroup.Key(Optional.of(cause), Optional.empty()));
   }
 
   /** Whether the cursor stands for all partitions of the next step. */

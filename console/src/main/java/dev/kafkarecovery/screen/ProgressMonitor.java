@@ -26,7 +26,7 @@ final class ProgressMonitor {
   private List<Broker> absent = List.of();
   private final Map<Integer, BrokerRecovery> earlier = new HashMap<>();
   private boolean selected;
-  private StoppedCluster stopped = StoppedCluster.NONE;
+
   private boolean searching;
   private boolean searched;
 
@@ -52,13 +52,16 @@ final class ProgressMonitor {
     } else if (!searching) {
       searching = true;
       jobs.start(
-          sources::stopped,
+          () -> {
+            sources.readStopped(incident.collector());
+            return incident.collector().stoppedNodes();
+          },
           found -> {
             searching = false;
             searched = true;
             if (incident.snapshot().isEmpty()) {
-              stopped = found;
-              absent = found.brokers();
+              incident.evidenceChanged();
+              absent = found;
               watch.ifPresent(current -> current.watch(absent));
             }
           });
@@ -67,7 +70,7 @@ final class ProgressMonitor {
 
   /** What is known before any broker has answered. */
   StoppedCluster stopped() {
-    return stopped;
+    return incident.advice().stopped();
   }
 
   /** What to say while no broker is known. */
@@ -83,13 +86,11 @@ final class ProgressMonitor {
     return incident
         .snapshot()
         .orElseGet(
-            () ->
-                new ClusterSnapshot(
-                    "", app.clock().instant(), stopped.brokers(), 0, List.of(), List.of()));
+            () -> new ClusterSnapshot("", app.clock().instant(), absent, 0, List.of(), List.of()));
   }
 
   void see(ClusterSnapshot snapshot) {
-    absent = snapshot.down();
+    absent = incident.collector().stoppedNodes();
     if (!selected) {
       selected = true;
       sources.editor().ifPresent(editor -> select(editor, snapshot.clusterId()));
@@ -123,7 +124,12 @@ final class ProgressMonitor {
                         .isPresent());
     Map<Integer, BrokerRecovery> all = new TreeMap<>(latest);
     all.putAll(earlier);
-    incident.recovery(all);
+    if (incident.collector().takeNodes(all)) {
+      jobs.start(
+          () -> incident.collector().readJournals(failure -> {}),
+          history -> incident.evidenceChanged());
+    }
+    incident.evidenceChanged();
   }
 
   private void restart() {

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.files.FileException;
@@ -8,7 +9,6 @@ import dev.kafkarecovery.progress.RecoverySource;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.progress.SourceAddresses;
 import dev.kafkarecovery.progress.SourceTrial;
-import dev.kafkarecovery.startup.StoppedCluster;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -20,10 +20,8 @@ public interface ProgressSources {
   /** Starts a watch over the current sources; empty if there are none. */
   Optional<RecoveryWatch> apply(Consumer<Map<Integer, BrokerRecovery>> listener);
 
-  /** The brokers that the sources tell of without a cluster. Blocks. */
-  default StoppedCluster stopped() throws InterruptedException {
-    return StoppedCluster.NONE;
-  }
+  /** Reads the disks and the journals while no broker answers. Blocks. */
+  default void readStopped(Collector collector) throws InterruptedException {}
 
   /** Empty if the sources cannot be changed, as for a saved snapshot. */
   default Optional<Editor> editor() {

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.screen;
 
-import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Key;
@@ -35,7 +35,7 @@ final class RecoveryTable {
 
   /** The cursor goes to the steps when the last partition is online, and back at a new outage. */
   void update() {
-    steps.update();
+    steps.update(session.incident().advice().steps());
     boolean now = !session.incident().decisions().isEmpty();
     if (now != offline) {
       offline = now;
@@ -72,17 +72,19 @@ final class RecoveryTable {
     partitions.goToNextStep();
   }
 
-  /** The next step, unless that is for partitions. */
+  Optional<StepRow> rowOf(Step step) {
+    return steps.rowOf(step);
+  }
+
+  /** The row of the first step that has one, unless a step for partitions comes before it. */
   Optional<StepRow> nextRepair() {
-    if (!offline) {
-      return steps.next();
+    for (Step step : session.incident().advice().steps()) {
+      Optional<StepRow> row = steps.rowOf(step);
+      if (row.isPresent() || !step.groups().isEmpty()) {
+        return row;
+      }
     }
-    boolean saveFirst =
-        partitions.causes().stream()
-            .filter(PartitionGroup::open)
-            .limit(1)
-            .anyMatch(group -> group.cause().step() == Situation.Step.SAVE_FIRST);
-    return saveFirst && !steps.isEmpty() ? session.collect().toReview() : Optional.empty();
+    return Optional.empty();
   }
 
   boolean atNextRepair() {

@@ -1,9 +1,8 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.cluster.NodePod;
-import dev.kafkarecovery.disk.Pods;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.presenter.Checks;
@@ -45,7 +44,7 @@ final class Session {
 
   private final App app;
   private final ConsoleProgram.Setup setup;
-  private final Incident incident = new Incident();
+  private final Incident incident;
   private final Jobs jobs;
   private final Connection connection;
   private final Checks checks;
@@ -71,6 +70,7 @@ final class Session {
   Session(App app, ConsoleProgram.Setup setup, Executor threads) {
     this.app = app;
     this.setup = setup;
+    incident = new Incident(new Collector(setup.disks()));
     jobs = new Jobs(app, threads, this::failed);
     connection =
         new Connection(
@@ -81,7 +81,7 @@ final class Session {
                     : setup.name(),
             setup.readOnly());
     Desk desk = new Desk(app, jobs, incident, connection);
-    checks = new Checks(desk, setup.errorLog());
+    checks = new Checks(desk);
     reports = new ReportKeeper(desk, checks);
     memory = new Memory(desk, setup.disks());
     disks = new DiskPrompt(desk, setup.disks(), memory);
@@ -105,11 +105,6 @@ final class Session {
     app.say(sentence);
   }
 
-  /** See {@link Pods#pausedInVain}. */
-  List<NodePod> pausedInVain() {
-    return setup.disks().pods().map(Pods::pausedInVain).orElse(List.of());
-  }
-
   Incident incident() {
     return incident;
   }
@@ -118,9 +113,14 @@ final class Session {
     return memory;
   }
 
-  /** See {@link Connection#open}. */
+  /** Opens the cluster with this ID, and reads its journals before any advice. Blocks. */
   RecoveryContext context(String clusterId) {
-    return connection.open(clusterId);
+    RecoveryContext context = connection.open(clusterId);
+    if (incident.collector().connect(context, setup.errorLog())) {
+      // The first check reports a journal that cannot be written.
+      var unused = incident.collector().readJournals(failure -> {});
+    }
+    return context;
   }
 
   Jobs jobs() {
@@ -201,7 +201,6 @@ final class Session {
     memory.see(look.snapshot());
     if (first) {
       checks.connect();
-      orders.connect();
     }
     if (!reports.witness(look.snapshot(), returned, first, checks::refresh)
         && !elections.running()) {

@@ -1,9 +1,11 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -18,15 +20,25 @@ final class StepsPane {
   private final Supplier<List<StepRow>> source;
   private List<StepRow> rows = List.of();
 
-  /** Empty until the operator moves; the cursor is on the running or next safe step then. */
+  /** Empty until the operator moves; the cursor is on the first row then. */
   private Optional<String> chosen = Optional.empty();
 
   StepsPane(Supplier<List<StepRow>> source) {
     this.source = source;
   }
 
-  void update() {
-    rows = source.get().stream().sorted(Comparator.comparingInt(StepRow::order)).toList();
+  /** The rows follow the advisor's steps. Those that are no step come last, unless they run. */
+  void update(List<Step> steps) {
+    List<StepRow> others = new ArrayList<>(source.get());
+    rows = new ArrayList<>();
+    for (Step step : steps) {
+      others.stream().filter(row -> row.takes(step)).forEach(rows::add);
+      others.removeIf(row -> row.takes(step));
+    }
+    others.sort(Comparator.comparing(row -> row.role() == Role.DIM));
+    for (StepRow row : others) {
+      rows.add(row.progress().isPresent() ? 0 : rows.size(), row);
+    }
     chosen = chosen.filter(key -> rows.stream().anyMatch(row -> row.key().equals(key)));
   }
 
@@ -40,20 +52,15 @@ final class StepsPane {
 
   int position() {
     for (int i = 0; i < rows.size(); i++) {
-      if (chosen.isPresent() ? chosen.get().equals(rows.get(i).key()) : isNext(rows.get(i))) {
+      if (chosen.equals(Optional.of(rows.get(i).key()))) {
         return i;
       }
     }
     return 0;
   }
 
-  /** The step that is running, or the next one that is safe and is more than a notice. */
-  Optional<StepRow> next() {
-    return rows.stream().filter(row -> isNext(row) && row.role() != Role.DIM).findFirst();
-  }
-
-  private static boolean isNext(StepRow row) {
-    return row.ready() || row.progress().isPresent();
+  Optional<StepRow> rowOf(Step step) {
+    return rows.stream().filter(row -> row.takes(step)).findFirst();
   }
 
   void goTo(StepRow row) {
@@ -136,7 +143,7 @@ final class StepsPane {
           row.progress().isPresent() ? next + GAUGE + 1 : next,
           y,
           cells.get(2),
-          row.ready() ? Role.STRONG : Role.TEXT);
+          i == 0 && row.role() != Role.DIM ? Role.STRONG : Role.TEXT);
       y = end;
     }
     if (i - top < rows.size()) {

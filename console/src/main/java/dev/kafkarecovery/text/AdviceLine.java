@@ -13,7 +13,9 @@ public record AdviceLine(Kind kind, String text) {
     /** A step with a command of these tools. */
     NEXT("  "),
     /** For a shell. It is broken only with backslashes. */
-    COMMAND(StartText.COMMAND);
+    COMMAND(StartText.COMMAND),
+    /** The same behind a #, since it is not to be run now. */
+    COMMENTED(StartText.COMMAND);
 
     private final String indent;
 
@@ -38,9 +40,13 @@ public record AdviceLine(Kind kind, String text) {
     return new AdviceLine(Kind.COMMAND, text);
   }
 
+  static AdviceLine commented(String command) {
+    return new AdviceLine(Kind.COMMENTED, "# " + command);
+  }
+
   /** Whether it is a command that is not commented out. */
   boolean toRun() {
-    return kind == Kind.COMMAND && !text.startsWith("#");
+    return kind == Kind.COMMAND;
   }
 
   /** The commands among these that are to be run now. */

@@ -84,18 +84,18 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
       case RESTORE_POSITIONS ->
           new StepWords(
               "restore the positions",
-              "Next, while the Connect workers are stopped",
+              "While the Connect workers are stopped",
               Optional.of(restorePositions(all)));
       case RESTORE_STATE ->
           new StepWords(
               "restore the state",
-              "Next, while the Streams application is stopped",
+              "While the Streams application is stopped",
               Optional.of(restoreState(all)));
       case SKIP_INPUT ->
-          new StepWords("skip what was read", "Next, before the Streams application starts");
+          new StepWords("skip what was read", "Before the Streams application starts");
       case SKIP_RESTORED ->
           new StepWords(
-              "skip what was read", "Next, if what these groups did with the records has survived");
+              "skip what was read", "If what these groups did with the records has survived");
       case FOLLOW_AND_MARK ->
           new StepWords(
               "take the steps, dismiss",

@@ -68,21 +68,21 @@ final class BrokerFindingText implements FamilyText<BrokerCheck.Step> {
     return switch (action) {
       case FIX_LEADERS ->
           new StepWords(
-              "see the probable cause", "Next, once you have repaired or stopped those leaders");
+              "see the probable cause", "Once you have repaired or stopped those leaders");
       case FIX_ADDRESSES ->
           new StepWords(
-              "correct the listeners", "Next, once each broker advertises an address of its own");
+              "correct the listeners", "Once each broker advertises an address of its own");
       case FIX_COORDINATORS ->
           new StepWords(
               "see the probable cause",
-              "Next, once you have repaired those coordinators or moved their leadership (check names the causes)");
-      case REFRESH_COORDINATORS -> new StepWords("refresh their commits", "Next");
+              "Once you have repaired those coordinators or moved their leadership (check names the causes)");
+      case REFRESH_COORDINATORS -> new StepWords("refresh their commits", "Run");
       case ADD_BROKERS ->
-          new StepWords("add brokers", "Next, once you have added brokers or lowered the setting");
+          new StepWords("add brokers", "Once you have added brokers or lowered the setting");
       case AWAIT_COORDINATORS ->
           new StepWords(
               "wait while they load",
-              "Next, once the coordinators have loaded (if they do not, read their brokers' logs)");
+              "Once the coordinators have loaded (if they do not, read their brokers' logs)");
     };
   }
 

@@ -7,7 +7,6 @@ import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.NextStep;
-import dev.kafkarecovery.plan.StartAdvice;
 import java.util.List;
 import java.util.Optional;
 
@@ -68,24 +67,18 @@ final class ControllerFindingText implements FamilyText<ControllerCheck.Step> {
       case RESTORE_CONTROLLER ->
           new StepWords(
               "restore it first",
-              zooKeeper
-                  ? "Next, once ZooKeeper and the controller work"
-                  : "Next, to bring the quorum back",
+              zooKeeper ? "Once ZooKeeper and the controller work" : "To bring the quorum back",
               command);
       case CHECK_ZOOKEEPER ->
-          new StepWords(
-              "check ZooKeeper", "Next, once you have checked ZooKeeper and the controller");
+          new StepWords("check ZooKeeper", "Once you have checked ZooKeeper and the controller");
       case COMPARE_METADATA ->
           new StepWords(
               "keep it down",
-              zooKeeper
-                  ? "Next, once ZooKeeper has its data back"
-                  : "Next, to compare the nodes' metadata",
+              zooKeeper ? "Once ZooKeeper has its data back" : "To compare the nodes' metadata",
               command);
       case FINISH_REBUILD ->
-          new StepWords("go on with its steps", "Next, to finish the rebuild", command);
-      case RESTORE_VOTERS ->
-          new StepWords("bring it back", "Next, to bring the voters back", command);
+          new StepWords("go on with its steps", "To finish the rebuild", command);
+      case RESTORE_VOTERS -> new StepWords("bring it back", "To bring the voters back", command);
     };
   }
 
@@ -107,13 +100,11 @@ final class ControllerFindingText implements FamilyText<ControllerCheck.Step> {
         "no failover, if it is dead", lines.get(0), lines.subList(1, lines.size()));
   }
 
-  private static Description unknownTopics(Finding<StartAdvice> finding, Findings all) {
+  private static Description unknownTopics(Finding<Integer> finding, Findings all) {
     return new Description(
         "their records are not served",
         "The cluster knows none of the topics on the disk of %s. %s"
-            .formatted(
-                Words.brokers(finding.evidence().stream().map(StartAdvice::node).toList()),
-                QuorumText.NEW_QUORUM),
+            .formatted(Words.brokers(finding.evidence()), QuorumText.NEW_QUORUM),
         List.of());
   }
 

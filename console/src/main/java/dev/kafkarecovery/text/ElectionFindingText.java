@@ -76,7 +76,7 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
       case SAVE_STRAYS ->
           new StepWords(
               "save the stray logs",
-              "Next, while such a broker is stopped, with DISKS set to its log directories",
+              "While such a broker is stopped, with DISKS set to its log directories",
               Optional.of(
                   Program.SALVAGE.command(
                       "collect stray-logs --whole-logs --log-dirs \"${DISKS:?}\"")));
@@ -99,15 +99,15 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
     List<Integer> brokers =
         all.evidence(ElectionCheck.OLD_LEADERS_UNREAD).stream().map(OldLeader::broker).toList();
     String names = Words.brokers(brokers);
-    if (PodText.anyInPod(brokers, all.offline().starts())) {
+    if (all.offline().anyInPod(brokers)) {
       return new StepWords(
           "hold, read the disk",
-          "Next, hold %s at once, with the commands below the start verdict. Then".formatted(names),
+          "Hold %s at once, with the commands below the start verdict. Then".formatted(names),
           Optional.of(Program.REPAIR.command("readers")));
     }
     return new StepWords(
         "keep down, read the disk",
-        "Next, before %s may start, with DISKS set to the log directories".formatted(names),
+        "Before %s may start, with DISKS set to the log directories".formatted(names),
         Optional.of(Program.REPAIR.command("check --log-dirs \"${DISKS:?}\"")));
   }
 
@@ -122,7 +122,7 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
         "truncated at startup",
         "Another replica was elected while these were down, so their disks may have the only copy of acknowledged records. Keep them down until their disks are read and collected: %s. If a disk is gone, declare its broker lost."
             .formatted(
-                PodText.anyInPod(brokers, all.offline().starts())
+                all.offline().anyInPod(brokers)
                     ? PodText.HOLD_AND_READ
                     : "with --log-dirs or --broker-shell, or after r in the console"),
         lines);

@@ -84,20 +84,18 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
       case STOP_AND_REWIND ->
           new StepWords(
               "stop them, then rewind",
-              "Next, once you have stopped "
-                  + Words.few(active(all.evidence(GroupCheck.WILL_SKIP))));
+              "Once you have stopped " + Words.few(active(all.evidence(GroupCheck.WILL_SKIP))));
       case REWIND_OR_KEEP ->
           new StepWords(
               "rewind or keep",
-              "Next, if repeating records is better than skipping them (else --uncertain keep)");
+              "If repeating records is better than skipping them (else --uncertain keep)");
       case ACCEPT ->
           new StepWords(
-              "check by hand, accept",
-              "Next, once you have checked these groups with their own tool");
+              "check by hand, accept", "Once you have checked these groups with their own tool");
       case MOVE_LEADERSHIP ->
           new StepWords(
               "move the leadership",
-              "Next, once you have moved the leadership to the intact copies (check prints the commands)");
+              "Once you have moved the leadership to the intact copies (check prints the commands)");
       case SKIP_CORRUPT_BATCH ->
           new StepWords(
               "skip the batch", "Only if these groups can do without the corrupt records");

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.finding.OfflineBrokers;
 import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;
 import java.util.List;
@@ -15,10 +15,10 @@ public final class LostBrokerText {
   private LostBrokerText() {}
 
   /** Stands in for the advice to start them. */
-  public static List<String> declared(OfflineBrokers offline) {
+  public static List<String> declared(Advice all) {
     List<String> lines = new ArrayList<>();
-    for (int broker : offline.lost()) {
-      StartAdvice advice = offline.starts().get(broker);
+    for (int broker : all.lost()) {
+      StartAdvice advice = all.nodes().get(broker);
       if (advice != null) {
         lines.add(
             "Broker %d was declared lost.".formatted(broker)

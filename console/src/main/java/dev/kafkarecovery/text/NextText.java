@@ -1,154 +1,249 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Situation;
-import dev.kafkarecovery.plan.StartAdvice;
+import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 
-/** The best next step of the whole incident: what to do, with which key, and what it costs. */
-public final class NextText {
-  public static final String NO_CONTROLLER =
-      "bring back a controller: nothing can be elected without one (d shows why, Q the steps).";
-  public static final String REBUILDING =
-      "finish the rebuild of the quorum (Q): its steps bring the brokers back safely.";
-  public static final String ELECTING = "wait for the elections that are under way.";
-  public static final String CANNOT_LEAD =
-      "wait for the leaders that you chose, or choose others (o): they cannot lead now.";
-
-  public static final String COPY_FIRST =
-      "copy and collect the remote segments (last row), or more may be lost. Then ";
-
-  public static final String COPY_REMOTE =
-      "copy the remote segments that kafka-salvage segments lists, before Kafka deletes them, and collect them.";
-
-  private NextText() {}
+/** A step of the advisor in words, the same in the console and in every command. */
+public record NextText(Advice advice, Step step) {
+  static final String CONTROLLERS = "a majority of the controllers, or ZooKeeper";
 
   /**
-   * An election.
+   * The next steps as a command prints them.
    *
-   * @param loss of electing these partitions now
-   * @param keys those that open their review
+   * @param connection the options that reach this cluster
    */
-  public static String election(
-      Situation situation, int partitions, DataLoss loss, String keys, boolean readOnly) {
-    String count = Words.count(partitions, "partition");
-    String elects = "%s %s %s".formatted(keys, readOnly ? "reviews" : "elects", count);
-    if (loss.none() && loss.abandoned() > 0) {
-      return "%s: no current record is lost, but %s %s truncated."
-          .formatted(
-              elects,
-              DecisionText.records(loss, loss.abandoned(), "abandoned record"),
-              Words.are(loss.abandoned()));
+  public static List<String> lines(Advice advice, String connection) {
+    List<String> lines = new ArrayList<>();
+    for (Step step : advice.upcoming()) {
+      lines.add((lines.isEmpty() ? "Next: " : "Then: ") + new NextText(advice, step).sentence(""));
+      for (String command : new StepCommands(advice, step, connection).lines()) {
+        if (!lines.contains(command)) {
+          lines.add(command);
+        }
+      }
     }
-    if (loss.none()) {
-      return elects + (readOnly ? " that can be elected" : "") + " without loss.";
+    return lines;
+  }
+
+  /** What a review says of the open steps that belong before its change. */
+  public static List<Notice> notices(Advice advice, List<Step> earlier) {
+    List<Notice> notices = new ArrayList<>();
+    for (Step step : earlier) {
+      NextText text = new NextText(advice, step);
+      List<String> sentences = new ArrayList<>(List.of("Before this change, " + text.sentence("")));
+      if (step.action() == Action.HOLD_POD) {
+        sentences.addAll(new StepCommands(advice, step, "").lines());
+      }
+      String gain =
+          step.returnWhole() > 0 && step.action() != Action.KEEP_DOWN
+              ? ": it may avoid a loss"
+              : "";
+      notices.add(new Notice("First " + text.what() + gain, sentences, step.partitions()));
     }
-    boolean salvageable = !readOnly && loss.removed() > 0;
-    String cost =
-        "Data loss: %s%s."
-            .formatted(DecisionText.loss(loss), salvageable ? ", less what it salvages" : "");
-    return switch (situation.step()) {
-      case ELECT_WITHOUT_LOSS -> "check the leaders that you chose (o). " + cost;
-      case KEEP_DOWN_AND_ELECT ->
-          "keep %s down; %s. %s".formatted(Words.brokers(situation.actOn()), elects, cost);
-      default -> elects + ". " + cost;
-    };
+    return notices;
+  }
+
+  /** The same as sentences. */
+  public static List<String> warnings(Advice advice, List<Step> earlier) {
+    return Notice.sentences(notices(advice, earlier));
   }
 
   /**
-   * A step that is not an election.
+   * What to do, and why.
    *
-   * @param keys those that put the cursor on these partitions; empty if it is there
+   * @param keys that take the step in the console; may be empty
    */
-  public static String other(
-      Situation situation, int partitions, String keys, Map<Integer, BrokerRecovery> recovery) {
+  public String sentence(String keys) {
+    String why = why();
+    return what()
+        + (keys.isEmpty() ? "" : " (" + keys + ")")
+        + (why.isEmpty() ? "" : ": " + why)
+        + ".";
+  }
+
+  private String what() {
+    String brokers = Words.brokers(step.nodes());
+    String partitions = Words.count(step.partitionCount(), "partition");
+    return switch (step.action()) {
+      case HOLD_POD -> "hold " + pods() + " now";
+      case STOP_STARTING -> "stop %s now, and %s automatic restarts".formatted(brokers, its());
+      case STOP_EMPTY_LEADER -> "stop " + brokers + " before you start another";
+      case ADD_READER -> "add a reader to " + pods();
+      case KEEP_ALL_DOWN -> "keep all brokers down";
+      case RESTORE_CONTROLLER -> "bring back a controller";
+      case START_CONTROLLERS -> "bring back " + CONTROLLERS;
+      case SAVE_DIFFERENCES -> "save the records that differ between the disks";
+      case START -> "start " + brokers;
+      case START_AT_RISK, START_UNCOMPARED ->
+          "start %s, at the risk that %s verdict names".formatted(brokers, its());
+      case SAVE -> "save %s before %s %s".formatted(unsaved(), brokers, one("starts", "start"));
+      case SAVE_LATER -> "keep " + brokers + " down until another broker serves";
+      case FIX -> "fix " + brokers;
+      case FIX_LOG -> "keep %s down and fix %s logs".formatted(brokers, its());
+      case SUPPLY_DIRS -> "add the other log directories of " + brokers;
+      case REPAIR_DIRS -> "make the logs of " + brokers + " readable";
+      case AWAIT_VERDICT -> "wait for the verdict on " + brokers;
+      case READ_DISK -> "check whether %s %s safe to start".formatted(brokers, one("is", "are"));
+      case SETTLE_VERDICT -> "check what the verdict on " + brokers + " leaves unknown";
+      case CHECK_PROCESS ->
+          "find out why %s %s serve".formatted(brokers, one("runs and does not", "run and do not"));
+      case WAIT -> SituationText.waitFor(step.nodes(), advice.recovery()) + " for " + brokers;
+      case AWAIT_ANSWER -> "wait a minute for " + brokers + " to answer";
+      case INSPECT -> "inspect " + partitions + " before electing";
+      case COPY_SEGMENTS -> "copy and collect the remote segments";
+      case ELECT -> election(partitions);
+      case KEEP_DOWN -> "keep %s down, and do what %s verdict asks for".formatted(brokers, its());
+      case DECLARE_LOST ->
+          "if %s will not come back, declare %s lost".formatted(brokers, one("it", "them"));
+      case RECREATE -> "create empty replicas for " + partitions;
+      case AWAIT_LEADER -> "wait for the leaders that you chose, or choose others";
+      case AWAIT_ELECTIONS -> "wait for the elections that are under way";
+      case CHECK -> "check whether applications work";
+      case FINDING -> repair(step.finding().orElseThrow().step());
+      case RESTORE_ORDER -> "restore the replica order";
+      case RESUME_OPERATOR -> "resume the operator";
+    };
+  }
+
+  private String why() {
+    return switch (step.action()) {
+      case HOLD_POD -> "Kubernetes starts a pod as soon as it can, and that start may lose records";
+      case STOP_STARTING -> "this start would lose records";
+      case STOP_EMPTY_LEADER ->
+          "it lost the records of %s, and the other replicas would truncate to its log"
+              .formatted(Words.count(step.partitionCount(), "partition"));
+      case ADD_READER -> "no disk can be read without one";
+      case KEEP_ALL_DOWN -> "one has met a quorum that lost its metadata";
+      case RESTORE_CONTROLLER -> "nothing can be elected without one";
+      case START_CONTROLLERS ->
+          "%s could not reach one. If they run, check the settings and the network"
+              .formatted(Words.brokers(step.nodes()));
+      case SAVE_DIFFERENCES -> "a start may truncate them";
+      case SAVE -> "they are not saved, and a start may truncate them";
+      case SAVE_LATER ->
+          "%s on it can be saved only then. If it has to start first, copy its disk"
+              .formatted(unsaved());
+      case START,
+          START_AT_RISK,
+          START_UNCOMPARED,
+          FIX,
+          AWAIT_VERDICT,
+          READ_DISK,
+          SETTLE_VERDICT,
+          CHECK_PROCESS,
+          WAIT ->
+          gain();
+      case FIX_LOG, SUPPLY_DIRS, REPAIR_DIRS ->
+          "that may reduce the loss in " + Words.count(step.partitionCount(), "partition");
+      case AWAIT_ANSWER -> "if not, check that %s, runs, and the connection".formatted(CONTROLLERS);
+      case INSPECT -> SituationText.cause(step.situation().orElseThrow());
+      case COPY_SEGMENTS -> "Kafka may delete them after an election";
+      case ELECT -> cost(step.loss());
+      case KEEP_DOWN -> "a start would lose records, or harm the quorum";
+      case RECREATE -> "their records are lost, unless they are saved from a disk";
+      case AWAIT_LEADER -> "they cannot lead now";
+      case FINDING -> FindingText.problem(step.finding().orElseThrow().summary());
+      case RESTORE_ORDER -> "an earlier run has changed it. Wait if that run is still going on";
+      case RESUME_OPERATOR -> "it is still paused";
+      case DECLARE_LOST, AWAIT_ELECTIONS, CHECK -> "";
+    };
+  }
+
+  private String repair(NextStep next) {
+    String label = new StepText(next, advice.findings().orElseThrow()).label();
+    boolean mayReturn =
+        next.repair().orElse(null) instanceof MoveRequest move
+            && !advice.lost().containsAll(move.lost());
+    return mayReturn ? "if the data is lost for good, " + label : label;
+  }
+
+  /** What the return of its nodes brings. */
+  private String gain() {
+    if (step.stage() == Stage.CONTROLLER) {
+      return "it is a controller, and no broker serves without a majority of them";
+    }
+    int whole = step.returnWhole();
+    int others = step.partitionCount() - whole;
+    List<String> gains = new ArrayList<>();
+    if (whole > 0) {
+      Set<Integer> awaited = step.alsoAwaited();
+      String intact = step.action() == Action.START ? "" : " if %s data is intact".formatted(its());
+      gains.add(
+          "no loss in "
+              + Words.count(whole, "partition")
+              + (awaited.isEmpty()
+                  ? intact
+                  : " if %s can be started too, and all data is intact"
+                      .formatted(Words.brokers(awaited))));
+    }
+    if (others > 0) {
+      gains.add(
+          "%s may still lack records"
+              .formatted(Words.count(others, whole > 0 ? "other partition" : "partition")));
+    }
+    boolean onlyReduces = whole == 0 && others > 0 && step.stage() == Stage.OTHER_LOGS;
+    return onlyReduces
+        ? "that may reduce the loss in " + Words.count(others, "partition")
+        : String.join("; ", gains);
+  }
+
+  private String election(String partitions) {
+    Situation situation = step.situation().orElseThrow();
     String brokers = Words.brokers(situation.actOn());
-    String count = Words.count(partitions, "partition");
-    String its = situation.actOn().size() == 1 ? "its" : "their";
-    String whole = "no loss in " + count;
-    String outcome =
-        situation.logFaulty() || situation.cause() == Situation.Cause.LAST_LEADER_RESTARTED
-            ? " may lack records"
-            : " can then be elected, with an unknown loss";
-    String stale =
-        situation.cause() == Situation.Cause.DIVERGED
-            ? "the live replicas of %s then truncate committed records".formatted(count)
-            : count + outcome;
-    String ifIntact =
-        situation.returnsWhole() ? "%s if %s data is intact".formatted(whole, its) : stale;
-    String wait = SituationText.waitFor(situation.actOn(), recovery) + " for " + brokers;
     return switch (situation.step()) {
-      case START ->
-          "start %s (f shows its verdict): %s."
-              .formatted(brokers, situation.returnsWhole() ? whole : stale);
-      case START_IF_INTACT -> "check and start %s (f): %s.".formatted(brokers, ifIntact);
-      case FIX -> "fix %s (f shows how): %s.".formatted(brokers, ifIntact);
-      case WAIT -> "%s: %s.".formatted(wait, ifIntact);
-      case WAIT_FOR_MORE -> "%s, which may reduce the loss in %s.".formatted(wait, count);
-      case SAVE_FIRST ->
-          "salvage before you start %s (f), or declare %s lost (b): %s."
-              .formatted(
-                  brokers,
-                  situation.actOn().size() == 1 ? "it" : "them",
-                  situation.returnsWhole() ? are(partitions) + " waiting" : stale);
-      case REPAIR ->
-          situation.cause() == Situation.Cause.UNREADABLE
-              ? "check %s (f), whose logs may reduce the loss in %s.".formatted(brokers, count)
-              : "repair the log directories of %s (f): %s waiting."
-                  .formatted(brokers, are(partitions));
-      case FIX_LOG ->
-          "keep %s down and fix %s logs (f): %s waiting.".formatted(brokers, its, are(partitions));
+      case KEEP_DOWN_AND_ELECT -> "keep %s down, and elect %s".formatted(brokers, partitions);
       case KEEP_DOWN ->
-          "keep %s down (f shows why): %s waiting.".formatted(brokers, are(partitions));
-      case STOP_FIRST ->
-          "stop %s before you start another: it lost the records of %s.".formatted(brokers, count);
-      case SUPPLY_DIRS ->
-          "add the other log directories of %s (r): %s not in those read."
-              .formatted(brokers, are(partitions));
-      case RECREATE ->
-          "%sc creates empty replicas for %s: their records are lost, unless it salvages them from a disk."
-              .formatted(keys, count);
-      case INSPECT, ELECT_WITHOUT_LOSS, ELECT, KEEP_DOWN_AND_ELECT, NONE ->
-          "inspect %s (%s).".formatted(count, keys.isEmpty() ? "the box below says why" : "tab");
+          "keep %s down, and elect only %s".formatted(brokers, Words.partitions(step.partitions()));
+      case REPAIR -> "if %s cannot be repaired, elect %s".formatted(brokers, partitions);
+      default -> "elect " + partitions;
     };
   }
 
-  /** A step after the elections, in the words of its row. */
-  public static String repair(String problem, String step, String keys, boolean hasReview) {
-    String key = hasReview ? "c reviews" : "enter shows";
-    return "%s%s the step for %s: %s.".formatted(keys, key, problem, step);
-  }
-
-  /** The return of stopped brokers, in place of a move of their replicas. */
-  public static String bringBack(Map<Integer, StartAdvice.Step> brokers, String keys) {
-    boolean safe = Set.copyOf(brokers.values()).equals(Set.of(StartAdvice.Step.START));
-    String names = Words.brokers(brokers.keySet());
-    return "%s. If the data is lost for good, %sc moves the replicas."
+  private static String cost(DataLoss loss) {
+    if (!loss.none()) {
+      return "data loss: "
+          + DecisionText.loss(loss)
+          + (loss.removed() > 0 ? ", less what is saved first" : "");
+    }
+    if (loss.abandoned() == 0) {
+      return "nothing is lost";
+    }
+    return "no current record is lost, but %s %s truncated"
         .formatted(
-            safe
-                ? "start " + names
-                : "bring back %s once f says that a start is safe".formatted(names),
-            keys);
+            DecisionText.records(loss, loss.abandoned(), "abandoned record"),
+            Words.are(loss.abandoned()));
   }
 
-  public static String checking(List<Integer> brokers) {
-    return "wait a moment: %s %s still being checked."
-        .formatted(Words.brokers(brokers), Words.are(brokers.size()));
+  private String unsaved() {
+    List<LogTail> tails = new ArrayList<>();
+    for (int node : step.nodes()) {
+      tails.addAll(Objects.requireNonNull(advice.nodes().get(node)).outcome().unsaved());
+    }
+    long offsets = LogTail.longest(tails).stream().mapToLong(tail -> tail.to() - tail.from()).sum();
+    return "up to " + Words.count(offsets, "record");
   }
 
-  public static String beyondWaiting(int partitions) {
-    return " Waiting does not help %s: move to them, then c."
-        .formatted(Words.count(partitions, "other partition"));
+  private String pods() {
+    return PodText.named(
+        step.nodes().stream().map(node -> advice.start(node).pod().orElseThrow()).toList());
   }
 
-  public static String running(String problem) {
-    return "wait for the step that is under way: %s.".formatted(problem);
+  private String its() {
+    return one("its", "their");
   }
 
-  private static String are(int partitions) {
-    return Words.count(partitions, "partition") + " " + Words.are(partitions);
+  private String one(String singular, String plural) {
+    return step.nodes().size() == 1 ? singular : plural;
   }
 }

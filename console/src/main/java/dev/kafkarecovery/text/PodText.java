@@ -2,114 +2,34 @@ package dev.kafkarecovery.text;
 
 import static dev.kafkarecovery.text.AdviceLine.command;
 
-import dev.kafkarecovery.cluster.Broker;
-import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartFault;
-import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.disk.Pods;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.workflow.election.Proposal;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
-import java.util.Set;
 import java.util.TreeSet;
-import java.util.function.IntFunction;
-import java.util.stream.Stream;
 
 /** What Kubernetes knows of a node, and the commands that hold and start it. */
 public final class PodText {
   private static final String WHAT_A_HOLD_IS =
       "A hold makes its image name invalid, so Kafka stays down and the volume stays attached. This tool then shows the commands that undo it.";
 
-  public static final String RESUME = "resume the operator, which is still paused (f, then y).";
   static final String HOLD_AND_READ =
       "hold their pods, which restart by themselves, and add readers (f and R in the console)";
 
   private PodText() {}
 
-  static boolean anyInPod(List<Integer> brokers, Map<Integer, StartAdvice> advice) {
-    return brokers.stream()
-        .flatMap(broker -> Stream.ofNullable(advice.get(broker)))
-        .anyMatch(one -> one.pod().isPresent());
-  }
-
-  /** What comes before any other step, as a sentence for the console; empty if nothing does. */
-  public static Optional<String> firstStep(StartText known) {
-    List<NodePod> toHold = new ArrayList<>();
-    List<NodePod> toRead = new ArrayList<>();
-    for (StartAdvice advice : known.advice().values()) {
-      BrokerRecovery broker = known.recovery().get(advice.node());
-      if (broker == null || broker.start().pod().isEmpty()) {
-        continue;
-      }
-      NodePod pod = broker.start().pod().get();
-      if (needsHold(advice, pod) && advice.remedy().isEmpty()) {
-        toHold.add(pod);
-      } else if (pod.needsReader() && !broker.comingBack()) {
-        toRead.add(pod);
-      }
-    }
-    if (!toHold.isEmpty()) {
-      return Optional.of(
-          "hold %s now (f, then y): %s."
-              .formatted(
-                  named(toHold),
-                  toHold.size() == 1 ? danger(toHold.get(0)) : "Kubernetes starts them"));
-    }
-    return toRead.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            "R reads the %s of %s."
-                .formatted(toRead.size() == 1 ? "disk" : "disks", named(toRead)));
-  }
-
   private static String danger(NodePod pod) {
     return pod.runs() ? "it is starting" : "Kubernetes starts it";
   }
 
-  /** The pods that would truncate logs which these elections have not read. */
-  public static List<NodePod> unread(Proposal proposal, IntFunction<Optional<NodePod>> pods) {
-    Set<Integer> brokers = new TreeSet<>();
-    proposal.plan().elections().forEach(one -> brokers.addAll(one.loss().unreadBrokers()));
-    // One that is only slow to answer may lead other partitions.
-    brokers.removeIf(id -> proposal.snapshot().broker(id).filter(Broker::live).isPresent());
-    return brokers.stream()
-        .flatMap(broker -> pods.apply(broker).stream())
-        .filter(pod -> pod.state() != NodePod.State.HELD)
-        .toList();
-  }
-
-  /** For the pods of {@link #unread}; empty if there is none. */
-  public static List<String> holdUnread(List<NodePod> pods) {
-    Set<String> lines = new LinkedHashSet<>();
-    for (NodePod pod : pods) {
-      lines.add(
-          "Hold %s now. Kubernetes starts a pod as soon as it can, and after an election the start truncates the records that were not read:"
-              .formatted(named(pods)));
-      new PodCommands(pod).hold().forEach(command -> lines.add(StartText.COMMAND + command));
-    }
-    return List.copyOf(lines);
-  }
-
-  /** The same for the review of an election in the console. */
-  static Optional<Notice> holdFirst(List<NodePod> pods) {
-    return pods.isEmpty()
-        ? Optional.empty()
-        : Optional.of(
-            new Notice(
-                "Hold %s first, or its unread records are truncated".formatted(named(pods)),
-                holdUnread(pods),
-                List.of()));
-  }
-
   /** A pod's number is often not its node's ID. */
-  private static String named(List<NodePod> pods) {
+  static String named(List<NodePod> pods) {
     String brokers = Words.brokers(pods.stream().map(NodePod::node).toList());
     return pods.size() == 1 ? "%s (pod %s)".formatted(brokers, pods.get(0).name()) : brokers;
   }
@@ -145,13 +65,9 @@ public final class PodText {
     return "Its pod %s %s.".formatted(pod.name(), String.join("; ", clauses));
   }
 
-  /**
-   * What follows a verdict.
-   *
-   * @param connection the options that reach this cluster
-   */
-  static List<AdviceLine> afterVerdict(
-      StartAdvice advice, BrokerStart start, NodePod pod, String connection) {
+  /** What follows a verdict. */
+  static List<AdviceLine> afterVerdict(Advice all, StartAdvice advice, NodePod pod) {
+    BrokerStart start = all.start(advice.node());
     List<AdviceLine> lines = new ArrayList<>(List.of(AdviceLine.detail(summary(pod))));
     if (advice.remedy().isPresent()) {
       lines.add(
@@ -159,7 +75,7 @@ public final class PodText {
               "The script leaves it held: its image name is invalid, so Kubernetes cannot start it. Look again afterwards: this tool then verifies the disk, and gives the command that starts it."));
       return lines;
     }
-    if (needsHold(advice, pod)) {
+    if (all.nodesTo(Action.HOLD_POD).contains(pod.node())) {
       lines.add(
           new AdviceLine(
               AdviceLine.Kind.WARNING,
@@ -180,10 +96,7 @@ public final class PodText {
     if (pod.needsReader()) {
       lines.add(
           AdviceLine.detail(
-              "To read its disk, add a reader: a container that mounts its volumes read-only. In the console, press R."));
-      lines.add(
-          new AdviceLine(
-              AdviceLine.Kind.NEXT, "Next: " + Program.REPAIR.command("readers " + connection)));
+              "To read its disk, add a reader: a container that mounts its volumes read-only (kafka-repair readers, or R in the console)."));
     } else if (advice.faulty() && pod.runs()) {
       lines.add(AdviceLine.detail("Its disk is judged between two starts: look again then."));
     }
@@ -192,7 +105,8 @@ public final class PodText {
         lines.add(
             AdviceLine.detail(
                 "To enlarge its volume, raise the storage request here and in the cluster's resource or chart:"));
-        lines.add(command("# " + new PodCommands(pod).kubectl(List.of("edit", "pvc", claim))));
+        lines.add(
+            AdviceLine.commented(new PodCommands(pod).kubectl(List.of("edit", "pvc", claim))));
       }
     }
     if (pod.state() == NodePod.State.HELD
@@ -201,7 +115,7 @@ public final class PodText {
       lines.add(
           AdviceLine.detail(safe ? "To start it:" : "If you decide to start it all the same:"));
       for (AdviceLine line : start(pod)) {
-        lines.add(safe || !line.toRun() ? line : command("# " + line.text()));
+        lines.add(safe || !line.toRun() ? line : AdviceLine.commented(line.text()));
       }
     }
     return lines;
@@ -228,24 +142,16 @@ public final class PodText {
     }
     List<AdviceLine> lines =
         new ArrayList<>(List.of(AdviceLine.detail(condition + ", hold it now (without the #):")));
-    hold(pod).forEach(line -> lines.add(command("# " + line.text())));
+    hold(pod).forEach(line -> lines.add(AdviceLine.commented(line.text())));
     lines.add(AdviceLine.detail(WHAT_A_HOLD_IS));
     return lines;
   }
 
-  static boolean needsHold(StartAdvice advice, NodePod pod) {
-    boolean harmful =
-        advice.outcome().kind().compareTo(StartVerdict.Kind.SAVE_FIRST) >= 0
-            || advice.outcome().has(StartRisk.Kind.REPAIR_NOT_VISIBLE)
-            || advice.outcome().has(StartRisk.Kind.ELECTED_UNREAD);
-    return harmful && pod.state() != NodePod.State.HELD;
-  }
-
   /** The commands of {@link #afterVerdict} that are to be run now; may be empty. */
-  public static List<String> commands(StartAdvice advice, BrokerStart start) {
-    return start
+  public static List<String> commands(Advice all, StartAdvice advice) {
+    return all.start(advice.node())
         .pod()
-        .map(pod -> AdviceLine.commands(afterVerdict(advice, start, pod, "")))
+        .map(pod -> AdviceLine.commands(afterVerdict(all, advice, pod)))
         .orElse(List.of());
   }
 
@@ -265,7 +171,7 @@ public final class PodText {
       lines.add(
           AdviceLine.detail(
               "Later, once it serves and no other broker has to stay down, resume the operator (without the #):"));
-      lines.add(command("# " + commands.resume().get()));
+      lines.add(AdviceLine.commented(commands.resume().get()));
     }
     return lines;
   }

@@ -1,9 +1,8 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.Gap;
-import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.history.Outage;
@@ -30,15 +29,13 @@ public final class ProposalText {
   private final Proposal proposal;
   private final List<PlannedElection> elections;
   private final PlanSummary summary;
-  private final Map<Integer, BrokerRecovery> recovery;
+  private final Advice advice;
 
-  public ProposalText(Proposal proposal) {
-    this(proposal, Map.of());
-  }
-
-  /** With the estimates of these brokers. */
-  public ProposalText(Proposal proposal, Map<Integer, BrokerRecovery> recovery) {
-    this.recovery = recovery;
+  /**
+   * @param advice tells which open steps belong before these elections
+   */
+  public ProposalText(Proposal proposal, Advice advice) {
+    this.advice = advice;
     this.proposal = proposal;
     elections = proposal.plan().elections();
     summary = new PlanSummary(elections);
@@ -69,13 +66,13 @@ public final class ProposalText {
         : stake() + " Type";
   }
 
-  /** The loss first, then what would avoid it. */
+  /** The loss. */
   public List<String> cost() {
     if (elections.isEmpty()) {
       return List.of();
     }
     if (proposal.newReplicas().isEmpty()) {
-      return Stream.concat(Stream.of(summary.loss()), Notice.sentences(advice()).stream()).toList();
+      return List.of(summary.loss());
     }
     return List.of(
         "ALL REPLICAS ARE LOST for %s: %s."
@@ -100,16 +97,16 @@ public final class ProposalText {
         summary.decision() + (proposal.risksRemote() ? " Tiered storage may lose more." : ""));
   }
 
-  private List<Notice> advice() {
-    return proposal.newReplicas().isEmpty()
-        ? new WaitAdvice(elections, proposal.decisions()).notices(recovery)
-        : List.of();
+  private List<Notice> earlierSteps() {
+    return NextText.notices(advice, advice.before(proposal));
   }
 
   /** What needs attention besides the loss. */
   public List<String> warnings() {
-    return Notice.sentences(
-        Stream.concat(MemoryText.replacedNotice(proposal).stream(), risks().stream()).toList());
+    List<Notice> notices = new ArrayList<>(earlierSteps());
+    MemoryText.replacedNotice(proposal).ifPresent(notices::add);
+    notices.addAll(risks());
+    return Notice.sentences(notices);
   }
 
   /** Overrides and notes, what else is truncated, and what is saved. */
@@ -128,17 +125,12 @@ public final class ProposalText {
                 .filter(any -> !suspect.isEmpty())
                 .toList(),
             MemoryText.replacedNotice(proposal).stream().toList(),
-            PodText.holdFirst(PodText.unread(proposal, this::pod)).stream().toList(),
+            earlierSteps(),
             ResultText.causes(proposal.unsent(), "left out"),
             guessedDisks(),
-            advice(),
             risks())
         .flatMap(List::stream)
         .toList();
-  }
-
-  private Optional<NodePod> pod(int broker) {
-    return Optional.ofNullable(recovery.get(broker)).flatMap(one -> one.start().pod());
   }
 
   private List<Notice> guessedDisks() {

@@ -74,7 +74,8 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
     commands.forEach(line -> lines.add(command(line)));
     lines.add(AdviceLine.detail("To undo, before it has started:"));
     lines.add(
-        command("# " + pod.map(one -> one.once(/* asRoot= */ false, undo)).orElse(there + undo)));
+        AdviceLine.commented(
+            pod.map(one -> one.once(/* asRoot= */ false, undo)).orElse(there + undo)));
     return lines;
   }
 

@@ -357,7 +357,7 @@ public final class QuorumStepText {
                     .formatted(node)));
       } else if (verdict(node).has(StartRisk.Kind.LEADS_EMPTY)) {
         lines.addAll(beginEmpty(node));
-      } else if (!state().active() && VerdictText.onlyUncompared(verdict(node))) {
+      } else if (!state().active() && verdict(node).onlyUncompared()) {
         lines.add(
             AdviceLine.detail(
                 "The logs of node %d were compared with the other disks that were read: no unsaved record differs."

@@ -93,44 +93,44 @@ final class ReplicaFindingText implements FamilyText<Step> {
     return switch (action) {
       case ELECT ->
           new StepWords(
-              "elect leaders",
-              "Next",
+              "bring back, or elect",
+              "Run",
               Optional.of(
                   Program.UNCLEAN_RECOVERY.command(
                       "--all-offline-partitions --show-replica-info")));
-      case MOVE -> new StepWords("move replicas", new OfflineReplicaText(all).beforeMove());
-      case CONTINUE_MOVE -> new StepWords("continue the move", "Next");
-      case LOWER_MIN_ISR -> new StepWords("lower min ISR", "Next");
-      case ADVANCE -> new StepWords("advance", "Next");
-      case SWAP_BACK -> new StepWords("swap back", "Next");
+      case MOVE -> new StepWords("move replicas", "If %s will not come back".formatted(down(all)));
+      case CONTINUE_MOVE -> new StepWords("continue the move", "Run");
+      case LOWER_MIN_ISR -> new StepWords("lower min ISR", "Run");
+      case ADVANCE -> new StepWords("advance", "Run");
+      case SWAP_BACK -> new StepWords("swap back", "Run");
       case RECREATE ->
           new StepWords(
               StepText.label(step, "recreate the followers", "recreate"),
               step.after().isEmpty()
-                  ? "Next, if their brokers' logs say \"marked as failed\""
+                  ? "If their brokers' logs say \"marked as failed\""
                   : StepText.next(step));
       case FIX_FOLLOWERS ->
           new StepWords(
               "see the probable cause",
-              "Next, once you have removed what keeps the followers from copying");
+              "Once you have removed what keeps the followers from copying");
       case PROTECT_UPLOADS ->
           new StepWords(
               "keep them from leading",
-              "Next, once you have done what check lists for those followers, and their leaders have uploaded");
+              "Once you have done what check lists for those followers, and their leaders have uploaded");
       case AWAIT_FOLLOWERS ->
           new StepWords(
               "wait for followers",
-              "Next, once the followers have caught up (if they do not, read their brokers' logs)");
+              "Once the followers have caught up (if they do not, read their brokers' logs)");
       case AWAIT_REASSIGNMENT ->
           new StepWords(
               "wait for the reassignment",
-              "Next, once the reassignments that somebody else began have completed");
+              "Once the reassignments that somebody else began have completed");
       case AWAIT_WRITE ->
           new StepWords(
               "wait for a write",
-              "Next, once those partitions have had a write or a new in-sync replica");
+              "Once those partitions have had a write or a new in-sync replica");
       case AWAIT_LEADERS ->
-          new StepWords("see details", "Next, once you have fixed what could not be read");
+          new StepWords("see details", "Once you have fixed what could not be read");
     };
   }
 
@@ -176,7 +176,7 @@ final class ReplicaFindingText implements FamilyText<Step> {
       return "min.insync.replicas is higher than the replica count, which Kafka before 3.7 does not allow for.";
     }
     return "Too few replicas are live. %s If copying takes too long, lower min ISR meanwhile."
-        .formatted(new OfflineReplicaText(all).remedy());
+        .formatted(moveIfLost(all));
   }
 
   private static String stalled(Finding<Affected> finding) {
@@ -216,9 +216,7 @@ final class ReplicaFindingText implements FamilyText<Step> {
 
   private static Description offlineReplicas(Finding<Affected> finding, Findings all) {
     String explanation =
-        finding.step().action() == Step.CONTINUE_MOVE
-            ? MOVE_BEGUN
-            : new OfflineReplicaText(all).remedy();
+        finding.step().action() == Step.CONTINUE_MOVE ? MOVE_BEGUN : moveIfLost(all);
     return new Description(
         "no copy on " + Words.brokers(all.health().downBrokers()),
         explanation,
@@ -399,5 +397,30 @@ final class ReplicaFindingText implements FamilyText<Step> {
         "Recreate " + Words.count(recreate.planned(), "follower"),
         warnings,
         List.of("Each broker is removed from its partition and added again."));
+  }
+
+  private static String moveIfLost(Findings all) {
+    return "Move the replicas of %s if that data is lost for good.".formatted(down(all))
+        + (all.offline().failedDirs().isEmpty()
+            ? ""
+            : " A log directory that was repaired needs a restart of its broker.");
+  }
+
+  /** {@code broker 4 and log directory /data2 of broker 3}. */
+  private static String down(Findings all) {
+    List<String> places = new ArrayList<>();
+    List<Integer> stopped = new ArrayList<>();
+    for (int broker : all.health().downBrokers()) {
+      List<String> failed = all.offline().failedDirs().get(broker);
+      if (failed == null) {
+        stopped.add(broker);
+      } else {
+        places.add("log directory %s of broker %d".formatted(String.join(", ", failed), broker));
+      }
+    }
+    if (!stopped.isEmpty()) {
+      places.add(0, Words.brokers(stopped));
+    }
+    return String.join(" and ", places);
   }
 }

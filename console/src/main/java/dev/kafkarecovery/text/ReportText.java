@@ -176,7 +176,8 @@ public record ReportText(IncidentReport report, String cluster) {
     lines.add(String.join(" ", state));
     lines.addAll(QuorumText.report(report.quorum(), report.begunAt()));
     if (net.needsRemoteCopy()) {
-      lines.add("To do: " + NextText.COPY_REMOTE);
+      lines.add(
+          "To do: copy the remote segments that kafka-salvage segments lists, before Kafka deletes them, and collect them.");
     }
     return lines;
   }

@@ -1,8 +1,6 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.NextStep;
-import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.restore.Obstacle;
 import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
@@ -160,9 +158,9 @@ public final class RestoreText {
       case RECREATED -> "Review the restore again.";
       case NO_LEADER -> "Elect a leader first: " + Program.CONSOLE.command(connection);
       case BELOW_MIN_ISR ->
-          "acks=all writes fail. Next: " + Program.REPAIR.command("check " + connection);
+          "acks=all writes fail. For the repair: " + Program.REPAIR.command("check " + connection);
       case HANGING_TRANSACTION ->
-          "Abort it first; its committed records are then restored too. Next: "
+          "Abort it first; its committed records are then restored too. For the repair: "
               + Program.REPAIR.command("check " + connection);
       case PERMISSION -> "A restore needs READ, WRITE and DESCRIBE_CONFIGS on the topic.";
       case TOO_LARGE -> "Raise that limit on the topic with kafka-configs.sh.";
@@ -201,23 +199,5 @@ public final class RestoreText {
             whole && acknowledged != total
                 ? " The topics changed after the review; the report accounts for each record."
                 : "");
-  }
-
-  /** Why records should be restored only after the earlier repairs. */
-  public static List<String> tooEarly(NextStep restore) {
-    List<String> warnings = new ArrayList<>();
-    for (Stage stage : restore.after()) {
-      warnings.add(
-          switch (stage) {
-            case ELECTIONS -> "Partitions without a leader accept no records.";
-            case COORDINATORS ->
-                "Some groups cannot be checked yet. If they need a rewind, they will skip restored records.";
-            case REWINDS -> "Rewind the consumer groups first, or they will skip restored records.";
-            case TRANSACTIONS ->
-                "read_committed consumers will not reach the records until the blocking transactions have ended.";
-            default -> "Partitions below min ISR accept no records.";
-          });
-    }
-    return warnings;
   }
 }

@@ -13,7 +13,6 @@ import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Set;
 
 /** The progress and outcome of a run, in the tools and the console. */
 public final class RunText {
@@ -72,15 +71,6 @@ public final class RunText {
 
   public static String salvaged(Path directory) {
     return "salvaged records: " + Program.SALVAGE.command("list " + Words.path(directory));
-  }
-
-  /** What follows a look at the replicas. */
-  public static String electNext(Set<Integer> lost, String connection) {
-    return "Next, unless you wait for the brokers named above: "
-        + Program.UNCLEAN_RECOVERY.command(
-            "--all-offline-partitions --automated-recovery --salvage-dir salvage ")
-        + (lost.isEmpty() ? "" : MemoryText.lostOption(lost) + " ")
-        + connection;
   }
 
   /** For partitions that were selected and have nobody to elect. */

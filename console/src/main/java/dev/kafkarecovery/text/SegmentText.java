@@ -175,36 +175,6 @@ public final class SegmentText {
     return new Review(TITLE, List.of(), remarks, refused(after), Review.Layout.TABLE, List.of());
   }
 
-  /** The step that comes before an election. */
-  public static String first(String connection) {
-    return "First copy the remote segments that this lists: "
-        + Program.SALVAGE.command("segments " + connection);
-  }
-
-  /** What follows the copying. */
-  public static List<String> next(Path directory, Path copies, String connection) {
-    return List.of(
-        dismiss(connection),
-        "Next, with the copies in %s and one salvage directory for all steps: %s"
-            .formatted(
-                Words.path(copies),
-                Program.SALVAGE.command(
-                    "collect %s --segments %s %s"
-                        .formatted(Words.path(directory), Words.path(copies), connection))));
-  }
-
-  /** The election, with the same directory, so that one restore has all records in order. */
-  public static String elect(Path directory, String connection) {
-    return "Next, unless you wait for the stopped brokers: "
-        + Program.UNCLEAN_RECOVERY.command(
-            "--all-offline-partitions --automated-recovery --salvage-dir %s %s"
-                .formatted(Words.path(directory), connection));
-  }
-
-  public static String check(String connection) {
-    return "Next: " + Program.REPAIR.command("check " + connection);
-  }
-
   public static String dismiss(String connection) {
     return "To go on without collecting them: "
         + Program.SALVAGE.command("segments --dismiss " + connection);

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.NodePod;
@@ -7,17 +9,13 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
-import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.plan.UnsavedRecords;
-import dev.kafkarecovery.startup.StoppedCluster;
+import dev.kafkarecovery.startup.LogSources;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -25,11 +23,7 @@ import java.util.Set;
  *
  * @param connection the options that reach this cluster, for printed commands
  */
-public record StartText(
-    Map<Integer, BrokerRecovery> recovery,
-    Map<Integer, StartAdvice> advice,
-    UnsavedRecords unsaved,
-    String connection) {
+public record StartText(Advice advice, String connection) {
   public static final String NO_CLUSTER =
       "No cluster was asked, so no partition is shown: add --bootstrap-server.";
   public static final String COMMAND = "    ";
@@ -41,7 +35,7 @@ public record StartText(
   }
 
   /** All that a log tells which does not name its node. */
-  public static List<AdviceLine> ofUnnamed(BrokerRecovery recovery) {
+  private static List<AdviceLine> ofUnnamed(BrokerRecovery recovery) {
     List<AdviceLine> lines =
         new ArrayList<>(
             List.of(AdviceLine.of("broker of unknown ID: " + stateWithoutCluster(recovery))));
@@ -78,48 +72,25 @@ public record StartText(
   }
 
   /** All that is known when no broker serves. */
-  public List<AdviceLine> withoutCluster(StoppedCluster stopped) {
+  public List<AdviceLine> withoutCluster() {
     List<AdviceLine> lines = new ArrayList<>();
-    recovery
-        .values()
-        .forEach(
-            broker ->
-                lines.add(
-                    AdviceLine.of(
-                        "broker %d: %s".formatted(broker.broker(), stateWithoutCluster(broker)))));
-    OutageText outage = new OutageText(stopped, recovery, advice);
+    for (BrokerRecovery broker : advice.recovery().values()) {
+      if (broker.broker() == LogSources.UNNAMED) {
+        lines.addAll(ofUnnamed(broker));
+      } else {
+        lines.add(
+            AdviceLine.of("broker %d: %s".formatted(broker.broker(), stateWithoutCluster(broker))));
+      }
+    }
+    OutageText outage = new OutageText(advice);
     lines.addAll(outage.saveFirst(connection));
     outage.details().forEach(sentence -> lines.add(AdviceLine.of(sentence)));
     lines.addAll(all());
     return lines;
   }
 
-  /** The order for brokers of a cluster that answers; empty unless several may be started. */
-  public Optional<String> order(Map<Integer, BrokerOutlook> outlooks) {
-    List<String> order =
-        outlooks.entrySet().stream()
-            .filter(one -> mayBeOrdered(one.getKey()) && !starting(one.getKey()))
-            .sorted(Comparator.comparing(one -> -one.getValue().bringsBack()))
-            .map(
-                one ->
-                    "broker %d (brings back %s)"
-                        .formatted(
-                            one.getKey(), Words.count(one.getValue().bringsBack(), "partition")))
-            .toList();
-    return order.size() < 2
-        ? Optional.empty()
-        : Optional.of(
-            "Start order, once each is safe to start: %s."
-                .formatted(String.join(", then ", order)));
-  }
-
-  private boolean mayBeOrdered(int broker) {
-    StartAdvice one = advice.get(broker);
-    return one == null || one.step().compareTo(StartAdvice.Step.SAVE) < 0;
-  }
-
   private boolean starting(int broker) {
-    BrokerRecovery known = recovery.get(broker);
+    BrokerRecovery known = advice.recovery().get(broker);
     return known != null && known.comingBack();
   }
 
@@ -127,33 +98,27 @@ public record StartText(
   public List<AdviceLine> all() {
     List<AdviceLine> lines = new ArrayList<>();
     List<Integer> unread = new ArrayList<>();
-    for (StartAdvice one : advice.values()) {
-      BrokerRecovery known = recovery.get(one.node());
-      BrokerStart start = known == null ? BrokerStart.NONE : known.start();
+    for (StartAdvice one : advice.shownNodes().values()) {
+      BrokerStart start = advice.start(one.node());
       boolean hasDisk = start.verdict().isPresent() || start.pending();
-      boolean warns =
-          one.step().compareTo(StartAdvice.Step.SAVE) >= 0
-              || start.pod().filter(pod -> PodText.needsHold(one, pod)).isPresent();
+      boolean warns = one.warns() || advice.nodesTo(Action.HOLD_POD).contains(one.node());
+      boolean known =
+          hasDisk || start.pod().isPresent() || one.verdict().has(StartRisk.Kind.SAVED_EARLIER);
       if (one.remedy().isPresent()) {
         lines.add(AdviceLine.of(""));
         lines.add(AdviceLine.of(VerdictText.beforeRemedy(one.node())));
-        faults("Broker " + one.node(), start, lines);
-        remedy(one.remedy().get(), lines);
       }
-      boolean inPod = start.pod().isPresent();
-      if (warns || one.faulty() || ((hasDisk || inPod) && !starting(one.node()))) {
+      // A warning stands above the faults, and a start below them.
+      boolean faultsFirst = one.remedy().isPresent() || one.outcome().startable();
+      if (faultsFirst) {
+        faults("Broker " + one.node(), start, lines);
+      }
+      one.remedy().ifPresent(remedy -> remedy(remedy, lines));
+      if (warns || one.faulty() || !start.faults().isEmpty() || (known && !starting(one.node()))) {
         lines.add(AdviceLine.of(""));
-        List<AdviceLine> verdict =
-            new ArrayList<>(VerdictText.lines(one, unsaved, hasDisk, connection));
-        // A hold comes before the commands that lead on.
-        int steps =
-            (int) verdict.stream().takeWhile(line -> line.kind() != AdviceLine.Kind.NEXT).count();
-        start
-            .pod()
-            .ifPresent(
-                pod -> verdict.addAll(steps, PodText.afterVerdict(one, start, pod, connection)));
-        lines.addAll(verdict);
-        if (one.remedy().isEmpty()) {
+        lines.addAll(VerdictText.lines(one, advice.unsaved()));
+        start.pod().ifPresent(pod -> lines.addAll(PodText.afterVerdict(advice, one, pod)));
+        if (!faultsFirst) {
           faults("Broker " + one.node(), start, lines);
         }
       } else if (!starting(one.node())) {
@@ -223,7 +188,7 @@ public record StartText(
     RemedyScript.lines(remedy).forEach(command -> lines.add(AdviceLine.command(command)));
 
     lines.add(AdviceLine.detail("To undo, before it has started again:"));
-    RemedyScript.undo(remedy).forEach(command -> lines.add(AdviceLine.command("# " + command)));
+    RemedyScript.undo(remedy).forEach(command -> lines.add(AdviceLine.commented(command)));
   }
 
   /** Such as {@code On kafka-3.example.net, as user kafka}. */

@@ -18,7 +18,7 @@ public final class StepText {
 
   /** The lead of a step that needs nothing from the operator first. */
   static String next(NextStep step) {
-    return step.after().isEmpty() ? "Next" : "Next, after " + earlier(step);
+    return step.after().isEmpty() ? "Run" : "After " + earlier(step);
   }
 
   /** What a step that has to wait is waiting for. */

@@ -69,17 +69,17 @@ final class TransactionFindingText implements FamilyText<TransactionCheck.Step> 
       case AWAIT_TRANSACTIONS ->
           new StepWords(
               "see details",
-              "Next, once their producers are stopped, their partitions are writable and their coordinators respond");
+              "Once their producers are stopped, their partitions are writable and their coordinators respond");
       case RAISE_EPOCHS ->
           new StepWords(
               StepText.label(step, "raise their epochs", "fence"),
               step.after().isEmpty()
-                  ? "Next, once you have stopped their producers"
+                  ? "Once you have stopped their producers"
                   : StepText.next(step));
       case RELOAD_COORDINATORS ->
           new StepWords(
               "move their coordinators",
-              "Next, once their coordinators have moved or restarted (check names them)");
+              "Once their coordinators have moved or restarted (check names them)");
       case ABANDON -> new StepWords("use new IDs", "Once their applications have new IDs");
     };
   }

@@ -59,7 +59,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
       case COLLECT ->
           new StepWords(
               "collect records",
-              "Next, with their disks and before those brokers start",
+              "With their disks and before those brokers start",
               all.offline().unsaved().directory().map(VerdictText::collect));
       case ACCEPT_LOSS ->
           new StepWords("tell the owners, dismiss", "Once the topics' owners know of the loss");
@@ -71,10 +71,9 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
       case RESTORE_SETTINGS -> new StepWords(settingsLabel(step), StepText.next(step));
       case KEEP_SETTINGS ->
           new StepWords(
-              "keep the settings",
-              "Next, to keep the lower min ISR (min-isr --restore reverts it)");
+              "keep the settings", "To keep the lower min ISR (min-isr --restore reverts it)");
       case AWAIT_ANSWERS ->
-          new StepWords("see details", "Next, once you have fixed what could not be read");
+          new StepWords("see details", "Once you have fixed what could not be read");
     };
   }
 
@@ -101,7 +100,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
   private static Description unsaved(Finding<LogTail> finding, Findings all) {
     List<String> lines = new ArrayList<>();
     for (LogTail tail : finding.evidence()) {
-      boolean stopped = all.offline().starts().containsKey(tail.broker());
+      boolean stopped = !all.health().liveBrokers().contains(tail.broker());
       lines.add(
           tail.subject() + (stopped ? "" : ": it has started since, so they are probably lost"));
     }
@@ -112,7 +111,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
             : "probably truncated",
         "The leader lacks these records, or a replica that may become it does, so a start can truncate them. Save them before that%s."
             .formatted(
-                PodText.anyInPod(brokers, all.offline().starts())
+                all.offline().anyInPod(brokers)
                     ? ": " + PodText.HOLD_AND_READ
                     : ", with its disk in --log-dirs or behind --broker-shell, or after r in the console"),
         lines,

@@ -9,10 +9,8 @@ import dev.kafkarecovery.plan.UnsavedRecords;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 
@@ -66,17 +64,6 @@ public final class VerdictText {
     }
   }
 
-  /** Whether the disk shows no risk, and only a cluster to compare it with is missing. */
-  static boolean onlyUncompared(StartAdvice advice) {
-    return !advice.faulty() && onlyUncompared(advice.outcome());
-  }
-
-  static boolean onlyUncompared(StartVerdict verdict) {
-    return verdict.has(StartRisk.Kind.NO_CLUSTER)
-        && verdict.unsaved().isEmpty()
-        && verdict.without(StartRisk.Kind.NO_CLUSTER).risks().isEmpty();
-  }
-
   /** The verdict in a few words, for a broker's row while no broker answers. */
   static String withoutCluster(StartAdvice advice) {
     StartVerdict verdict = advice.outcome();
@@ -85,7 +72,7 @@ public final class VerdictText {
       case SAVE_FIRST -> "SAVE FIRST";
       case KEEP_DOWN -> "KEEP IT DOWN";
       case UNKNOWN ->
-          onlyUncompared(advice) ? "unknown if safe to start" : "unknown if safe: read f";
+          advice.onlyUncompared() ? "unknown if safe to start" : "unknown if safe: read f";
     };
   }
 
@@ -100,25 +87,12 @@ public final class VerdictText {
             SUPPLY_DISK);
   }
 
-  /**
-   * The verdict, its reasons, and the commands that lead on.
-   *
-   * @param hasDisk the options lead to this broker's disk
-   * @param connection the options that reach this cluster
-   */
-  public static List<AdviceLine> lines(
-      StartAdvice advice, UnsavedRecords unsaved, boolean hasDisk, String connection) {
-    return lines(new Subject(advice), unsaved, hasDisk, connection);
+  /** The verdict and its reasons. The advisor's steps have the commands. */
+  static List<AdviceLine> lines(StartAdvice advice, UnsavedRecords unsaved) {
+    return lines(new Subject(advice), unsaved);
   }
 
-  /** The same for the verdict on a disk alone. */
-  static List<AdviceLine> lines(
-      int node, StartVerdict verdict, UnsavedRecords unsaved, String connection) {
-    return lines(new Subject(node, verdict), unsaved, /* hasDisk= */ true, connection);
-  }
-
-  private static List<AdviceLine> lines(
-      Subject subject, UnsavedRecords unsaved, boolean hasDisk, String connection) {
+  private static List<AdviceLine> lines(Subject subject, UnsavedRecords unsaved) {
     StartVerdict verdict = subject.outcome();
     List<String> reasons = reasons(subject);
     List<AdviceLine> lines = new ArrayList<>();
@@ -134,12 +108,18 @@ public final class VerdictText {
     if (verdict.kind() == StartVerdict.Kind.SAVE_FIRST) {
       costOfSaving(subject, unsaved).forEach(sentence -> lines.add(AdviceLine.detail(sentence)));
     }
-    if (!verdict.unsaved().isEmpty() && unsaved.directory().isPresent()) {
+    return lines;
+  }
 
-      String next = hasDisk || subject.inPod() ? "Next: " : "Next, with its disk in --log-dirs: ";
+  /** The same with the commands, for a node that a step of the quorum holds back. */
+  static List<AdviceLine> lines(
+      int node, StartVerdict verdict, UnsavedRecords unsaved, String connection) {
+    List<AdviceLine> lines = lines(new Subject(node, verdict), unsaved);
+    if (!verdict.unsaved().isEmpty() && unsaved.directory().isPresent()) {
       lines.add(
           new AdviceLine(
-              AdviceLine.Kind.NEXT, next + collect(unsaved.directory().get()) + " " + connection));
+              AdviceLine.Kind.NEXT,
+              "Next: " + collect(unsaved.directory().get()) + " " + connection));
     }
     if (verdict.has(StartRisk.Kind.NOT_REPAIRED)) {
       // The repair may bring back the very logs whose absence calls for an election.
@@ -151,7 +131,7 @@ public final class VerdictText {
         lines.add(
             AdviceLine.detail(
                 "The console groups them under \"keep %d down\": select those rows, and press c."
-                    .formatted(subject.node())));
+                    .formatted(node)));
       } else if (risk.kind() == StartRisk.Kind.TRUNCATES_OTHERS) {
         elections(risk.partitions(), connection)
             .forEach(
@@ -187,23 +167,6 @@ public final class VerdictText {
   static String beforeRemedy(int node) {
     return "Repair broker %d before it starts: there is a script for all its faults."
         .formatted(node);
-  }
-
-  /** For a node whose advised start ends the wait of offline partitions; otherwise empty. */
-  public static Optional<String> beforeElections(StartAdvice advice) {
-    StartVerdict verdict = advice.outcome();
-    Set<TopicPartition> led = new HashSet<>(verdict.offline());
-    for (StartRisk risk : verdict.risks()) {
-      if (risk.kind() == StartRisk.Kind.NOT_IN_SYNC) {
-        risk.partitions().forEach(led::remove);
-      }
-    }
-    if (!verdict.startable() || led.isEmpty()) {
-      return Optional.empty();
-    }
-    return Optional.of(
-        "Before any election, %s as shown above: it was last in sync for %s."
-            .formatted(clause(advice.node(), advice.step()), Words.count(led.size(), "partition")));
   }
 
   /** The verdict and its reasons in one line, without commands. */
@@ -266,9 +229,12 @@ public final class VerdictText {
       boolean outweighed =
           verdict.kind() == StartVerdict.Kind.KEEP_DOWN
               && risk.kind().verdict() == StartVerdict.Kind.SAFE;
+      boolean saidAlready =
+          risk.equals(StartRisk.of(StartRisk.Kind.DISK_NOT_READ, ""))
+              && verdict.has(StartRisk.Kind.SAVED_EARLIER);
       if (risk.kind() == StartRisk.Kind.NOT_REPAIRED) {
         reasons.add(0, reason(risk, subject.inPod()));
-      } else if (!outweighed) {
+      } else if (!outweighed && !saidAlready) {
         boolean asItIs = verdict.has(StartRisk.Kind.NOT_REPAIRED);
         reasons.add(
             (asItIs ? "Unless the repair changes it: " : "") + reason(risk, subject.inPod()));
@@ -367,6 +333,10 @@ public final class VerdictText {
           "its disk is not repaired, and no command is known to be right. Repair it, then run this again.";
       case ELECTED_UNREAD ->
           "another replica was elected without its log. Unless it has served or was compared since, its disk may have the only copy of acknowledged records.";
+      case SAVED_EARLIER ->
+          "records were saved from its disk earlier in this incident, and none that were seen there are left unsaved. The disk or the leaders may have changed since: give the disk again to confirm that.";
+      case JOURNAL_UNREAD ->
+          "a journal could not be read, and may tell of records that this disk no longer shows.";
       case BEING_READ -> "its disk is still being compared with the cluster.";
       case DISK_NOT_READ ->
           risk.detail().isEmpty()
@@ -459,18 +429,6 @@ public final class VerdictText {
       case REPAIR -> "repair it, or declare it lost";
       case SAVE -> "save its records first";
       case KEEP_DOWN -> "keep it down";
-    };
-  }
-
-  /** The same for a broker that has to be named. */
-  public static String clause(int broker, StartAdvice.Step step) {
-    return switch (step) {
-      case START -> "start broker " + broker;
-      case START_AT_RISK -> "start broker %d at a risk".formatted(broker);
-      case CHECK -> "check whether broker %d is safe to start".formatted(broker);
-      case REPAIR -> "repair broker " + broker;
-      case SAVE -> "save the records of broker %d before you start it".formatted(broker);
-      case KEEP_DOWN -> "keep broker %d down for now".formatted(broker);
     };
   }
 }

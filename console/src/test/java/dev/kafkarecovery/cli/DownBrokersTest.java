@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -14,6 +15,7 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.disk.DiskFolder;
+import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.files.SnapshotFile;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.Salvage;
@@ -202,12 +204,11 @@ final class DownBrokersTest {
             "",
             start);
     Path saved = folder.resolve("snapshot.json");
+    ClusterSnapshot seen = rig.fake.snapshot(Targets.ALL_OFFLINE, Duration.ZERO);
     SnapshotFile.write(
         saved,
-        new SnapshotFile.Saved(
-            rig.fake.snapshot(Targets.ALL_OFFLINE, Duration.ZERO),
-            Map.of(3, down),
-            UnsavedRecords.NONE),
+        new SnapshotFile.Saved(seen, Map.of(3, down), UnsavedRecords.NONE),
+        Advised.advice(seen, Map.of(3, down), UnsavedRecords.NONE, Set.of()).nodes(),
         /* overwrite= */ false);
 
     StartVerdict kept = SnapshotFile.open(saved).recovery().get(3).start().verdict().orElseThrow();

@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.InputFile;
 import dev.kafkarecovery.files.JournalReader;
@@ -9,7 +10,6 @@ import dev.kafkarecovery.files.PlanFile;
 import dev.kafkarecovery.files.SnapshotFile;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.PlannedElection;
-import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SalvagedRecords;
@@ -89,7 +89,7 @@ final class MutatedFilesTest {
         release,
         "snapshot.json",
         file -> {
-          List<Decision> decisions = RecoveryPlanner.SNAPSHOT_ONLY.decide(SnapshotFile.read(file));
+          List<Decision> decisions = Advised.decide(Set.of(), SnapshotFile.read(file));
           assertThat(PartitionReport.reasons(decisions, Map.of()).lines()).isNotEmpty();
           assertThat(PartitionReport.replicas(decisions, Map.of(), Instant.EPOCH).lines())
               .isNotEmpty();

@@ -8,24 +8,32 @@ import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
+import dev.kafkarecovery.advice.Advisor;
+import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.advice.OperatorChoices;
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.execute.ExecutionSettings;
+import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.screen.HeadlessConsole;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
-import dev.kafkarecovery.workflow.Resumption;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -286,9 +294,26 @@ final class NetResultTest {
     ClusterSnapshot now =
         new ClusterSnapshot(FakeCluster.ID, rig.now, List.of(), 0, List.of(), List.of());
 
-    assertThat(Resumption.of(context, now).saved().settled())
-        .containsExactly(
-            new LogTail(RestoreRig.PAY, pay().alive(1, "0:10").build().topicId(), 3, 10, 12));
+    Collector collector = Advised.collector(context);
+    LogTail saved =
+        new LogTail(RestoreRig.PAY, pay().alive(1, "0:10").build().topicId(), 3, 10, 12);
+    collector.take(now);
+    assertThat(
+            collector.takeNodes(
+                Map.of(
+                    3,
+                    Advised.node(
+                        3,
+                        BrokerRecovery.State.UNKNOWN,
+                        new StartVerdict(List.of(), List.of(saved), Set.of())))))
+        .isTrue();
+    collector.readJournals(failure -> {});
+    assertThat(
+            Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of()))
+                .nodes()
+                .get(3)
+                .step())
+        .isEqualTo(StartAdvice.Step.START);
   }
 
   /** The console sees the partition offline, and then with a leader. */

@@ -36,7 +36,7 @@ final class NextCommandPropertyTest {
   private static final int INCIDENTS = Integer.getInteger("recovery.commands", 40);
   private static final int MOST_STEPS = 20;
   private static final Pattern PRINTED =
-      Pattern.compile("(?m)^((?:Next|Only if|Once).*?): bin/(\\S+) (.*)$");
+      Pattern.compile("(?m)^  (?!With DISKS)(.*?): bin/(\\S+) (.*)$");
   private static final Pattern REASON =
       Pattern.compile("(?m)^(Skipped|Failed|Unverified): .+: .+|^Cannot be restored now: ");
 
@@ -75,7 +75,9 @@ final class NextCommandPropertyTest {
       assertThat(step).as("seed %d goes in circles: %s", seed, check).isLessThan(MOST_STEPS);
       Optional<MatchResult> printed =
           PRINTED
-              .matcher(check)
+              .matcher(
+                  check.substring(
+                      check.contains("Next: ") ? check.indexOf("Next: ") : check.length()))
               .results()
               .filter(one -> !useless.contains(one.group()))
               .findFirst();
@@ -93,7 +95,7 @@ final class NextCommandPropertyTest {
         assertExplained(next, run, story);
         assertThat(
                 obstructed(rig)
-                    || !next.group(1).matches("Next|Next, (if|since) .* will not come back")
+                    || !next.group(1).matches("Run|If .* will not come back")
                     || next.group(3).contains("--show-replica-info"))
             .as("nothing is in its way, %s", story)
             .isTrue();
@@ -113,7 +115,7 @@ final class NextCommandPropertyTest {
     if (next.group(3).contains("--show-replica-info")) {
       assertThat(run.out()).as(story).contains("NEXT STEP").doesNotContain(next.group());
     } else if (next.group(3).startsWith("check ")) {
-      assertThat(next.group(1)).as(story).startsWith("Next, once ");
+      assertThat(next.group(1)).as(story).matches("Once .*|.*fterwards");
     } else {
       assertThat(run.err()).as(story).containsPattern(REASON);
       assertThat(run.status()).as(story).isEqualTo(1);

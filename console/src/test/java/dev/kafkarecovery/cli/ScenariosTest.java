@@ -19,7 +19,7 @@ final class ScenariosTest {
   private static final Path FOLDER =
       Path.of(System.getProperty("recovery.home"), "console/src/test/resources/scenarios");
   private static final Pattern PRINTED_COMMAND =
-      Pattern.compile("(?m)^(?:Next|Only if|Once).*?: bin/(.*?) --bootstrap-server");
+      Pattern.compile("(?m)^(?:Next|Then): .*\\n  .*?: bin/(.*?) --bootstrap-server");
 
   @TempDir private Path folder;
 

@@ -7,6 +7,7 @@ import dev.kafkarecovery.incident.PrintedAdvice.Verdict;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -111,6 +112,9 @@ final class AdviceOperator {
       }
       if (withNewSteps.isEmpty()) {
         return;
+      }
+      if (!draw.has(Condition.PEER_ATTENDED_FIRST)) {
+        withNewSteps.sort(Comparator.comparing(id -> !PrintedAdvice.isNext(output, id)));
       }
       int broker = withNewSteps.get(0);
       PrintedAdvice advice = PrintedAdvice.parse(output, broker);

@@ -29,8 +29,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class KubernetesIT {
   private static final int BROKEN = 3;
   private static final Pattern COMMENTED = Pattern.compile("(?m)^    # (kubectl .* annotate .*)$");
-  private static final Pattern NEXT =
-      Pattern.compile("(?m)^  Next: (bin/kafka-repair readers .*)$");
+  private static final Pattern NEXT = Pattern.compile("(?m)^  Run: (bin/kafka-repair readers .*)$");
   private static final Pattern AGAIN =
       Pattern.compile("(?m)^  (?:Then, to verify it and get the next step|If so): (.*)$");
 
@@ -263,7 +262,7 @@ final class KubernetesIT {
 
   /** Checks until it names this command as a next step. */
   private static String next(PodOperator operator, String command) throws Exception {
-    Pattern step = Pattern.compile("(?m)^ *Next.*: (bin/%s .*)$".formatted(command));
+    Pattern step = Pattern.compile("(?m)^  .*: (bin/%s .*)$".formatted(command));
     String printed = "";
     for (int attempt = 0; attempt < 10 && !step.matcher(printed).find(); attempt++) {
       printed = operator.shell("bin/kafka-repair check" + PodOperator.OPTION).out();

@@ -9,7 +9,7 @@ import java.util.regex.Pattern;
 /**
  * What an operator can follow in the output of {@code kafka-repair check}, for one stopped broker.
  *
- * @param commands the next commands under a verdict other than a safe start
+ * @param commands those of the printed steps that save its records, or elect while it stays down
  * @param verdict the first one that is printed for the broker
  */
 record PrintedAdvice(
@@ -20,7 +20,9 @@ record PrintedAdvice(
       Pattern.compile("\\bSet ([a-z.]+)=(\\S+) in (?:its )?(\\S*[^\\s.,:;])");
   private static final Pattern SUBJECT = Pattern.compile("^(?:Repair broker|Broker) (\\d+) ");
   private static final String SCRIPT = "    ";
-  private static final String NEXT = "  Next: ";
+
+  private static final Pattern COMMAND =
+      Pattern.compile(": (bin/kafka-(?:salvage collect|.* --automated-recovery) .*)");
 
   /** A remedy, and the user that its heading names. */
   record Script(Optional<String> user, String text) {}
@@ -79,15 +81,30 @@ record PrintedAdvice(
       if (ownFaults && heading.matches()) {
         String text = String.join("\n", below(lines, index, SCRIPT)).stripIndent();
         scripts.add(new Script(Optional.ofNullable(heading.group(1)), text));
-      } else if (verdict != Verdict.NONE && verdict != Verdict.SAFE) {
+      } else if (commands.isEmpty()
+          && line.matches("(Next|Then): .*")
+          && helps(line, broker, first)) {
         for (String detail : below(lines, index, "  ")) {
-          if (detail.startsWith(NEXT + "bin/kafka-")) {
-            commands.add(detail.substring(NEXT.length()));
-          }
+          COMMAND.matcher(detail).results().forEach(command -> commands.add(command.group(1)));
         }
       }
     }
     return new PrintedAdvice(scripts, settings, commands, first);
+  }
+
+  private static boolean helps(String step, int broker, Verdict verdict) {
+    return names(step, broker) || (verdict == Verdict.KEEP_DOWN && step.contains(": elect "));
+  }
+
+  private static boolean names(String step, int broker) {
+    return Pattern.compile("^\\w+: [^:]*brokers? (\\d+(, | and ))*" + broker + "\\b")
+        .matcher(step)
+        .find();
+  }
+
+  /** Whether the next step is about this broker. */
+  static boolean isNext(String output, int broker) {
+    return output.lines().anyMatch(line -> line.startsWith("Next: ") && names(line, broker));
   }
 
   /** The lines right after one that have at least this indentation. */

@@ -29,14 +29,15 @@ final class PrintedAdviceTest {
   }
 
   @Test
-  void only_the_commands_under_the_verdict_are_run() {
+  void only_the_commands_of_its_own_step_are_run() {
     PrintedAdvice advice =
         PrintedAdvice.parse(
             """
             Save first: broker 3 would truncate 50 records.
-              Next: bin/kafka-salvage collect saved
-
-            Next: bin/kafka-repair replicas --lost-brokers 3
+            Next: save up to 50 records before brokers 2 and 3 start.
+              Run: bin/kafka-salvage collect saved
+            Then: move replicas.
+              If broker 3 will not come back: bin/kafka-repair replicas --lost-brokers 3
             """,
             3);
     assertThat(advice.commands()).containsExactly("bin/kafka-salvage collect saved");

@@ -3,6 +3,7 @@ package dev.kafkarecovery.screen;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerRecovery.State;
@@ -106,6 +107,7 @@ class ConsoleRig implements Display {
   private final List<Runnable> waiting = new ArrayList<>();
 
   private boolean held;
+  private boolean ownSources;
 
   /** Why the configuration makes the cluster with this ID read-only. */
   Optional<String> readOnlyById = Optional.empty();
@@ -160,8 +162,9 @@ class ConsoleRig implements Display {
               }
 
               @Override
-              public StoppedCluster stopped() {
-                return stopped;
+              public void readStopped(Collector collector) {
+                collector.readJournals(
+                    stopped, new JournalStore(Optional.empty(), folder, folder, clock));
               }
             },
             Optional.of((choices, warning) -> quorumGuide.advise(choices, warning)),
@@ -186,6 +189,7 @@ class ConsoleRig implements Display {
     cluster = (FakeCluster) setup.cluster().orElseThrow();
     journal = Path.of("");
     live = true;
+    ownSources = true;
 
     app = new App(setup.clock(), /* ascii= */ false);
     session = new Session(app, setup, this::execute);
@@ -296,16 +300,24 @@ class ConsoleRig implements Display {
         () -> {
           session.trouble(Optional.empty());
           session.see(new Watcher.Look(large(look.snapshot()), look.led(), look.resumed()));
-          session.incident().recovery(Map.copyOf(recovery));
+          takeRecovery();
         });
     Thread.currentThread().interrupt();
+  }
+
+  /** The console that a command has set up reads its own sources. */
+  private void takeRecovery() {
+    if (!ownSources) {
+      session.incident().collector().takeNodes(Map.copyOf(recovery));
+      session.incident().evidenceChanged();
+    }
   }
 
   private void fail(ClusterException trouble) {
     app.post(
         () -> {
           session.trouble(Optional.of(trouble));
-          session.incident().recovery(Map.copyOf(recovery));
+          takeRecovery();
         });
     Thread.currentThread().interrupt();
   }

@@ -2,8 +2,13 @@ package dev.kafkarecovery.screen;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.time.Backoff;
+import dev.kafkarecovery.time.Deadline;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -95,5 +100,22 @@ public final class HeadlessConsole {
       screen = press("down");
     }
     return screen;
+  }
+
+  /** Reads again until every stopped node has had its first reading, and gives the advice. */
+  public Advice advice() throws InterruptedException {
+    Incident incident = rig.session.incident();
+    Deadline.after(Duration.ofSeconds(60))
+        .poll(
+            new Backoff(50, 200),
+            () -> {
+              settled();
+              return incident.recovery().size() == incident.collector().stoppedNodes().size()
+                  && incident.recovery().values().stream()
+                      .noneMatch(node -> node.start().pending());
+            });
+    rig.session.checks().refresh();
+    settled();
+    return incident.advice();
   }
 }

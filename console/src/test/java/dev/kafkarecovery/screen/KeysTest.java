@@ -212,7 +212,8 @@ class KeysTest {
   void the_report_reviews_what_is_left_and_has_no_better_step() {
     ConsoleRig console = show(Scene.REPORT).press("c");
     assertThat(console.text())
-        .contains("Elect 2 leaders", "billing.invoices-1", "audit-0")
+        .contains("Elect 1 leader", "billing.invoices-1")
+        .doesNotContain("audit-0")
         .doesNotContain("billing.invoices-0");
   }
 

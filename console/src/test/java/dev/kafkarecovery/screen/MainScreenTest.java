@@ -3,6 +3,7 @@ package dev.kafkarecovery.screen;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -38,16 +39,16 @@ final class MainScreenTest {
   @Test
   void the_cursor_and_the_next_line_go_from_the_best_step_to_the_one_after_it() {
     ConsoleRig console = show(Scene.MAIN);
-    assertThat(console.row("Next:")).startsWith(" Next: c elects 2 partitions");
+    assertThat(console.row("Next:")).startsWith(" Next: elect 2 partitions (c)");
     console.press("c", "y", "escape");
-    assertThat(console.row("Next:")).contains("broker 106", "2 partitions");
+    assertThat(console.row("Next:")).contains("broker 106", "in 2");
     assertThat(console.row("▶")).contains("start 106");
   }
 
   @Test
   void the_keys_of_the_next_line_elect_its_partitions_from_anywhere() {
     ConsoleRig console = show(Scene.BY_SIZE).press("v", "@orders.events (", " ");
-    assertThat(console.row("Next:")).contains("esc, tab, then c elects 2");
+    assertThat(console.row("Next:")).contains("2 partitions (esc, tab, then c)");
     console.press("escape", "tab", "c", "y");
     assertThat(console.cluster.elections().stream().flatMap(Collection::stream))
         .extracting(TopicPartition::toString)
@@ -58,7 +59,7 @@ final class MainScreenTest {
   void the_next_line_goes_on_with_the_repairs() {
     ConsoleRig console = show(Scene.REPAIRS);
     String step = console.row("▶");
-    assertThat(console.row("Next:")).contains("bring back brokers 3 and 4").doesNotContain("tab");
+    assertThat(console.row("Next:")).contains("brokers 3 and 4").doesNotContain("tab");
     console.press("down");
     assertThat(console.text()).containsPattern("tab,\\s+then\\s+c");
     assertThat(console.press("tab").row("▶")).isEqualTo(step);
@@ -123,7 +124,7 @@ final class MainScreenTest {
   }
 
   @Test
-  void the_next_line_counts_the_partitions_that_waiting_does_not_help() {
+  void the_next_line_goes_on_to_partitions_that_waiting_does_not_help() {
     ConsoleRig console = show(Scene.ALL_LED).window(200, 50);
     console.cluster.put(
         partition("pay", 0).alive(1, "0:100").dead(3).isr(3),
@@ -132,7 +133,7 @@ final class MainScreenTest {
     console.recovery.put(3, broker(BrokerRecovery.State.RECOVERING));
     console.look();
     console.session.incident().choices().toggleLost(4);
-    assertThat(console.row("Next:")).contains("broker 3", "2 other partitions");
+    assertThat(console.row("Next:")).contains("broker 3", "elect 1 partition");
     assertThat(console.row("pay-2").strip()).endsWith("all");
   }
 
@@ -147,7 +148,7 @@ final class MainScreenTest {
             .isr(3));
     console.look();
     console.session.incident().choices().toggleLost(3);
-    assertThat(console.row("Next:")).containsSubsequence("remote segments", "c elects 1");
+    assertThat(console.row("Next:")).containsSubsequence("remote segments", "elect 1");
     assertThat(console.press("c").row("40 records")).contains("Tiered storage");
   }
 
@@ -174,9 +175,10 @@ final class MainScreenTest {
             .build();
     Gap guessed = new Gap(Gap.Kind.GUESSED_LOG_DIRS, "4", "/old/logs");
     ClusterSnapshot seen =
-        new ClusterSnapshot("id", console.now, List.of(), 1, List.of(partition), List.of(guessed));
+        new ClusterSnapshot(
+            "id", console.now, List.of(Broker.unknown(4)), 1, List.of(partition), List.of(guessed));
     console.session.see(new Watcher.Look(seen, Map.of()));
-    assertThat(console.row("Next:")).startsWith(" Next: check and start broker 4");
+    assertThat(console.row("Next:")).startsWith(" Next: check whether broker 4");
     assertThat(console.press("c").row("was guessed:")).contains("broker 4");
   }
 

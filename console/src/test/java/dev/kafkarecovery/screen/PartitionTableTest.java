@@ -3,9 +3,11 @@ package dev.kafkarecovery.screen;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
@@ -24,7 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** The table's rows and totals must agree with a plain search through all partitions. */
 final class PartitionTableTest {
-  private final Incident incident = new Incident();
+  private final Incident incident = new Incident(new Collector(new BrokerDisks(List.of())));
   private final PartitionTable table = new PartitionTable(incident);
 
   @BeforeEach

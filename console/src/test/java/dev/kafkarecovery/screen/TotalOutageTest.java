@@ -175,7 +175,7 @@ final class TotalOutageTest {
             ""));
     look();
     assertThat(console.row("╰")).contains("81 logs", "3 min");
-    assertThat(console.text().replaceAll("\\s+", " ")).contains("follow the start order");
+    assertThat(console.text().replaceAll("\\s+", " ")).contains("start broker 1");
   }
 
   @Test

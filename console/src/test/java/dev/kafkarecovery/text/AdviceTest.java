@@ -3,6 +3,7 @@ package dev.kafkarecovery.text;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
@@ -10,13 +11,12 @@ import dev.kafkarecovery.cluster.LogDirectory;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.KeepDown;
 import dev.kafkarecovery.plan.PlannedElection;
-import dev.kafkarecovery.plan.RecoveryPlanner;
-import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.time.Clock;
 import java.time.Duration;
@@ -45,20 +45,13 @@ final class AdviceTest {
   }
 
   private static String everything(ClusterSnapshot snapshot) {
-    List<Decision> decisions = RecoveryPlanner.SNAPSHOT_ONLY.decide(snapshot);
+    Advice advice = Advised.advice(snapshot, Map.of(), UnsavedRecords.NONE, Set.of());
+    List<Decision> decisions = Advised.decide(Set.of(), snapshot);
     return Stream.of(
-            PartitionReport.brokers(
-                snapshot,
-                decisions,
-                Map.of(),
-                StartAdvice.of(Optional.of(snapshot), Map.of(), UnsavedRecords.NONE)),
+            PartitionReport.brokers(snapshot, decisions, Map.of(), advice.nodes()),
             PartitionReport.summary(decisions, Map.of()).lines(),
             PartitionReport.reasons(decisions, Map.of()).lines(),
-            Notice.sentences(
-                new WaitAdvice(
-                        elections(snapshot),
-                        decisions.stream().collect(Collectors.toMap(Decision::id, one -> one)))
-                    .notices(Map.of())))
+            NextText.warnings(advice, advice.before(Advised.proposal(advice))))
         .flatMap(List::stream)
         .collect(Collectors.joining("\n"));
   }
@@ -74,7 +67,7 @@ final class AdviceTest {
   @Test
   void one_lost_log_overrides_the_advice_to_start_the_broker_everywhere() {
     assertThat(everything(snapshot(intact())))
-        .contains("start 3 if intact, or elect", "brings back 1", "Bring broker 3 back");
+        .contains("start 3 if intact, or elect", "brings back 1", "whether broker 3");
     assertThat(
             everything(
                 snapshot(
@@ -85,7 +78,7 @@ final class AdviceTest {
             "KEEP IT DOWN: would lose records of 1 partition",
             "keep 3 down, elect",
             "keep 3 down for now")
-        .doesNotContain("start 3", "brings back", "Bring ");
+        .doesNotContain("start 3", "brings back", "whether broker 3");
   }
 
   @Test

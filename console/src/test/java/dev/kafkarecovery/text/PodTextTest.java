@@ -2,14 +2,18 @@ package dev.kafkarecovery.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
-import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.plan.UnsavedRecords;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,15 +55,13 @@ final class PodTextTest {
       NodePod.State state, StartRisk.Kind risk, String image, boolean comesFirst) {
     Map<Integer, BrokerRecovery> recovery =
         down(pod(state, "reader"), Optional.of(StartVerdict.of(risk, "x")));
-    BrokerStart start = recovery.get(3).start();
-    Map<Integer, StartAdvice> advice =
-        StartAdvice.of(Optional.empty(), recovery, UnsavedRecords.NONE);
-    StartText text = new StartText(recovery, advice, UnsavedRecords.NONE, "");
+    Advice advice = advise(recovery, UnsavedRecords.NONE);
+    StartText text = new StartText(advice, "");
 
-    assertThat(PodText.commands(advice.get(3), start))
+    assertThat(PodText.commands(advice, advice.nodes().get(3)))
         .map(line -> line.replaceFirst(".*kafka='?([^']*)'?", "$1"))
         .isEqualTo(image.isEmpty() ? List.of() : List.of(image));
-    assertThat(PodText.firstStep(text).isPresent()).isEqualTo(comesFirst);
+    assertThat(advice.steps().get(0).action() == Action.HOLD_POD).isEqualTo(comesFirst);
     assertThat(AdviceLine.plain(text.all())).noneMatch(line -> line.contains("--broker-shell"));
   }
 
@@ -98,11 +100,9 @@ final class PodTextTest {
       NodePod.State state, String reader, int unread, int commands) {
     Map<Integer, BrokerRecovery> recovery = down(pod(state, reader), Optional.empty());
 
-    StartAdvice advice =
-        StartAdvice.of(Optional.empty(), recovery, UnsavedRecords.NONE.withUnread(Set.of(unread)))
-            .get(3);
+    Advice advice = advise(recovery, UnsavedRecords.NONE.withUnread(Set.of(unread)));
 
-    assertThat(PodText.commands(advice, recovery.get(3).start()))
+    assertThat(PodText.commands(advice, advice.nodes().get(3)))
         .hasSize(commands)
         .allMatch(line -> line.contains(NodePod.HELD));
   }
@@ -112,11 +112,17 @@ final class PodTextTest {
   void no_hold_is_offered_for_a_ready_pod_that_only_does_not_answer(
       NodePod.State state, int commands) {
     Map<Integer, BrokerRecovery> recovery = down(pod(state, ""), Optional.empty());
-    Map<Integer, StartAdvice> advice =
-        StartAdvice.of(Optional.empty(), recovery, UnsavedRecords.NONE);
 
-    assertThat(new StartText(recovery, advice, UnsavedRecords.NONE, "").all())
+    assertThat(new StartText(advise(recovery, UnsavedRecords.NONE), "").all())
         .filteredOn(line -> line.text().contains(NodePod.HELD))
         .hasSize(commands);
+  }
+
+  private static Advice advise(Map<Integer, BrokerRecovery> nodes, UnsavedRecords unsaved) {
+    return Advised.advice(
+        new ClusterSnapshot("c", Instant.EPOCH, List.of(), 0, List.of(), List.of()),
+        nodes,
+        unsaved,
+        Set.of());
   }
 }

@@ -131,14 +131,6 @@ class SentencesTest {
             ReplicaText.ifLeads(
                 lossy, 1, decision.loss(), lossy.replica(4).orElseThrow(), Instant.EPOCH))
         .isEqualTo("may have some records");
-    PlannedElection election = PlannedElection.of(lossy, 1, Set.of(), "");
-    assertThat(
-            String.join(
-                " ",
-                Notice.sentences(
-                    new WaitAdvice(List.of(election), Map.of(decision.id(), decision))
-                        .notices(Map.of()))))
-        .contains("Bring broker 5 back first if you can", "Otherwise bring broker 4 back first");
   }
 
   /** Two groups must not have the same heading. */

@@ -17,19 +17,16 @@ import dev.kafkarecovery.finding.Evidence;
 import dev.kafkarecovery.finding.FindingList;
 import dev.kafkarecovery.finding.OfflineBrokers;
 import dev.kafkarecovery.history.IncidentHistory;
-import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
 import dev.kafkarecovery.time.Ahead;
 import dev.kafkarecovery.workflow.ElectionSearch;
 import dev.kafkarecovery.workflow.RecoveryContext;
-import dev.kafkarecovery.workflow.UnsavedCheck;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
@@ -40,13 +37,18 @@ import org.jspecify.annotations.Nullable;
 final class EvidenceReader {
   private final RecoveryContext context;
   private final Supplier<Map<Integer, BrokerRecovery>> recovery;
+  private final RepairCheck.Unsaved comparison;
 
   /** Kept until more records are saved, because it reads their files. */
   private @Nullable SalvagedEvidence salvaged;
 
   private int saves;
 
-  EvidenceReader(RecoveryContext context, Supplier<Map<Integer, BrokerRecovery>> recovery) {
+  EvidenceReader(
+      RecoveryContext context,
+      Supplier<Map<Integer, BrokerRecovery>> recovery,
+      RepairCheck.Unsaved comparison) {
+    this.comparison = comparison;
     this.context = context;
     this.recovery = recovery;
   }
@@ -88,19 +90,13 @@ final class EvidenceReader {
         "A trace of an unclean election could not be compared with the leader of",
         search.unanswered());
     IncidentHistory incident = search.history();
-    UnsavedRecords unsaved = new UnsavedCheck(context).run(incident, stopped, found::notJournalled);
+    UnsavedRecords unsaved = comparison.compare(incident, found::notJournalled);
     Set<Integer> lost = new TreeSet<>();
     incident
         .declarations(health.cluster())
         .holding(health.cluster())
         .forEach(one -> lost.add(one.broker()));
-    OfflineBrokers offline =
-        new OfflineBrokers(
-            failedDirs(health),
-            unsaved,
-            StartAdvice.withLost(
-                StartAdvice.of(Optional.of(health.cluster()), stopped, unsaved), lost),
-            lost);
+    OfflineBrokers offline = new OfflineBrokers(failedDirs(health), unsaved, stopped, lost);
     return new Evidence(
         health,
         incident,

@@ -13,17 +13,16 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
-import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.finding.Check;
 import dev.kafkarecovery.finding.Evidence;
 import dev.kafkarecovery.finding.FaultSearch;
 import dev.kafkarecovery.finding.FindingList;
 import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairInput;
-import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.history.IncidentEvent;
+import dev.kafkarecovery.history.IncidentHistory;
+import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.FindingSummary;
 import dev.kafkarecovery.repair.RepairEvent;
@@ -36,8 +35,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
@@ -53,21 +52,22 @@ public final class RepairCheck implements RepairInput.Recheck {
   private final ReplicaCheck replicas;
   private final List<Check> checks;
 
-  /** Without the disks of stopped brokers. What was seen on them earlier still counts. */
-  public RepairCheck(RecoveryContext context) {
-    this(context, Map::of, ErrorLog.NONE);
+  /** Compares the stopped brokers' disks with the journals. */
+  public interface Unsaved {
+    UnsavedRecords compare(IncidentHistory history, Consumer<FileException> notJournalled);
   }
 
   /**
-   * With them.
-   *
    * @param recovery the latest that the logs and disks of stopped brokers show
    * @param logs read only for a live broker that is seen to fail
    */
   public RepairCheck(
-      RecoveryContext context, Supplier<Map<Integer, BrokerRecovery>> recovery, ErrorLog logs) {
+      RecoveryContext context,
+      Supplier<Map<Integer, BrokerRecovery>> recovery,
+      Unsaved unsaved,
+      ErrorLog logs) {
     this.context = context;
-    reader = new EvidenceReader(context, recovery);
+    reader = new EvidenceReader(context, recovery, unsaved);
     FaultSearch search = new FaultSearch(context, logs);
     replicas = new ReplicaCheck(context, search);
     checks =
@@ -81,17 +81,6 @@ public final class RepairCheck implements RepairInput.Recheck {
             new StorageCheck(context),
             new ApplicationCheck(context),
             new UnfinishedCheck(context));
-  }
-
-  /**
-   * Proposes what a request asks for. Changes nothing.
-   *
-   * @param onDisks the partitions on supplied disks, whose records are salvaged before a move
-   */
-  public static Repair propose(
-      RecoveryContext context, Findings found, RepairRequest request, Set<TopicPartition> onDisks)
-      throws InterruptedException {
-    return request.propose(new RepairInput(context, found, new RepairCheck(context), onDisks));
   }
 
   @Override
@@ -145,11 +134,6 @@ public final class RepairCheck implements RepairInput.Recheck {
     }
     context.ticker().sleep(wait.plusMillis(1));
     return confirmed();
-  }
-
-  /** The check that a review of this repair rests on. */
-  public Findings before(RepairRequest request) throws InterruptedException {
-    return request.needsWatchedFollowers() ? watched() : confirmed();
   }
 
   @Override

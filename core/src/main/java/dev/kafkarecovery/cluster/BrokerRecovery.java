@@ -86,6 +86,12 @@ public record BrokerRecovery(
     return timeLeft.isUnknown(Observed.Reason.UNREACHABLE);
   }
 
+  /** True if it was started, and nothing shows that it fails or is shutting down. */
+  public boolean runs() {
+    boolean holdsLock = start.running() && !willNotStart() && state != State.SHUTTING_DOWN;
+    return comingBack() || state == State.SERVING || holdsLock;
+  }
+
   /** True if its log can be read, and does not tell whether the start is still going on. */
   public boolean silent() {
     return state == State.UNKNOWN && timeLeft.isUnknown(Observed.Reason.RECOVERING);

@@ -43,6 +43,8 @@ public record StartRisk(
     /** An election has cut its log unread, and Kubernetes starts it by itself. */
     ELECTED_UNREAD(StartVerdict.Kind.UNKNOWN),
     BEING_READ(StartVerdict.Kind.UNKNOWN),
+    /** Its disk is unread now. An earlier run has read it, and left no records unsaved. */
+    SAVED_EARLIER(StartVerdict.Kind.UNKNOWN),
     DISK_NOT_READ(StartVerdict.Kind.UNKNOWN),
     /** A process holds its lock. */
     RUNNING(StartVerdict.Kind.UNKNOWN),
@@ -66,6 +68,8 @@ public record StartRisk(
     HOLE_BESIDE_UNREAD(StartVerdict.Kind.UNKNOWN),
     /** Stopped replicas of its offline partitions were neither read nor declared lost. */
     REPLICAS_UNREAD(StartVerdict.Kind.UNKNOWN),
+    /** A journal that could not be read may hold a warning. */
+    JOURNAL_UNREAD(StartVerdict.Kind.UNKNOWN),
     /** Logs of it are not plain. */
     UNUSUAL_LOG(StartVerdict.Kind.UNKNOWN),
     /** Segments that Kafka will recover were too large to be read in full. */

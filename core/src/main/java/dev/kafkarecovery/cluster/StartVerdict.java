@@ -66,6 +66,7 @@ public record StartVerdict(
    */
   public boolean startable() {
     return without(StartRisk.Kind.REPLICAS_UNREAD)
+            .without(StartRisk.Kind.JOURNAL_UNREAD)
             .without(StartRisk.Kind.UNUSUAL_LOG)
             .without(StartRisk.Kind.SEGMENTS_NOT_VERIFIED)
             .kind()
@@ -132,5 +133,12 @@ public record StartVerdict(
   /** Whether a start would lose records or harm other nodes, apart from any fault of its disk. */
   public boolean harmful() {
     return without(StartRisk.Kind.NOT_REPAIRED).kind().compareTo(Kind.SAVE_FIRST) >= 0;
+  }
+
+  /** Whether the disk shows no risk, and only a cluster to compare it with is missing. */
+  public boolean onlyUncompared() {
+    return has(StartRisk.Kind.NO_CLUSTER)
+        && unsaved.isEmpty()
+        && without(StartRisk.Kind.NO_CLUSTER).risks.isEmpty();
   }
 }

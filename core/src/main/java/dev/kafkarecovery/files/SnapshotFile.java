@@ -82,7 +82,7 @@ public final class SnapshotFile {
     BrokerRecovery recovery() {
       List<LogTail> tails = unsaved.orElse(List.of());
       List<StartRisk> risks = new ArrayList<>(keepDown);
-      if (!tails.isEmpty()) {
+      if (!tails.isEmpty() || !risks.isEmpty()) {
         // Otherwise the start would count as safe once these records are saved.
         risks.add(StartRisk.of(StartRisk.Kind.DISK_NOT_READ, "this is a snapshot"));
       }
@@ -154,9 +154,8 @@ public final class SnapshotFile {
    *
    * @throws FileException if it cannot be written, or exists and must not be overwritten
    */
-  public static void write(Path file, Saved saved, boolean overwrite) {
-    Map<Integer, StartAdvice> advice =
-        StartAdvice.of(Optional.of(saved.cluster()), saved.recovery(), saved.unsaved());
+  public static void write(
+      Path file, Saved saved, Map<Integer, StartAdvice> advice, boolean overwrite) {
     List<DownBroker> down = new ArrayList<>();
     saved.recovery().forEach((broker, known) -> down.add(DownBroker.of(known, advice.get(broker))));
     Document document =
@@ -167,7 +166,7 @@ public final class SnapshotFile {
 
   /** The same for a cluster alone. */
   public static void write(Path file, ClusterSnapshot snapshot, boolean overwrite) {
-    write(file, new Saved(snapshot, Map.of(), UnsavedRecords.NONE), overwrite);
+    write(file, new Saved(snapshot, Map.of(), UnsavedRecords.NONE), Map.of(), overwrite);
   }
 
   private static <T> Optional<List<T>> unlessEmpty(List<T> list) {

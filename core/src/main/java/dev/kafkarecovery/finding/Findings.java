@@ -8,7 +8,6 @@ import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.FindingSummary;
 import dev.kafkarecovery.repair.RepairHistory;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
@@ -85,24 +84,6 @@ public record Findings(
     }
     return new Findings(
         health, incident, left, offline, openTransactions, optionalRecords, limits, searched);
-  }
-
-  /** The finding whose step is taken now, after those that must not hide it. */
-  public List<Finding<?>> next() {
-    List<Finding<?>> open = new ArrayList<>(all);
-    open.removeIf(Finding::optional);
-    open.sort(Comparator.comparing(finding -> !finding.due()));
-    List<Finding<?>> next = new ArrayList<>();
-    for (Finding<?> finding : open) {
-      next.add(finding);
-      boolean mayNeverEnd =
-          finding.step().action().mode() == NextStep.Mode.IF_POSSIBLE
-              || (finding.due() && finding.step().waits());
-      if (!mayNeverEnd) {
-        break;
-      }
-    }
-    return next;
   }
 
   /** What could not be read from this source. */

@@ -1,7 +1,8 @@
 package dev.kafkarecovery.finding;
 
-import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.plan.UnsavedRecords;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -11,16 +12,17 @@ import java.util.Set;
  *
  * @param failedDirs the offline log directories of live brokers
  * @param unsaved what stopped brokers would remove from their logs
- * @param starts the advice on starting each stopped broker
+ * @param nodes what the logs, disks and pods of the stopped ones show
  * @param lost those that the journals record as declared lost
  */
 public record OfflineBrokers(
     Map<Integer, List<String>> failedDirs,
     UnsavedRecords unsaved,
-    Map<Integer, StartAdvice> starts,
+    Map<Integer, BrokerRecovery> nodes,
     Set<Integer> lost) {
-  /** See {@link StartAdvice#withoutLost}. */
-  public OfflineBrokers withoutLost() {
-    return new OfflineBrokers(failedDirs, unsaved, StartAdvice.withoutLost(starts, lost), lost);
+
+  public boolean anyInPod(Collection<Integer> brokers) {
+    return nodes.values().stream()
+        .anyMatch(node -> brokers.contains(node.broker()) && node.start().pod().isPresent());
   }
 }

@@ -1,14 +1,27 @@
 package dev.kafkarecovery.finding;
 
-/** The order in which findings are listed, and in which their repairs are safe. */
+/** The order of all steps, and of the findings. */
 public enum Stage {
+  /** What does harm without anybody's doing. */
+  STOPS,
   /** Nothing can be changed without a controller. */
   CONTROLLER,
   /** Before they write again: an application that goes on can make a restore impossible. */
   STOPPED_APPLICATIONS,
   /** Before a broker starts and truncates them. */
   UNSAVED_RECORDS,
+  /** They make elections needless. */
+  SAFE_STARTS,
+  LOSSLESS_ELECTIONS,
+  /** Those that were in sync last, whose return avoids a loss. */
+  AWAITED_BROKERS,
+  /** Logs that may reduce a loss. */
+  OTHER_LOGS,
+  /** Kafka may delete them after an election. */
+  REMOTE_SEGMENTS,
   ELECTIONS,
+  /** For the partitions that are still offline, and the brokers that had to wait. */
+  AFTER_ELECTIONS,
   /** Faults of live brokers, which no repair can work around. */
   BROKERS,
   /** Offsets cannot be changed while {@code __consumer_offsets} refuses writes. */

@@ -220,4 +220,17 @@ public record Decision(
   public TopicPartition id() {
     return partition.id();
   }
+
+  /** For two decisions about the same state of a partition. */
+  public boolean sameExceptTime(Decision other) {
+    return kind == other.kind
+        && start == other.start
+        && timeLeft.isUnknown(Observed.Reason.NOT_REQUESTED)
+            == other.timeLeft.isUnknown(Observed.Reason.NOT_REQUESTED)
+        && keepDown.equals(other.keepDown)
+        && better.equals(other.better)
+        && brokers.equals(other.brokers)
+        && stopped.equals(other.stopped)
+        && loss.equals(other.loss);
+  }
 }

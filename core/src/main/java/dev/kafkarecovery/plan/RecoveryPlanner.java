@@ -1,7 +1,6 @@
 package dev.kafkarecovery.plan;
 
 import dev.kafkarecovery.cluster.BrokerRecovery;
-import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.PartitionState;
@@ -39,19 +38,6 @@ public record RecoveryPlanner(
 
   public RecoveryPlanner(Set<Integer> declaredLost, Map<Integer, BrokerRecovery> recovery) {
     this(declaredLost, recovery, Map.of());
-  }
-
-  /** A decision for each partition, in the order of the snapshot. */
-  public List<Decision> decide(ClusterSnapshot snapshot) {
-    return decide(snapshot, StartAdvice.of(Optional.of(snapshot), recovery, UnsavedRecords.NONE));
-  }
-
-  /** The same with advice that knows which records are saved. */
-  public List<Decision> decide(ClusterSnapshot snapshot, Map<Integer, StartAdvice> advice) {
-    RecoveryPlanner informed =
-        new RecoveryPlanner(
-            declaredLost, recovery, StartAdvice.steps(StartAdvice.withLost(advice, declaredLost)));
-    return snapshot.partitions().parallelStream().map(informed::decide).toList();
   }
 
   public Decision decide(PartitionState partition) {

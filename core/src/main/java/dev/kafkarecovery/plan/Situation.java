@@ -89,9 +89,9 @@ public record Situation(
    */
   public enum Step {
     STOP_FIRST,
-    ELECT_WITHOUT_LOSS,
     /** The start verdict is safe. */
     START,
+    ELECT_WITHOUT_LOSS,
     SAVE_FIRST,
     /** Something keeps the broker from starting. */
     FIX,

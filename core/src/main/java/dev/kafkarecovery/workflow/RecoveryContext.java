@@ -141,6 +141,11 @@ public final class RecoveryContext {
         cluster, log.preferring(journal), readOnly, salvage, settings, sources);
   }
 
+  /** The same with the files in which elections by others can be found. */
+  public RecoveryContext searching(ElectionSources files) {
+    return new RecoveryContext(cluster, log, readOnly, salvage, settings, files);
+  }
+
   public ElectionSearch electionSearch() {
     return search;
   }

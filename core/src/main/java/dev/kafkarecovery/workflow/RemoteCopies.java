@@ -29,13 +29,17 @@ public final class RemoteCopies {
     Set<TopicPartition> settled = new HashSet<>();
     for (Decision decision : atRisk) {
       Integer leader = leaders.get(decision.id());
-      if (leader != null
-          && ledger.nothingToCopy(decision.id(), leader)
-          && RemoteRange.of(decision.partition(), leader).stream()
-              .allMatch(range -> ledger.settles(range, leader))) {
+      if (leader != null && settled(ledger, decision, leader)) {
         settled.add(decision.id());
       }
     }
     return settled;
+  }
+
+  /** The same for one partition. */
+  public static boolean settled(SalvageLedger ledger, Decision decision, int leader) {
+    return ledger.nothingToCopy(decision.id(), leader)
+        && RemoteRange.of(decision.partition(), leader).stream()
+            .allMatch(range -> ledger.settles(range, leader));
   }
 }

@@ -6,12 +6,10 @@ import dev.kafkarecovery.history.Declarations;
 import dev.kafkarecovery.history.IncidentHistory;
 import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.plan.LeaderChoices;
-import dev.kafkarecovery.plan.UnsavedRecords;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /**
@@ -20,7 +18,6 @@ import java.util.stream.Stream;
  * @param since when the incident was first seen; empty if none is going on
  * @param outages the last one of each partition in that incident
  * @param unread what could not be read of the journals
- * @param saved the records that are saved, until a check has compared them with the disks
  */
 public record Resumption(
     Optional<Instant> since,
@@ -28,8 +25,7 @@ public record Resumption(
     List<Declarations.Disk> disks,
     LeaderChoices choices,
     Map<TopicPartition, Outage> outages,
-    List<String> unread,
-    UnsavedRecords saved) {
+    List<String> unread) {
   public static Resumption of(RecoveryContext context, ClusterSnapshot now) {
     IncidentHistory history = context.history();
     Witness witness = context.log().witness();
@@ -41,8 +37,6 @@ public record Resumption(
         declared.disks(now),
         witness.choices(now, history),
         since.isPresent() ? history.outages() : Map.of(),
-        Stream.concat(history.unreadable().stream(), witness.unread().stream()).toList(),
-        new UnsavedRecords(
-            List.of(), new SavedRanges(history).tails(), Set.of(), Optional.empty(), Set.of()));
+        Stream.concat(history.unreadable().stream(), witness.unread().stream()).toList());
   }
 }

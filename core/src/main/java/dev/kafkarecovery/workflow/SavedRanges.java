@@ -10,10 +10,8 @@ import dev.kafkarecovery.salvage.TruncatedRange;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** The ranges that this incident has saved, and whose files are still in place. */
 public final class SavedRanges {
@@ -39,20 +37,6 @@ public final class SavedRanges {
 
   public List<SavedRange> of(TopicPartition id) {
     return ranges.getOrDefault(id, List.of());
-  }
-
-  /** Each range as the end of a log that a disk may still show. */
-  Set<LogTail> tails() {
-    Set<LogTail> tails = new HashSet<>();
-    for (List<SavedRange> ofPartition : ranges.values()) {
-      for (SavedRange saved : ofPartition) {
-        TruncatedRange range = saved.range();
-        tails.add(
-            new LogTail(
-                range.partition(), range.topicId(), range.broker(), range.from(), range.to()));
-      }
-    }
-    return tails;
   }
 
   public boolean hold(LogTail tail) {

@@ -71,13 +71,18 @@ public record UnsavedCheck(
       IncidentHistory history,
       Map<Integer, BrokerRecovery> recovery,
       Consumer<FileException> notJournalled) {
+    return compare(history, atRisk(recovery), notJournalled);
+  }
+
+  /** What the start of each broker would remove, for those whose disks were compared. */
+  public static Map<Integer, List<LogTail>> atRisk(Map<Integer, BrokerRecovery> recovery) {
     Map<Integer, List<LogTail>> removed = new TreeMap<>();
     for (BrokerRecovery broker : recovery.values()) {
       Optional<StartVerdict> outcome =
           broker.start().remedy().map(Remedy::after).or(broker.start()::verdict);
       outcome.ifPresent(verdict -> removed.put(broker.broker(), verdict.unsaved()));
     }
-    return compare(history, removed, notJournalled);
+    return removed;
   }
 
   /** The same for what the start of each broker would remove. */

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.tuple;
 
+import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.Uncertain;
@@ -25,6 +26,7 @@ import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Kind;
@@ -145,12 +147,12 @@ final class OutageFindingsTest {
     rig.kafka.lastWriteMs.put(ORDERS, laterRecords ? now : 0);
     assertThat(rig.kinds().stream().map(Kind::code).collect(Collectors.joining())).isEqualTo(kind);
     apply(
-        RepairCheck.propose(
-            rig.context(), rig.check(), new TransactionsWorkflow.Request(Set.of()), Set.of()));
+        Advised.collector(rig.context())
+            .propose(rig.check(), new TransactionsWorkflow.Request(Set.of()), Set.of()));
     assertThat(rig.kafka.sent).isEmpty();
     apply(
-        RepairCheck.propose(
-            rig.context(), rig.check(), new TransactionsWorkflow.Request(Set.of("job")), Set.of()));
+        Advised.collector(rig.context())
+            .propose(rig.check(), new TransactionsWorkflow.Request(Set.of("job")), Set.of()));
     assertThat(rig.kafka.sent).containsExactly("fence job");
   }
 
@@ -172,8 +174,8 @@ final class OutageFindingsTest {
     assertThat(rig.check().applicationsWork()).isEqualTo(!setBack);
     assertThat(
             apply(
-                RepairCheck.propose(
-                    rig.context(), rig.check(), new EpochWorkflow.Request(), Set.of())))
+                Advised.collector(rig.context())
+                    .propose(rig.check(), new EpochWorkflow.Request(), Set.of())))
         .hasSize(setBack ? 1 : 0)
         .allMatch(line -> line.startsWith("DONE"));
     assertThat(rig.check().applicationsWork()).isTrue();
@@ -217,7 +219,8 @@ final class OutageFindingsTest {
             rig.kafka.errors.clear();
           }
         };
-    assertThat(new RepairCheck(rig.context()).confirmed().summaries()).isEmpty();
+    assertThat(Advised.collector(rig.context()).check(Collector.Scope.CONFIRMED).summaries())
+        .isEmpty();
   }
 
   @ParameterizedTest

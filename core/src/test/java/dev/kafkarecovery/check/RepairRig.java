@@ -1,5 +1,6 @@
 package dev.kafkarecovery.check;
 
+import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
 import dev.kafkarecovery.check.groups.Uncertain;
@@ -12,6 +13,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ExecutionSettings;
+import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.files.JournalStore;
@@ -69,18 +71,18 @@ public final class RepairRig {
   }
 
   public Findings check() throws InterruptedException {
-    return new RepairCheck(context()).run();
+    return Advised.collector(context()).check(Collector.Scope.ONCE);
   }
 
   public Findings watched() throws InterruptedException {
-    return new RepairCheck(context()).watched();
+    return Advised.collector(context()).check(Collector.Scope.WATCHED);
   }
 
   /** The repair that the next step of this finding names. */
   public Repair step(Kind<?> kind) throws InterruptedException {
     Findings found = watched();
-    return RepairCheck.propose(
-        context(), found, step(found, kind).repair().orElseThrow(), Set.of());
+    return Advised.collector(context())
+        .propose(found, step(found, kind).repair().orElseThrow(), Set.of());
   }
 
   public static NextStep step(Findings found, Kind<?> kind) {
@@ -125,14 +127,14 @@ public final class RepairRig {
 
   public OffsetsWorkflow offsets(Uncertain uncertain) throws InterruptedException {
     return (OffsetsWorkflow)
-        RepairCheck.propose(
-            context(), check(), new OffsetsWorkflow.RewindRequest(Set.of(), uncertain), Set.of());
+        Advised.collector(context())
+            .propose(check(), new OffsetsWorkflow.RewindRequest(Set.of(), uncertain), Set.of());
   }
 
   public TransactionsWorkflow transactions(String... fence) throws InterruptedException {
     return (TransactionsWorkflow)
-        RepairCheck.propose(
-            context(), check(), new TransactionsWorkflow.Request(Set.of(fence)), Set.of());
+        Advised.collector(context())
+            .propose(check(), new TransactionsWorkflow.Request(Set.of(fence)), Set.of());
   }
 
   public MinIsrWorkflow minIsr() throws InterruptedException {
@@ -160,6 +162,6 @@ public final class RepairRig {
   public static MoveWorkflow proposeMove(
       RecoveryContext context, Findings found, MoveRequest request, Set<TopicPartition> onDisks)
       throws InterruptedException {
-    return (MoveWorkflow) RepairCheck.propose(context, found, request, onDisks);
+    return (MoveWorkflow) Advised.collector(context).propose(found, request, onDisks);
   }
 }

@@ -12,6 +12,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.execute.RecoveryReport;
+import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.lab.Expected.Diverged;
 import dev.kafkarecovery.lab.Expected.ExpectedPartition;
@@ -21,7 +22,6 @@ import dev.kafkarecovery.lab.LogBatch;
 import dev.kafkarecovery.lab.incident.Scenario;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.plan.Truncation;
 import java.time.Duration;
@@ -119,7 +119,7 @@ abstract class IncidentContract {
   @Test
   @Order(1)
   void newest_log_is_the_expected_leader() {
-    for (Decision decision : RecoveryPlanner.SNAPSHOT_ONLY.decide(snapshot)) {
+    for (Decision decision : Advised.decide(Set.of(), snapshot)) {
       Integer leader = expected.get(decision.id()).expectedLeader();
       assertThat(decision.leader())
           .as("%s", decision)
@@ -224,7 +224,7 @@ abstract class IncidentContract {
     assertThat(now.partitions())
         .extracting(PartitionState::id)
         .doesNotContainAnyElementsOf(leaders.keySet());
-    assertThat(RecoveryPlanner.SNAPSHOT_ONLY.decide(now)).allMatch(one -> one.leader().isEmpty());
+    assertThat(Advised.decide(Set.of(), now)).allMatch(one -> one.leader().isEmpty());
     assertThat(LabCluster.elect(cluster, snapshot, leaders, ExecutionSettings.DEFAULT).results())
         .extracting(ElectionResult::code)
         .containsOnly(ResultCode.HAS_LEADER);

@@ -18,6 +18,7 @@ import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.execute.Journal;
 import dev.kafkarecovery.execute.PlanExecutor;
 import dev.kafkarecovery.execute.RecoveryReport;
+import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.files.FileJournal;
 import dev.kafkarecovery.files.JournalReader;
 import dev.kafkarecovery.files.UnfinishedRun;
@@ -31,7 +32,6 @@ import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
-import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.ResultCode;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -365,7 +365,7 @@ final class RandomRecovery implements AutoCloseable {
   private static List<PlannedElection> elections(
       ClusterSnapshot snapshot, boolean byHand, Random random) {
     List<PlannedElection> elections = new ArrayList<>();
-    for (Decision decision : RecoveryPlanner.SNAPSHOT_ONLY.decide(snapshot)) {
+    for (Decision decision : Advised.decide(Set.of(), snapshot)) {
       PartitionState partition = decision.partition();
       List<Integer> known = new ArrayList<>(partition.assignment());
       known.removeIf(

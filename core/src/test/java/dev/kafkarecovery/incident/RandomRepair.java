@@ -2,7 +2,7 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.check.RepairCheck;
+import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.check.RepairRig;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
@@ -24,6 +24,7 @@ import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.execute.ExecutionSettings;
+import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.finding.Findings;
@@ -34,7 +35,6 @@ import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.plan.RecoveryPlan;
-import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.repair.BlockingTransaction;
 import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairResult;
@@ -158,8 +158,8 @@ final class RandomRepair {
       found =
           apply(
               (context, now) ->
-                  RepairCheck.propose(
-                      context, now, new TransactionsWorkflow.Request(goneProducers(now)), Set.of()),
+                  Advised.collector(context)
+                      .propose(now, new TransactionsWorkflow.Request(goneProducers(now)), Set.of()),
               found);
       found = follow(TransactionCheck.EPOCHS_ROLLED_BACK, found);
     }
@@ -214,7 +214,8 @@ final class RandomRepair {
 
   private Findings rewind(Findings found) throws Exception {
     RepairRequest request = new OffsetsWorkflow.RewindRequest(Set.of(), Uncertain.REWIND);
-    return apply((context, now) -> RepairCheck.propose(context, now, request, Set.of()), found);
+    return apply(
+        (context, now) -> Advised.collector(context).propose(now, request, Set.of()), found);
   }
 
   /** Makes the repair that the next step of this finding names, if there is one. */
@@ -228,7 +229,8 @@ final class RandomRepair {
     return request.isEmpty()
         ? found
         : apply(
-            (context, now) -> RepairCheck.propose(context, now, request.get(), Set.of()), found);
+            (context, now) -> Advised.collector(context).propose(now, request.get(), Set.of()),
+            found);
   }
 
   /** Only the followers that Kafka was seen to give up on may stay behind. */
@@ -277,7 +279,7 @@ final class RandomRepair {
   /** The applications' and internal partitions, and those without a live replica. */
   private void electRemaining() throws InterruptedException {
     ClusterSnapshot snapshot = cluster.snapshot(Targets.ALL_OFFLINE, LIMIT);
-    var decisions = new RecoveryPlanner(lost, Map.of()).decide(snapshot);
+    var decisions = Advised.decide(lost, snapshot);
     RecoveryPlan plan = ElectionWorkflow.plan(snapshot, decisions, lost, Map.of(), Map.of());
     elect(
         ElectionWorkflow.propose(
@@ -333,12 +335,13 @@ final class RandomRepair {
   }
 
   private Findings check() throws Exception {
-    RepairCheck check = new RepairCheck(context(cluster));
-    Findings found = watching ? check.watched() : check.confirmed();
+    Collector check = Advised.collector(context(cluster));
+    Findings found =
+        watching ? check.check(Collector.Scope.WATCHED) : check.check(Collector.Scope.CONFIRMED);
     if (coordinators(found).stream().anyMatch(id -> id.topic().equals(ClusterHealth.OFFSETS))) {
       history.say("", "coordinators stand still: " + coordinators(found));
       commitAsAdvised(found);
-      found = check.confirmed();
+      found = check.check(Collector.Scope.CONFIRMED);
     }
     history.say("", "check: " + found.summaries());
     found.all().forEach(one -> seen.add(one.kind()));

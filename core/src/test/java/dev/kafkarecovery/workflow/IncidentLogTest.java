@@ -9,13 +9,13 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ExecutionSettings;
+import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.files.JournalFolder;
 import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.workflow.election.BrokerWait;
 import dev.kafkarecovery.workflow.election.ElectionWorkflow;
 import java.io.IOException;
@@ -66,7 +66,7 @@ final class IncidentLogTest {
   private void elect(String topic, Optional<String> readOnly) throws InterruptedException {
     cluster.put(partition(topic, 0).onDisk(3, "0:130").alive(2, "0:50").alive(1, "0:100").isr(3));
     ClusterSnapshot seen = cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO);
-    List<Decision> decisions = RecoveryPlanner.SNAPSHOT_ONLY.decide(seen);
+    List<Decision> decisions = Advised.decide(Set.of(), seen);
     ElectionWorkflow.propose(
             context(readOnly),
             ElectionWorkflow.plan(seen, decisions, Set.of(), Map.of(), Map.of()),

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.check.controller;
 
 import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.Gap;
@@ -14,7 +15,6 @@ import dev.kafkarecovery.finding.NextStep;
 import dev.kafkarecovery.finding.NextStep.Mode;
 import dev.kafkarecovery.finding.Severity;
 import dev.kafkarecovery.finding.Stage;
-import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.util.ArrayList;
 import java.util.List;
@@ -28,8 +28,8 @@ public final class ControllerCheck implements Check {
       new Kind<>("NO_CONTROLLER", Severity.UNKNOWN, Stage.CONTROLLER, ClusterSnapshot::clusterId);
   public static final Kind<Broker> ZOOKEEPER_SUSPECTED =
       new Kind<>("ZOOKEEPER_SUSPECTED", Severity.UNKNOWN, Stage.CONTROLLER, Broker::id);
-  public static final Kind<StartAdvice> TOPICS_UNKNOWN =
-      new Kind<>("TOPICS_UNKNOWN", Severity.UNKNOWN, Stage.CONTROLLER, StartAdvice::node);
+  public static final Kind<Integer> TOPICS_UNKNOWN =
+      new Kind<>("TOPICS_UNKNOWN", Severity.UNKNOWN, Stage.CONTROLLER, node -> node);
   public static final Kind<Broker> REBUILD_UNFINISHED =
       new Kind<>("REBUILD_UNFINISHED", Severity.PENDING, Stage.CONTROLLER, Broker::id);
   public static final Kind<Controllers.Member> VOTERS_REPLACED =
@@ -96,13 +96,20 @@ public final class ControllerCheck implements Check {
   }
 
   /** A wrong volume on a node that the cluster knows is a fault of that node alone. */
-  private static List<StartAdvice> withUnknownTopics(Evidence evidence) {
-    List<StartAdvice> nodes = new ArrayList<>();
-    for (StartAdvice advice : evidence.offline().withoutLost().starts().values()) {
-      boolean hasReplicas =
-          !evidence.health().where(one -> one.replicas().contains(advice.node())).isEmpty();
-      if (advice.verdict().has(StartRisk.Kind.TOPICS_UNKNOWN) && !hasReplicas) {
-        nodes.add(advice);
+  private static List<Integer> withUnknownTopics(Evidence evidence) {
+    List<Integer> nodes = new ArrayList<>();
+    for (BrokerRecovery node : evidence.offline().nodes().values()) {
+      boolean unknown =
+          node.start()
+              .verdict()
+              .filter(verdict -> verdict.has(StartRisk.Kind.TOPICS_UNKNOWN))
+              .isPresent();
+      if (unknown
+          && evidence
+              .health()
+              .where(partition -> partition.replicas().contains(node.broker()))
+              .isEmpty()) {
+        nodes.add(node.broker());
       }
     }
     return nodes;

@@ -1,0 +1,238 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Advisor;
+import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.advice.OperatorChoices;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.progress.InvalidOptionException;
+import dev.kafkarecovery.progress.RecoveryWatch;
+import dev.kafkarecovery.text.AdviceLine;
+import dev.kafkarecovery.text.NextText;
+import dev.kafkarecovery.text.Program;
+import dev.kafkarecovery.text.StartText;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/** Gives the collector a command's sources, and prints what the advisor makes of them. */
+final class CommandAdvice {
+  private final Environment environment;
+  private final ConnectionOptions connection;
+  private final BrokerDisks disks;
+  private final @Nullable Path journal;
+  private final Output output;
+  private final Set<Integer> lost;
+  private final Collector collector;
+
+  /**
+   * @param lost the brokers that the options declare lost
+   */
+  CommandAdvice(
+      Environment environment,
+      ConnectionOptions connection,
+      BrokerDisks disks,
+      @Nullable Path journal,
+      Output output,
+      Set<Integer> lost) {
+    this.environment = environment;
+    this.connection = connection;
+    this.disks = disks;
+    this.journal = journal;
+    this.output = output;
+    this.lost = lost;
+    collector = new Collector(disks);
+  }
+
+  /** For a command that has its context, and takes no lost brokers. */
+  static CommandAdvice of(
+      Environment environment,
+      ConnectionOptions connection,
+      BrokerDisks disks,
+      @Nullable Path journal,
+      RecoveryContext context,
+      Output output) {
+    CommandAdvice sources =
+        new CommandAdvice(environment, connection, disks, journal, output, Set.of());
+    var unused = sources.connect(context, /* throughShells= */ false);
+    return sources;
+  }
+
+  /**
+   * Reads on a connection of its own, for a command that does not use the disks and must not fail
+   * because of them. Empty if that fails, or the command was told to stop.
+   */
+  static Optional<Advice> separately(
+      Environment environment, ConnectionOptions connection, Contexts contexts, Output output)
+      throws InterruptedException {
+    if (environment.stop().requested()) {
+      return Optional.empty();
+    }
+    try {
+      BrokerDisks disks = connection.disksOfAnyNode(environment);
+      try (Cluster cluster = connection.clusters(environment).open(disks).orElseThrow()) {
+        RecoveryContext context = contexts.identify(cluster);
+        CommandAdvice sources =
+            of(
+                environment,
+                connection,
+                disks,
+                contexts.journals().chosen().orElse(null),
+                context,
+                output);
+        var unused =
+            sources.selectSavedSources(
+                ConfigFile.withoutCluster(environment.variables()), context.log().clusterId());
+        return Optional.of(sources.readAll(Collector.Scope.CONFIRMED));
+      }
+    } catch (ClusterException | UsageException e) {
+      output.error(
+          "It is unknown which steps are open (%s). For what can be read: %s"
+              .formatted(
+                  e.getMessage(),
+                  Program.REPAIR.command(
+                      "check " + connection.asTyped(contexts.journals().chosen().orElse(null)))));
+      return Optional.empty();
+    }
+  }
+
+  /** Ends such a command with the next steps. */
+  static void printNextSeparately(
+      Environment environment, ConnectionOptions connection, Contexts contexts, Output output)
+      throws InterruptedException {
+    String options = connection.asTyped(contexts.journals().chosen().orElse(null));
+    separately(environment, connection, contexts, output)
+        .ifPresent(advice -> NextText.lines(advice, options).forEach(output::error));
+  }
+
+  Collector collector() {
+    return collector;
+  }
+
+  /** Takes the sources that were saved for this cluster ID; true if there are any. */
+  boolean selectSavedSources(ConfigFile config, String clusterId) {
+    try {
+      return new ConfiguredSources(connection, config, environment, disks, journal)
+          .select(clusterId);
+    } catch (InvalidOptionException e) {
+      output.error(
+          "A saved progress source is ignored: %s (%s)".formatted(e.getMessage(), config.file()));
+      return true;
+    }
+  }
+
+  /**
+   * @param throughShells whether to search remote files for elections by others. A change must not
+   *     wait for the files that the check before it has searched
+   */
+  RecoveryContext connect(RecoveryContext opened, boolean throughShells) {
+    RecoveryContext context = opened.searching(connection.electionSources(disks, throughShells));
+    var unused = collector.connect(context, connection.errorLog(disks));
+    return context;
+  }
+
+  /** Null if no source tells of the brokers that do not serve. The caller closes it. */
+  @Nullable RecoveryWatch watch(Consumer<Map<Integer, BrokerRecovery>> listener) {
+    return connection.tellsOfBrokers()
+        ? connection.recoveryWatch(environment, disks, listener)
+        : null;
+  }
+
+  /** By what has been read so far. */
+  Advice advice() {
+    Set<Integer> declared = collector.declaredLost();
+    declared.addAll(lost);
+    return Advisor.advise(collector.evidence(), OperatorChoices.ofLost(declared));
+  }
+
+  /** Reads every source again. */
+  Advice readAll(Collector.Scope scope) throws InterruptedException {
+    try (RecoveryWatch watch = watch(known -> {})) {
+      var unused = collector.readAll(watch, scope);
+    }
+    return advice();
+  }
+
+  /** The same for a command that goes on if the cluster cannot be read. */
+  Advice tryToReadAll() throws InterruptedException {
+    try {
+      return readAll(Collector.Scope.CONFIRMED);
+    } catch (ClusterException | UsageException e) {
+      output.error("The cluster could not be checked: %s.".formatted(e.getMessage()));
+      collector.forgetCluster();
+      return advice();
+    }
+  }
+
+  /** Adds the findings to what has been read, if the cluster answers. */
+  Advice withFindings() throws InterruptedException {
+    try {
+      // The steps for offline partitions come before anything that a second check could change.
+      boolean anyOffline = !advice().partitions().decisions().isEmpty();
+      var unused = collector.check(anyOffline ? Collector.Scope.ONCE : Collector.Scope.CONFIRMED);
+    } catch (ClusterException e) {
+      output.error("Applications were not checked: %s.".formatted(e.getMessage()));
+    }
+    return advice();
+  }
+
+  /** Prints all that is known while no broker answers, and gives those lines. */
+  List<String> withoutCluster() throws InterruptedException {
+    try (RecoveryWatch watch = watch(known -> {})) {
+      if (watch == null) {
+        return List.of();
+      }
+      collector.forgetCluster();
+      collector.readJournals(connection.stopped(disks), Journals.store(journal, environment));
+      collector.readNodes(watch, Collector.Patience.ESTIMATES);
+    }
+    Advice advice = advice();
+    List<String> lines =
+        new ArrayList<>(AdviceLine.plain(new StartText(advice, options()).withoutCluster()));
+    lines.add("");
+    lines.addAll(next(advice));
+    return print(lines);
+  }
+
+  /** Prints the verdict on each stopped node, and gives those lines. */
+  List<String> verdicts(Advice advice) {
+    return print(AdviceLine.plain(new StartText(advice, options()).all()));
+  }
+
+  private List<String> print(List<String> lines) {
+    output.verbatim(lines);
+    return lines.stream().filter(line -> !line.isEmpty()).toList();
+  }
+
+  List<String> next(Advice advice) {
+    return NextText.lines(advice, options());
+  }
+
+  /** Ends a command with the next steps, unless it was told to stop. */
+  void printNext() throws InterruptedException {
+    if (!environment.stop().requested()) {
+      next(tryToReadAll()).forEach(output::error);
+    }
+  }
+
+  /** The open steps that belong before a change of this stage, for its review. */
+  List<String> warningsBefore(Stage stage) throws InterruptedException {
+    Advice advice = tryToReadAll();
+    return NextText.warnings(advice, advice.before(stage));
+  }
+
+  /** The options that a printed command needs. */
+  String options() {
+    return connection.asTyped(journal);
+  }
+}

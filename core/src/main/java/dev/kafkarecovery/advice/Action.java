@@ -1,0 +1,56 @@
+package dev.kafkarecovery.advice;
+
+/** What a {@link Step} asks for. Within a stage, steps are taken in this order. */
+public enum Action {
+  HOLD_POD,
+  /** It is starting, although its verdict speaks against that. */
+  STOP_STARTING,
+  /** It was the last leader, and serves again without its records. */
+  STOP_EMPTY_LEADER,
+  ADD_READER,
+  /** A node has met a quorum that lacks its metadata. */
+  KEEP_ALL_DOWN,
+  RESTORE_CONTROLLER,
+  /** No broker answers, and the nodes have given up for want of a controller. */
+  START_CONTROLLERS,
+  SAVE_DIFFERENCES,
+  START,
+  START_AT_RISK,
+  SAVE,
+  /** The same while no broker answers, so that there is no leader to compare with. */
+  SAVE_LATER,
+  FIX,
+  FIX_LOG,
+  SUPPLY_DIRS,
+  REPAIR_DIRS,
+  AWAIT_VERDICT,
+  READ_DISK,
+  /** Its disk was read, and its verdict is unknown all the same. */
+  SETTLE_VERDICT,
+  /** A process runs on its disk, and nothing shows that it is starting. */
+  CHECK_PROCESS,
+  /** No broker answers, so no start can be shown to be safe. */
+  START_UNCOMPARED,
+  WAIT,
+  /** They were started, and none answers yet. */
+  AWAIT_ANSWER,
+  INSPECT,
+  COPY_SEGMENTS,
+  ELECT,
+  KEEP_DOWN,
+  /** The alternative to the steps for brokers that offline partitions wait for. */
+  DECLARE_LOST,
+  RECREATE,
+  AWAIT_LEADER,
+  AWAIT_ELECTIONS,
+  /** The findings are unknown or out of date. */
+  CHECK,
+  /** The step that a finding names. */
+  FINDING,
+  RESTORE_ORDER,
+  RESUME_OPERATOR;
+
+  public boolean starts() {
+    return this == START || this == START_AT_RISK || this == START_UNCOMPARED;
+  }
+}

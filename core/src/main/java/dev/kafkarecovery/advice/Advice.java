@@ -1,0 +1,201 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.files.UnfinishedRun;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.history.SalvageLedger;
+import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.startup.StoppedCluster;
+import dev.kafkarecovery.workflow.election.Proposal;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** What the {@link Advisor} has concluded, with the facts that its wording needs. */
+public final class Advice {
+  private final Evidence evidence;
+  private final Set<Integer> lost;
+  private final Map<Integer, StartAdvice> nodes;
+  private final OfflinePartitions partitions;
+  private final List<Step> steps;
+
+  Advice(
+      Evidence evidence,
+      Set<Integer> lost,
+      Map<Integer, StartAdvice> nodes,
+      OfflinePartitions partitions,
+      List<Step> steps) {
+    this.evidence = evidence;
+    this.lost = lost;
+    this.nodes = nodes;
+    this.partitions = partitions;
+    this.steps = steps;
+  }
+
+  Evidence evidence() {
+    return evidence;
+  }
+
+  /** The verdict on each node that does not serve. */
+  public Map<Integer, StartAdvice> nodes() {
+    return nodes;
+  }
+
+  /**
+   * The verdicts to show: the warnings first, then in the order of the steps. Nobody is told to
+   * start a lost broker, but a warning or a remedy for one stays.
+   */
+  public Map<Integer, StartAdvice> shownNodes() {
+    List<Integer> order = new ArrayList<>();
+    nodes.values().stream().filter(StartAdvice::warns).forEach(node -> order.add(node.node()));
+    steps.forEach(step -> order.addAll(step.nodes()));
+    order.addAll(nodes.keySet());
+    Map<Integer, StartAdvice> shown = new LinkedHashMap<>();
+    for (int id : order) {
+      StartAdvice node = nodes.get(id);
+      if (node != null && (!lost.contains(id) || node.warns() || node.faulty())) {
+        shown.put(id, node);
+      }
+    }
+    return shown;
+  }
+
+  public OfflinePartitions partitions() {
+    return partitions;
+  }
+
+  /** All that is left to do. The first is the next. */
+  public List<Step> steps() {
+    return steps;
+  }
+
+  /** That of the first step for offline partitions. */
+  public Optional<Situation> nextSituation() {
+    return steps.stream().flatMap(step -> step.situation().stream()).findFirst();
+  }
+
+  /** The nodes of all steps with one of these actions, in the order of the steps. */
+  public List<Integer> nodesTo(Action... actions) {
+    List<Action> wanted = List.of(actions);
+    return steps.stream()
+        .filter(step -> wanted.contains(step.action()))
+        .flatMap(step -> step.nodes().stream())
+        .distinct()
+        .toList();
+  }
+
+  /**
+   * The next step, and those that it must not hide. A step for offline partitions can change every
+   * verdict, so no start is listed after one.
+   */
+  public List<Step> upcoming() {
+    List<Step> upcoming = new ArrayList<>();
+    boolean verdictsHold = true;
+    for (Step step : steps) {
+      if (verdictsHold || !step.action().starts()) {
+        upcoming.add(step);
+      }
+      verdictsHold &= step.groups().isEmpty() && step.action() != Action.START_UNCOMPARED;
+      if (!step.mayNeverEnd()) {
+        break;
+      }
+    }
+    return upcoming;
+  }
+
+  /** The open steps that belong before a change of this stage. */
+  public List<Step> before(Stage stage) {
+    return EarlierSteps.of(this, stage);
+  }
+
+  public List<Step> before(RepairRequest repair) {
+    return EarlierSteps.of(this, repair);
+  }
+
+  public List<Step> before(Proposal elections) {
+    return EarlierSteps.of(this, elections);
+  }
+
+  /** Whether a command for all offline partitions would elect none that has a better step. */
+  public boolean mayElectAll() {
+    for (OfflineGroup group : partitions.groups()) {
+      if (group.first().leader().isPresent() && !PartitionSteps.isElected(group.situation())) {
+        return false;
+      }
+    }
+    return true;
+  }
+
+  public Set<Integer> lost() {
+    return lost;
+  }
+
+  public Optional<ClusterSnapshot> cluster() {
+    return evidence.cluster().asOptional();
+  }
+
+  /** What the disks show while no broker answers. */
+  public StoppedCluster stopped() {
+    return evidence.stopped().asOptional().orElse(StoppedCluster.NONE).named();
+  }
+
+  /** Whether a broker is loading its logs, which it does only after it has reached a controller. */
+  public boolean controllersRan() {
+    return OutageSteps.controllersRan(evidence);
+  }
+
+  public Map<Integer, BrokerRecovery> recovery() {
+    return evidence.nodes();
+  }
+
+  public BrokerStart start(int node) {
+    return evidence.start(node);
+  }
+
+  public UnsavedRecords unsaved() {
+    return evidence.unsaved();
+  }
+
+  public Optional<Findings> findings() {
+    return evidence.findings().asOptional();
+  }
+
+  /** For {@link Action#RESUME_OPERATOR}. */
+  public List<NodePod> paused() {
+    return evidence.paused();
+  }
+
+  /** For {@link Action#RESTORE_ORDER}. */
+  public List<UnfinishedRun> changedOrders() {
+    return evidence.journals().asOptional().map(JournalState::changedOrders).orElse(List.of());
+  }
+
+  /** The parts of a tiered log share a directory, so that one restore has them all in order. */
+  public Path salvageDirectory() {
+    List<Path> used =
+        evidence
+            .salvage()
+            .filter(ledger -> !ledger.tiered().isEmpty())
+            .map(SalvageLedger::directories)
+            .orElse(List.of());
+    if (!used.isEmpty()) {
+      return used.get(used.size() - 1);
+    }
+    return evidence
+        .journals()
+        .asOptional()
+        .flatMap(JournalState::newDirectory)
+        .orElse(Path.of("salvage"));
+  }
+}

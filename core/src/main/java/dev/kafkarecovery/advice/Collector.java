@@ -1,0 +1,305 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.check.RepairCheck;
+import dev.kafkarecovery.check.elections.ElectionCheck;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ErrorLog;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.disk.Pods;
+import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.files.JournalStore;
+import dev.kafkarecovery.files.SnapshotFile;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.finding.RepairInput;
+import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.history.Declarations;
+import dev.kafkarecovery.history.IncidentHistory;
+import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.progress.RecoveryWatch;
+import dev.kafkarecovery.quorum.DifferingLogs;
+import dev.kafkarecovery.startup.StoppedCluster;
+import dev.kafkarecovery.workflow.IncidentLog;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.UnsavedCheck;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads the sources, and keeps the latest of each. What it has not read is unknown.
+ *
+ * <p>A command reads them one after the other. In the console each has its own thread, so that a
+ * slow source delays no other. The {@code read} methods and {@link #check} block.
+ */
+public final class Collector {
+  /** For a snapshot, and for a node's first reading: a shell may take its time to fail. */
+  public static final Duration READ_LIMIT = Duration.ofSeconds(25);
+
+  private static final Duration LOG_LIMIT = Duration.ofSeconds(10);
+  private static final Duration ESTIMATE_LIMIT = Duration.ofSeconds(12);
+
+  /** How long to wait for the nodes that do not serve. */
+  public enum Patience {
+    FIRST_ANSWER,
+    VERDICTS,
+    /** Also until the time that starting brokers need is known. */
+    ESTIMATES
+  }
+
+  /** How thorough a check is; see {@link RepairCheck}. */
+  public enum Scope {
+    ONCE,
+    CONFIRMED,
+    WATCHED;
+
+    /** That of the check which a review of this repair rests on. */
+    public static Scope of(RepairRequest request) {
+      return request.needsWatchedFollowers() ? WATCHED : CONFIRMED;
+    }
+  }
+
+  private final BrokerDisks disks;
+  private volatile ErrorLog errorLog = ErrorLog.NONE;
+  private volatile @Nullable RecoveryContext context;
+  private volatile @Nullable RepairCheck check;
+  private volatile Observed<ClusterSnapshot> cluster = notRead();
+  private volatile Observed<StoppedCluster> stopped = notRead();
+  private volatile Map<Integer, BrokerRecovery> nodes = Map.of();
+  private volatile Observed<JournalState> journals = notRead();
+  private volatile Observed<Findings> findings = notRead();
+  private volatile boolean remoteSegmentsOpen;
+
+  public Collector(BrokerDisks disks) {
+    this.disks = disks;
+  }
+
+  private static <T> Observed<T> notRead() {
+    return Observed.unknown(Reason.NOT_REQUESTED, "");
+  }
+
+  public Evidence evidence() {
+    List<NodePod> paused = disks.pods().map(Pods::pausedInVain).orElse(List.of());
+    return new Evidence(cluster, stopped, nodes, journals, findings, remoteSegmentsOpen, paused);
+  }
+
+  /**
+   * Turns to the cluster that has answered; false if it is the same as before.
+   *
+   * @param logs read only for a live broker that is seen to fail
+   */
+  public boolean connect(RecoveryContext answered, ErrorLog logs) {
+    if (answered.equals(context)) {
+      return false;
+    }
+    context = answered;
+    errorLog = logs;
+    check = newCheck();
+    journals = notRead();
+    findings = notRead();
+    return true;
+  }
+
+  private RecoveryContext context() {
+    return Objects.requireNonNull(context);
+  }
+
+  private RepairCheck newCheck() {
+    return new RepairCheck(context(), () -> nodes, this::compareWithJournals, errorLog);
+  }
+
+  /** Takes a snapshot that has the logs which were last seen. */
+  public void take(ClusterSnapshot snapshot) {
+    cluster = Observed.known(snapshot);
+  }
+
+  /** Takes a watch's latest readings; true if the journals have to be compared with them. */
+  public boolean takeNodes(Map<Integer, BrokerRecovery> latest) {
+    boolean otherRecords = !UnsavedCheck.atRisk(latest).equals(UnsavedCheck.atRisk(nodes));
+    nodes = latest;
+    return otherRecords && context != null;
+  }
+
+  public void take(SnapshotFile.Saved saved) {
+    cluster = Observed.known(saved.cluster());
+    nodes = saved.recovery();
+    journals =
+        Observed.known(
+            new JournalState(Optional.empty(), saved.unsaved(), List.of(), Optional.empty()));
+  }
+
+  /** The cluster has stopped answering, so what was compared with it may no longer hold. */
+  public void forgetCluster() {
+    cluster = Observed.unknown(Reason.UNREACHABLE, "");
+    findings = Observed.unknown(Reason.UNREACHABLE, "");
+    nodes = Map.of();
+  }
+
+  /** Reads the logs of all offline partitions. */
+  public void readPartitions() throws InterruptedException {
+    ClusterSnapshot seen = context().cluster().snapshot(Targets.ALL_OFFLINE, LOG_LIMIT);
+    take(context().log().witness().recall(seen, Targets.ALL_OFFLINE));
+  }
+
+  /** The nodes that do not serve, as far as the cluster or the disks have been read. */
+  public List<Broker> stoppedNodes() {
+    Optional<ClusterSnapshot> seen = cluster.asOptional();
+    if (seen.isEmpty()) {
+      return stopped.asOptional().map(StoppedCluster::brokers).orElse(List.of());
+    }
+    List<Broker> down = new ArrayList<>(seen.get().down());
+    // The metadata lists no dedicated controller, and no broker that was removed.
+    for (int node : disks.nodes()) {
+      if (seen.get().broker(node).isEmpty()) {
+        down.add(Broker.unknown(node));
+      }
+    }
+    return down;
+  }
+
+  /** Reads the logs, disks, gauges and pods of the {@link #stoppedNodes}. */
+  public void readNodes(RecoveryWatch watch, Patience patience) throws InterruptedException {
+    watch.watch(stoppedNodes());
+    // While no broker answers, a silent source is asked again: a recovery makes it slow.
+    boolean askAgain = !cluster.isKnown();
+    var unused =
+        watch.await(
+            node ->
+                patience == Patience.FIRST_ANSWER
+                    || (!node.start().pending() && !(askAgain && silent(node))),
+            READ_LIMIT);
+    nodes =
+        watch.awaitAll(node -> patience != Patience.ESTIMATES || estimated(node), ESTIMATE_LIMIT);
+  }
+
+  private static boolean silent(BrokerRecovery node) {
+    return node.timeLeft().isUnknown(Reason.NOT_RESPONDING);
+  }
+
+  private static boolean estimated(BrokerRecovery node) {
+    return node.comingBack() ? node.timeLeft().isKnown() || node.sourceFailed() : !silent(node);
+  }
+
+  /** Reads the journals, and records there what the disks show to be unsaved. */
+  public IncidentHistory readJournals(Consumer<FileException> notJournalled) {
+    IncidentHistory history = context().history();
+    var unused = compareWithJournals(history, notJournalled);
+    return history;
+  }
+
+  private synchronized UnsavedRecords compareWithJournals(
+      IncidentHistory history, Consumer<FileException> notJournalled) {
+    UnsavedCheck comparison = new UnsavedCheck(context());
+    UnsavedRecords unsaved = comparison.run(history, nodes, notJournalled);
+    journals =
+        Observed.known(
+            new JournalState(
+                Optional.of(history),
+                unsaved,
+                context().log().unfinishedRuns(),
+                Optional.of(comparison.inStateFolder())));
+    return unsaved;
+  }
+
+  /** While no broker answers: reads the journals of the cluster that these disks belong to. */
+  public synchronized void readJournals(StoppedCluster found, JournalStore store) {
+    String clusterId = found.differences().clusterId();
+    IncidentLog log = new IncidentLog(store, clusterId);
+    if (!clusterId.isEmpty() && context == null) {
+      IncidentHistory history = log.history();
+      UnsavedRecords unsaved =
+          new UnsavedCheck(log, /* journalled= */ false, Optional.empty())
+              .run(history, nodes, failure -> {});
+      journals =
+          Observed.known(
+              new JournalState(Optional.of(history), unsaved, List.of(), Optional.empty()));
+    }
+    stopped = Observed.known(found.with(new DifferingLogs(id -> log).unsaved(found.differences())));
+  }
+
+  /** Runs the checks, which read the journals too. After a failure their findings are unknown. */
+  public Findings check(Scope scope) throws InterruptedException {
+    RepairCheck current = Objects.requireNonNull(check);
+    try {
+      Findings found = run(current, scope);
+      boolean anyTiered = !found.incident().salvage().tiered().isEmpty();
+      remoteSegmentsOpen =
+          ElectionCheck.segmentsUnlisted(found)
+              || (anyTiered
+                  && found.report().filter(report -> report.net().needsRemoteCopy()).isPresent());
+      findings = Observed.known(found);
+      return found;
+    } catch (RuntimeException e) {
+      findings = Observed.unknown(Reason.FAILED, "");
+      throw e;
+    }
+  }
+
+  private static Findings run(RepairCheck check, Scope scope) throws InterruptedException {
+    return switch (scope) {
+      case ONCE -> check.run();
+      case CONFIRMED -> check.confirmed();
+      case WATCHED -> check.watched();
+    };
+  }
+
+  /**
+   * Reads every source of a cluster that answers.
+   *
+   * @param watch null if no source tells of stopped nodes
+   */
+  public Findings readAll(@Nullable RecoveryWatch watch, Scope scope) throws InterruptedException {
+    if (watch != null) {
+      readPartitions();
+      readNodes(watch, Patience.ESTIMATES);
+      return check(scope);
+    }
+    // The check's own snapshot suffices, unless there are logs to compare.
+    Findings found = check(scope);
+    if (found.has(ReplicaCheck.OFFLINE)) {
+      readPartitions();
+    } else {
+      take(context().log().witness().brokers(found.health().cluster()));
+    }
+    return found;
+  }
+
+  /**
+   * Proposes what a request asks for. Changes nothing.
+   *
+   * @param onDisks the partitions on supplied disks, whose records are salvaged before a move
+   */
+  public Repair propose(Findings found, RepairRequest request, Set<TopicPartition> onDisks)
+      throws InterruptedException {
+    return request.propose(new RepairInput(context(), found, newCheck(), onDisks));
+  }
+
+  /** The brokers that the journals record as lost, and that have not served since. */
+  public Set<Integer> declaredLost() {
+    Set<Integer> lost = new TreeSet<>();
+    Optional<IncidentHistory> history = journals.asOptional().flatMap(JournalState::history);
+    Optional<ClusterSnapshot> seen = cluster.asOptional();
+    if (history.isPresent() && seen.isPresent()) {
+      for (Declarations.Lost declared :
+          history.get().declarations(seen.get()).holding(seen.get())) {
+        lost.add(declared.broker());
+      }
+    }
+    return lost;
+  }
+}

@@ -1,0 +1,87 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Finding;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.workflow.election.Proposal;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.TreeSet;
+
+/** Picks the open steps that the review of a change warns of. */
+final class EarlierSteps {
+  private EarlierSteps() {}
+
+  static List<Step> of(Advice advice, Stage stage) {
+    List<Step> earlier = new ArrayList<>();
+    for (Step step : advice.steps()) {
+      if (step.stage().compareTo(stage) < 0 && step.action() != Action.DECLARE_LOST) {
+        earlier.add(step);
+      }
+    }
+    return earlier;
+  }
+
+  /** A repair has the stage of the first finding that asks for one of its kind. */
+  static List<Step> of(Advice advice, RepairRequest repair) {
+    boolean movesAll = repair instanceof MoveRequest move && !move.internalOnly();
+    Stage stage = Stage.INTERNAL_TOPICS;
+    for (Finding<?> finding : advice.findings().map(Findings::all).orElse(List.of())) {
+      boolean onlyPartOfIt = movesAll && finding.kind().stage() == Stage.INTERNAL_TOPICS;
+      if (asksFor(finding, repair) && !onlyPartOfIt) {
+        stage = finding.kind().stage();
+        break;
+      }
+    }
+    List<Step> earlier = of(advice, stage);
+    earlier.removeIf(
+        step -> step.finding().filter(finding -> asksFor(finding, repair)).isPresent());
+    return earlier;
+  }
+
+  private static boolean asksFor(Finding<?> finding, RepairRequest repair) {
+    return finding.step().repair().filter(repair.getClass()::isInstance).isPresent();
+  }
+
+  /** A step for offline partitions counts only for those of them that these elections may harm. */
+  static List<Step> of(Advice advice, Proposal proposal) {
+    Set<TopicPartition> lossy = new HashSet<>();
+    Set<Integer> toHold = new TreeSet<>();
+    for (PlannedElection election : proposal.plan().elections()) {
+      if (!election.losesNothing()) {
+        lossy.add(election.id());
+        toHold.addAll(election.loss().unreadBrokers());
+      }
+    }
+    // Their pods start by themselves, and then truncate what these elections have not read.
+    toHold.removeIf(
+        node ->
+            advice.start(node).pod().filter(pod -> pod.state() != NodePod.State.HELD).isEmpty());
+    toHold.addAll(advice.nodesTo(Action.HOLD_POD));
+    List<Step> earlier = new ArrayList<>();
+    if (!toHold.isEmpty()) {
+      earlier.add(Step.of(Stage.STOPS, Action.HOLD_POD, toHold));
+    }
+    for (Step step : of(advice, Stage.BROKERS)) {
+      boolean comesFirst =
+          step.stage().compareTo(Stage.ELECTIONS) < 0 || step.action() == Action.KEEP_DOWN;
+      if (!comesFirst || step.action() == Action.ELECT || step.action() == Action.HOLD_POD) {
+        continue;
+      }
+      List<OfflineGroup> concerned = OfflineGroup.only(lossy, step.groups());
+      if (!concerned.isEmpty()) {
+        earlier.add(Step.of(step.stage(), step.action(), step.nodes(), concerned));
+      } else if (step.stage().compareTo(Stage.SAFE_STARTS) < 0) {
+        earlier.add(step);
+      }
+    }
+    return earlier;
+  }
+}

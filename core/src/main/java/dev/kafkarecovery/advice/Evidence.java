@@ -1,0 +1,59 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.history.IncidentHistory;
+import dev.kafkarecovery.history.SalvageLedger;
+import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.startup.StoppedCluster;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+
+/**
+ * All that the {@link Advisor} knows. Only the {@link Collector} constructs it.
+ *
+ * @param cluster the offline partitions, with the logs that were last seen
+ * @param stopped the disks compared with each other, which is done only if no broker answers
+ * @param nodes the logs, disks, gauges and pods of the nodes that do not serve. A node without an
+ *     entry was not read, and its verdict says so
+ * @param remoteSegmentsOpen whether the last check found lost records in remote storage
+ * @param paused a pod of each operator that is still paused although every pod is ready
+ */
+public record Evidence(
+    Observed<ClusterSnapshot> cluster,
+    Observed<StoppedCluster> stopped,
+    Map<Integer, BrokerRecovery> nodes,
+    Observed<JournalState> journals,
+    Observed<Findings> findings,
+    boolean remoteSegmentsOpen,
+    List<NodePod> paused) {
+
+  /** Those that are known. A verdict says so if there may be more. */
+  UnsavedRecords unsaved() {
+    return journals.asOptional().map(JournalState::unsaved).orElse(UnsavedRecords.NONE);
+  }
+
+  Optional<SalvageLedger> salvage() {
+    return journals.asOptional().flatMap(JournalState::history).map(IncidentHistory::salvage);
+  }
+
+  BrokerStart start(int node) {
+    BrokerRecovery known = nodes.get(node);
+    return known == null ? BrokerStart.NONE : known.start();
+  }
+
+  boolean starting(int node) {
+    BrokerRecovery known = nodes.get(node);
+    return known != null && known.comingBack();
+  }
+
+  boolean controllerResponds() {
+    return cluster.asOptional().filter(seen -> !seen.has(Gap.Kind.CONTROLLER)).isPresent();
+  }
+}

@@ -1,0 +1,224 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Finding;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.StartAdvice;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.EnumMap;
+import java.util.EnumSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The steps for the stopped nodes. Each follows from the node's own verdict. */
+record NodeSteps(
+    Evidence evidence,
+    Map<Integer, StartAdvice> nodes,
+    Set<Integer> lost,
+    List<OfflineGroup> groups) {
+
+  /** The steps of partitions that have to be taken before the brokers which they name may start. */
+  private static final Set<Situation.Step> BEFORE_A_START =
+      EnumSet.of(
+          Situation.Step.FIX_LOG, Situation.Step.SUPPLY_DIRS, Situation.Step.KEEP_DOWN_AND_ELECT);
+
+  /** What comes first for a node that is not starting. */
+  static Action action(StartAdvice node) {
+    return switch (node.step()) {
+      case START -> Action.START;
+      case START_AT_RISK -> Action.START_AT_RISK;
+      case REPAIR -> Action.FIX;
+      case SAVE -> Action.SAVE;
+      // Its repair may remove the other reasons to keep it down.
+      case KEEP_DOWN ->
+          node.outcome().has(StartRisk.Kind.NOT_REPAIRED) ? Action.FIX : Action.KEEP_DOWN;
+      case CHECK -> check(node.verdict());
+    };
+  }
+
+  private static Action check(StartVerdict verdict) {
+    if (verdict.has(StartRisk.Kind.RUNNING)) {
+      return Action.CHECK_PROCESS;
+    }
+    if (verdict.has(StartRisk.Kind.BEING_READ)) {
+      return Action.AWAIT_VERDICT;
+    }
+    return verdict.has(StartRisk.Kind.DISK_NOT_READ) ? Action.READ_DISK : Action.SETTLE_VERDICT;
+  }
+
+  List<Step> preventHarm() {
+    Map<Action, List<Integer>> byAction = new EnumMap<>(Action.class);
+    for (StartAdvice node : nodes.values()) {
+      prevention(node)
+          .ifPresent(
+              action ->
+                  byAction.computeIfAbsent(action, unused -> new ArrayList<>()).add(node.node()));
+    }
+    List<Step> steps = new ArrayList<>();
+    byAction.forEach((action, ids) -> steps.add(Step.of(Stage.STOPS, action, ids)));
+    return steps;
+  }
+
+  private Optional<Action> prevention(StartAdvice node) {
+    BrokerStart start = evidence.start(node.node());
+    boolean starting = evidence.starting(node.node());
+    if (start.pod().isEmpty()) {
+      return node.warns() && (starting || start.running())
+          ? Optional.of(Action.STOP_STARTING)
+          : Optional.empty();
+    }
+    StartVerdict outcome = node.outcome();
+    boolean harmful =
+        outcome.kind().compareTo(StartVerdict.Kind.SAVE_FIRST) >= 0
+            || outcome.has(StartRisk.Kind.REPAIR_NOT_VISIBLE)
+            || outcome.has(StartRisk.Kind.ELECTED_UNREAD);
+    // The script of a remedy holds the pod itself.
+    if (harmful && start.pod().get().state() != NodePod.State.HELD && node.remedy().isEmpty()) {
+      return Optional.of(Action.HOLD_POD);
+    }
+    boolean unread = start.pod().get().needsReader() && !starting && !lost.contains(node.node());
+    return unread ? Optional.of(Action.ADD_READER) : Optional.empty();
+  }
+
+  /** For the nodes with unsaved records of their own, which any start would truncate. */
+  List<Step> save() {
+    Map<Stage, List<Integer>> byStage = new EnumMap<>(Stage.class);
+    for (StartAdvice node : nodes.values()) {
+      List<TopicPartition> own = ownUnsaved(node);
+      // Nobody starts a lost broker, and the elections of its partitions save what they truncate.
+      boolean savedByElections =
+          lost.contains(node.node()) && node.outcome().offline().containsAll(own);
+      if (!own.isEmpty()) {
+        Stage stage = savedByElections ? Stage.AFTER_ELECTIONS : Stage.UNSAVED_RECORDS;
+        byStage.computeIfAbsent(stage, unused -> new ArrayList<>()).add(node.node());
+      }
+    }
+    List<Step> steps = new ArrayList<>();
+    byStage.forEach(
+        (stage, ids) -> steps.add(Step.of(stage, Action.SAVE, ids, concerned(ids, Action.SAVE))));
+    return steps;
+  }
+
+  private static List<TopicPartition> ownUnsaved(StartAdvice node) {
+    return node.outcome().unsaved().stream()
+        .filter(tail -> tail.broker() == node.node())
+        .map(LogTail::id)
+        .toList();
+  }
+
+  List<Step> bringBack() {
+    List<Step> steps = new ArrayList<>();
+    Map<Map.Entry<Stage, Action>, List<Integer>> together = new LinkedHashMap<>();
+    List<Integer> needed = new ArrayList<>();
+    for (StartAdvice node : nodes.values()) {
+      int id = node.node();
+      if (lost.contains(id)) {
+        continue;
+      }
+      Action action = evidence.starting(id) && !node.warns() ? Action.WAIT : action(node);
+      if (action != Action.WAIT && isNeeded(id)) {
+        needed.add(id);
+      }
+      Optional<Stage> stage = stage(node, action);
+      if (stage.isEmpty() || (action == Action.SAVE && !ownUnsaved(node).isEmpty())) {
+        continue;
+      }
+      // While partitions are offline, one start can change the verdict on the next.
+      if (!groups.isEmpty() && (action.starts() || action == Action.FIX || action == Action.WAIT)) {
+        steps.add(Step.of(stage.get(), action, List.of(id), concerned(List.of(id), action)));
+      } else {
+        together
+            .computeIfAbsent(Map.entry(stage.get(), action), unused -> new ArrayList<>())
+            .add(id);
+      }
+    }
+    together.forEach(
+        (key, ids) ->
+            steps.add(Step.of(key.getKey(), key.getValue(), ids, concerned(ids, key.getValue()))));
+    if (!needed.isEmpty()) {
+      steps.add(Step.of(Stage.AFTER_ELECTIONS, Action.DECLARE_LOST, needed));
+    }
+    return steps;
+  }
+
+  private List<OfflineGroup> concerned(List<Integer> ids, Action action) {
+    List<OfflineGroup> concerned = new ArrayList<>();
+    for (OfflineGroup group : groups) {
+      boolean keptDown =
+          action == Action.KEEP_DOWN && !Collections.disjoint(group.first().keepDown(), ids);
+      if (keptDown || ids.stream().anyMatch(group::gainsFrom)) {
+        concerned.add(group);
+      }
+    }
+    return concerned;
+  }
+
+  /** Whether offline partitions gain from it, or another node has to stay down until it is back. */
+  private boolean isNeeded(int id) {
+    for (StartAdvice other : nodes.values()) {
+      for (StartRisk risk : other.outcome().risks()) {
+        if (risk.kind() == StartRisk.Kind.TRUNCATES_STOPPED && risk.brokers().contains(id)) {
+          return true;
+        }
+      }
+    }
+    return groups.stream().anyMatch(group -> group.gainsFrom(id));
+  }
+
+  /** Empty if nothing is known to need this node. */
+  private Optional<Stage> stage(StartAdvice node, Action action) {
+    int id = node.node();
+    if (action == Action.KEEP_DOWN && !concerned(List.of(id), action).isEmpty()) {
+      return Optional.of(Stage.AFTER_ELECTIONS);
+    }
+    if (!isNeeded(id)) {
+      return inPlaceOfMove(node);
+    }
+    boolean bringsBackWhole = false;
+    boolean awaited = false;
+    for (OfflineGroup group : groups) {
+      Situation situation = group.situation();
+      boolean hasToWait =
+          BEFORE_A_START.contains(situation.step()) && situation.actOn().contains(id);
+      if (hasToWait && (action != Action.FIX || node.remedy().isPresent())) {
+        return Optional.of(Stage.AFTER_ELECTIONS);
+      }
+      awaited |= group.awaits(id);
+      bringsBackWhole |= group.awaits(id) && situation.returnsWhole();
+    }
+    boolean proven = action.starts() || (action == Action.FIX && node.remedy().isPresent());
+    if (proven && bringsBackWhole) {
+      return Optional.of(Stage.SAFE_STARTS);
+    }
+    return Optional.of(awaited ? Stage.AWAITED_BROKERS : Stage.OTHER_LOGS);
+  }
+
+  private Optional<Stage> inPlaceOfMove(StartAdvice node) {
+    Optional<Findings> findings = evidence.findings().asOptional();
+    if (findings.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!findings.get().health().downBrokers().contains(node.node())) {
+      // It has no replica, like a dedicated controller or a broker whose replicas were moved.
+      return node.faulty() ? Optional.of(Stage.OFFLINE_REPLICAS) : Optional.empty();
+    }
+    for (Finding<?> finding : findings.get().all()) {
+      if (finding.step().action() == ReplicaCheck.Step.MOVE) {
+        return Optional.of(finding.kind().stage());
+      }
+    }
+    return Optional.of(Stage.OFFLINE_REPLICAS);
+  }
+}

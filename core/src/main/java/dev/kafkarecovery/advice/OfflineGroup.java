@@ -1,0 +1,54 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Situation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+
+/**
+ * Offline partitions that are alike in all that decides their steps, so the first stands for all.
+ *
+ * @param loss of electing their recommended or designated leaders now
+ */
+public record OfflineGroup(
+    Situation situation, State state, List<Decision> decisions, DataLoss loss) {
+
+  /** Whether their elections could be sent. */
+  public enum State {
+    OPEN,
+    ELECTING,
+    LEADER_UNAVAILABLE
+  }
+
+  public Decision first() {
+    return decisions.get(0);
+  }
+
+  /** Whether they wait for this broker, which was in sync or has the only logs that are left. */
+  public boolean awaits(int broker) {
+    return state != State.ELECTING && !situation.elects() && first().brokers().contains(broker);
+  }
+
+  /** The same, or it may have a part of what an election would lose. */
+  boolean gainsFrom(int broker) {
+    boolean mayHaveMore = first().partly().contains(broker) || first().better().contains(broker);
+    return awaits(broker) || (state != State.ELECTING && mayHaveMore);
+  }
+
+  /** The parts of these groups that have these partitions. */
+  static List<OfflineGroup> only(Set<TopicPartition> ids, List<OfflineGroup> groups) {
+    List<OfflineGroup> parts = new ArrayList<>();
+    for (OfflineGroup group : groups) {
+      List<Decision> decisions =
+          group.decisions().stream().filter(decision -> ids.contains(decision.id())).toList();
+      if (!decisions.isEmpty()) {
+        DataLoss loss = DataLoss.sum(decisions.stream().map(Decision::loss).toList());
+        parts.add(new OfflineGroup(group.situation(), group.state(), decisions, loss));
+      }
+    }
+    return parts;
+  }
+}

@@ -1,0 +1,144 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Preconditions;
+import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.plan.Situation;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * The planner's decisions about the offline partitions, in groups. Most refreshes change nothing or
+ * only the time that brokers need, so what has not changed is taken from the previous value.
+ */
+public final class OfflinePartitions {
+  static final OfflinePartitions NONE =
+      new OfflinePartitions(
+          List.of(),
+          RecoveryPlanner.SNAPSHOT_ONLY,
+          OperatorChoices.ofLost(Set.of()),
+          Map.of(),
+          List.of());
+
+  private final List<PartitionState> partitions;
+  private final RecoveryPlanner planner;
+  private final OperatorChoices choices;
+  private final Map<TopicPartition, Decision> decisions;
+  private final List<OfflineGroup> groups;
+
+  private OfflinePartitions(
+      List<PartitionState> partitions,
+      RecoveryPlanner planner,
+      OperatorChoices choices,
+      Map<TopicPartition, Decision> decisions,
+      List<OfflineGroup> groups) {
+    this.partitions = partitions;
+    this.planner = planner;
+    this.choices = choices;
+    this.decisions = decisions;
+    this.groups = groups;
+  }
+
+  OfflinePartitions updated(List<PartitionState> now, RecoveryPlanner by, OperatorChoices chosen) {
+    boolean samePlanner = by.equals(planner);
+    boolean same = chosen.equals(choices) && now.equals(partitions);
+    if (same && samePlanner) {
+      return this;
+    }
+    Map<TopicPartition, Decision> decided = new LinkedHashMap<>();
+    for (PartitionState partition : now) {
+      if (!partition.offline()) {
+        continue;
+      }
+      Decision before = decisions.get(partition.id());
+      Decision decision =
+          before == null ? by.decide(partition) : by.decide(partition, before, planner);
+      same = same && before != null && decision.sameExceptTime(before);
+      decided.put(partition.id(), decision);
+    }
+    return new OfflinePartitions(
+        now, by, chosen, decided, same ? groups : group(decided.values(), chosen));
+  }
+
+  private static List<OfflineGroup> group(Collection<Decision> decisions, OperatorChoices chosen) {
+    Map<List<Object>, List<Decision>> alike = new LinkedHashMap<>();
+    for (Decision decision : decisions) {
+      // A list is hashed much faster than a record.
+      List<Object> key =
+          List.of(
+              Situation.of(decision),
+              state(decision, chosen),
+              decision.brokers(),
+              decision.partly(),
+              decision.better(),
+              decision.keepDown(),
+              decision.leader().isPresent(),
+              decision.risksRemote());
+      alike.computeIfAbsent(key, unused -> new ArrayList<>()).add(decision);
+    }
+    List<OfflineGroup> groups = new ArrayList<>();
+    for (List<Decision> members : alike.values()) {
+      List<DataLoss> losses = new ArrayList<>(members.size());
+      for (Decision decision : members) {
+        Integer leader = chosen.leaders().get(decision.id());
+        losses.add(
+            leader == null ? decision.loss() : decision.lossIfElected(leader, chosen.lost()));
+      }
+      Decision first = members.get(0);
+      groups.add(
+          new OfflineGroup(
+              Situation.of(first), state(first, chosen), members, DataLoss.sum(losses)));
+    }
+    groups.sort(
+        Comparator.comparing((OfflineGroup group) -> group.situation().step())
+            .thenComparing(group -> -group.decisions().size()));
+    return groups;
+  }
+
+  private static OfflineGroup.State state(Decision decision, OperatorChoices chosen) {
+    if (chosen.electing().contains(decision.id())) {
+      return OfflineGroup.State.ELECTING;
+    }
+    Integer leader = chosen.leaders().get(decision.id());
+    boolean unavailable =
+        leader != null
+            && leader != decision.leader().orElse(-1)
+            && Preconditions.notElectable(leader, decision.partition()).isPresent();
+    return unavailable ? OfflineGroup.State.LEADER_UNAVAILABLE : OfflineGroup.State.OPEN;
+  }
+
+  /** In the order of the snapshot. */
+  public Map<TopicPartition, Decision> decisions() {
+    return decisions;
+  }
+
+  List<OfflineGroup> groups() {
+    return groups;
+  }
+
+  /** Whether at most the time that brokers need has changed since that value. */
+  @SuppressWarnings("ReferenceEquality") // Unchanged groups are passed on.
+  public boolean unchangedSince(OfflinePartitions earlier) {
+    return groups == earlier.groups;
+  }
+
+  /** The decisions about these partitions, offline or not, if exactly these brokers are lost. */
+  public List<Decision> decide(ClusterSnapshot snapshot, Set<Integer> lost) {
+    RecoveryPlanner by = new RecoveryPlanner(lost, planner.recovery(), planner.starts());
+    List<Decision> decided = new ArrayList<>();
+    for (PartitionState partition : snapshot.partitions()) {
+      Decision known = decisions.get(partition.id());
+      decided.add(known == null ? by.decide(partition) : by.decide(partition, known, planner));
+    }
+    return decided;
+  }
+}

@@ -1,0 +1,124 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.startup.StoppedCluster;
+import dev.kafkarecovery.startup.causes.Causes;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Predicate;
+
+/** The steps while no broker answers, in their order. They replace no verdict. */
+record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes) {
+
+  /** One that has loaded its logs and does not serve may have lost the controllers since. */
+  static boolean controllersRan(Evidence evidence) {
+    return evidence.nodes().values().stream()
+        .anyMatch(node -> node.state() == BrokerRecovery.State.RECOVERING);
+  }
+
+  List<Step> steps() {
+    if (!failedBy(fault -> fault.cause().equals(Causes.QUORUM_REPLACED.code())).isEmpty()) {
+      return List.of(Step.of(Stage.CONTROLLER, Action.KEEP_ALL_DOWN, List.of()));
+    }
+    StoppedCluster disks = evidence.stopped().asOptional().orElse(StoppedCluster.NONE).named();
+    List<Step> steps = new ArrayList<>();
+    if (!disks.differences().tails().isEmpty()) {
+      steps.add(Step.of(Stage.UNSAVED_RECORDS, Action.SAVE_DIFFERENCES, List.of()));
+    }
+    List<Integer> order = startOrder(disks);
+    List<Integer> running = order.stream().filter(id -> !warns(id) && runs(id)).toList();
+    order.removeAll(running);
+    if (!controllersRan(evidence)) {
+      List<Integer> gaveUp = failedBy(Causes::needsController);
+      List<Integer> voters = order.stream().filter(disks.controllers()::contains).toList();
+      if (!voters.isEmpty() && !(running.isEmpty() && gaveUp.isEmpty())) {
+        voters.forEach(id -> steps.add(Step.of(Stage.CONTROLLER, action(id), List.of(id))));
+        order.removeAll(voters);
+      } else if (!gaveUp.isEmpty()) {
+        steps.add(Step.of(Stage.CONTROLLER, Action.START_CONTROLLERS, gaveUp));
+      }
+    }
+    addWaits(running, steps);
+    List<Integer> unread = order.stream().filter(id -> action(id) == Action.AWAIT_VERDICT).toList();
+    if (!unread.isEmpty()) {
+      steps.add(Step.of(Stage.AWAITED_BROKERS, Action.AWAIT_VERDICT, unread));
+      order.removeAll(unread);
+    }
+    order.forEach(id -> steps.add(Step.of(Stage.AWAITED_BROKERS, action(id), List.of(id))));
+    return steps;
+  }
+
+  private List<Integer> startOrder(StoppedCluster disks) {
+    Set<Integer> all = new TreeSet<>(nodes.keySet());
+    disks.brokers().forEach(broker -> all.add(broker.id()));
+    List<Integer> order = new ArrayList<>(all);
+    order.sort(
+        Comparator.comparing(this::warns)
+            .thenComparing(id -> evidence.start(id).pod().map(NodePod::broker).orElse(true))
+            .thenComparing(id -> disks.behind().getOrDefault(id, Integer.MAX_VALUE)));
+    return order;
+  }
+
+  /** For the broker that will serve first, and then for the others. */
+  private void addWaits(List<Integer> running, List<Step> steps) {
+    List<BrokerRecovery> known =
+        running.stream().map(id -> Objects.requireNonNull(evidence.nodes().get(id))).toList();
+    boolean anyLoaded =
+        known.stream().anyMatch(node -> node.state() == BrokerRecovery.State.LOADED);
+    Optional<BrokerRecovery> soonest =
+        known.stream()
+            .filter(node -> node.state() == BrokerRecovery.State.RECOVERING)
+            .min(
+                Comparator.comparing(
+                    node -> node.timeLeft().asOptional().orElse(Duration.ofDays(365))));
+    List<Integer> others = new ArrayList<>(running);
+    if (soonest.isPresent() && !anyLoaded) {
+      steps.add(Step.of(Stage.AWAITED_BROKERS, Action.WAIT, List.of(soonest.get().broker())));
+      others.removeIf(evidence::starting);
+    }
+    if (!others.isEmpty()) {
+      steps.add(Step.of(Stage.AWAITED_BROKERS, Action.AWAIT_ANSWER, others));
+    }
+  }
+
+  private Action action(int id) {
+    StartAdvice node = nodes.get(id);
+    if (node == null) {
+      return Action.AWAIT_VERDICT;
+    }
+    if (node.step() == StartAdvice.Step.SAVE) {
+      return Action.SAVE_LATER;
+    }
+    if (node.warns()) {
+      return Action.KEEP_DOWN;
+    }
+    return node.onlyUncompared() ? Action.START_UNCOMPARED : NodeSteps.action(node);
+  }
+
+  private boolean warns(int id) {
+    StartAdvice node = nodes.get(id);
+    return node != null && node.warns();
+  }
+
+  private boolean runs(int id) {
+    BrokerRecovery node = evidence.nodes().get(id);
+    return node != null && node.runs();
+  }
+
+  private List<Integer> failedBy(Predicate<StartFault> cause) {
+    return nodes.keySet().stream()
+        .filter(id -> evidence.start(id).faults().stream().anyMatch(cause))
+        .toList();
+  }
+}

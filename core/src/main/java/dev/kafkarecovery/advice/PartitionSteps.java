@@ -1,0 +1,129 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.history.SalvageLedger;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.workflow.RemoteCopies;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/** The steps for offline partitions, except the return of stopped brokers. */
+final class PartitionSteps {
+  private PartitionSteps() {}
+
+  static List<Step> of(
+      Evidence evidence, Map<Integer, StartAdvice> nodes, List<OfflineGroup> groups) {
+    Map<List<Object>, List<OfflineGroup>> bySituation = new LinkedHashMap<>();
+    for (OfflineGroup group : groups) {
+      bySituation
+          .computeIfAbsent(List.of(group.situation(), group.state()), unused -> new ArrayList<>())
+          .add(group);
+    }
+    List<Step> steps = new ArrayList<>();
+    for (List<OfflineGroup> alike : bySituation.values()) {
+      if (alike.get(0).state() == OfflineGroup.State.ELECTING) {
+        steps.add(Step.of(Stage.AFTER_ELECTIONS, Action.AWAIT_ELECTIONS, List.of(), alike));
+      } else {
+        beforeElection(alike, nodes.keySet()).ifPresent(steps::add);
+        election(alike).or(() -> electionForVerdict(alike, nodes)).ifPresent(steps::add);
+      }
+    }
+    List<OfflineGroup> remote =
+        groups.stream().filter(group -> needsCopy(group, evidence)).toList();
+    if (!remote.isEmpty() || evidence.remoteSegmentsOpen()) {
+      steps.add(Step.of(Stage.REMOTE_SEGMENTS, Action.COPY_SEGMENTS, List.of(), remote));
+    }
+    return steps;
+  }
+
+  private static Optional<Step> beforeElection(List<OfflineGroup> alike, Set<Integer> stopped) {
+    Situation situation = alike.get(0).situation();
+    List<Integer> brokers = situation.actOn();
+    List<Integer> live = brokers.stream().filter(broker -> !stopped.contains(broker)).toList();
+    return switch (situation.step()) {
+      case STOP_FIRST ->
+          Optional.of(Step.of(Stage.STOPS, Action.STOP_EMPTY_LEADER, brokers, alike));
+      case FIX_LOG -> Optional.of(Step.of(Stage.AWAITED_BROKERS, Action.FIX_LOG, brokers, alike));
+      case SUPPLY_DIRS ->
+          Optional.of(Step.of(Stage.AWAITED_BROKERS, Action.SUPPLY_DIRS, brokers, alike));
+      case REPAIR ->
+          Optional.of(Step.of(Stage.AWAITED_BROKERS, Action.REPAIR_DIRS, brokers, alike));
+      case INSPECT -> Optional.of(Step.of(Stage.OTHER_LOGS, Action.INSPECT, List.of(), alike));
+      case RECREATE ->
+          Optional.of(Step.of(Stage.AFTER_ELECTIONS, Action.RECREATE, List.of(), alike));
+      // A stopped broker has the step of its verdict. One that is live does not answer.
+      case START, SAVE_FIRST, FIX, START_IF_INTACT, WAIT, WAIT_FOR_MORE, KEEP_DOWN ->
+          live.isEmpty()
+              ? Optional.empty()
+              : Optional.of(Step.of(Stage.OTHER_LOGS, Action.WAIT, live, alike));
+      case ELECT_WITHOUT_LOSS, KEEP_DOWN_AND_ELECT, ELECT, NONE -> Optional.empty();
+    };
+  }
+
+  /** A live broker with a failed disk cannot be declared lost, so there the election is offered. */
+  static boolean isElected(Situation situation) {
+    return situation.elects()
+        || (situation.step() == Situation.Step.REPAIR && situation.allowsElection());
+  }
+
+  private static Optional<Step> election(List<OfflineGroup> alike) {
+    OfflineGroup first = alike.get(0);
+    if (!isElected(first.situation())) {
+      return Optional.empty();
+    }
+    if (first.state() == OfflineGroup.State.LEADER_UNAVAILABLE) {
+      return Optional.of(Step.of(Stage.AFTER_ELECTIONS, Action.AWAIT_LEADER, List.of(), alike));
+    }
+    boolean lossless = first.situation().step() == Situation.Step.ELECT_WITHOUT_LOSS;
+    return Optional.of(
+        Step.of(
+            lossless ? Stage.LOSSLESS_ELECTIONS : Stage.ELECTIONS, Action.ELECT, List.of(), alike));
+  }
+
+  /** A verdict has verified the segments, and may know of damage that the planner does not. */
+  private static Optional<Step> electionForVerdict(
+      List<OfflineGroup> alike, Map<Integer, StartAdvice> nodes) {
+    Situation situation = alike.get(0).situation();
+    if (situation.step() != Situation.Step.KEEP_DOWN
+        || situation.kind() != Decision.Kind.ELECT_NEWEST) {
+      return Optional.empty();
+    }
+    Set<TopicPartition> endangered = new HashSet<>();
+    for (StartAdvice node : nodes.values()) {
+      for (StartRisk risk : node.outcome().risks()) {
+        // A repair may bring back the very logs whose absence calls for an election.
+        if (risk.kind() == StartRisk.Kind.TRUNCATES_OTHERS
+            && !node.outcome().has(StartRisk.Kind.NOT_REPAIRED)) {
+          endangered.addAll(risk.partitions());
+        }
+      }
+    }
+    List<OfflineGroup> parts = OfflineGroup.only(endangered, alike);
+    return parts.isEmpty()
+        ? Optional.empty()
+        : Optional.of(Step.of(Stage.ELECTIONS, Action.ELECT, List.of(), parts));
+  }
+
+  private static boolean needsCopy(OfflineGroup group, Evidence evidence) {
+    if (!group.first().risksRemote()) {
+      return false;
+    }
+    Optional<SalvageLedger> saved = evidence.salvage();
+    for (Decision decision : group.decisions()) {
+      if (saved.isEmpty()
+          || !RemoteCopies.settled(saved.get(), decision, decision.leader().orElseThrow())) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

@@ -1,0 +1,97 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Finding;
+import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Situation;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * One thing to do.
+ *
+ * @param nodes those that it acts on; may be empty
+ * @param groups the offline partitions that it helps; may be empty
+ * @param finding set for {@link Action#FINDING}
+ */
+public record Step(
+    Stage stage,
+    Action action,
+    List<Integer> nodes,
+    List<OfflineGroup> groups,
+    Optional<Finding<?>> finding) {
+
+  static Step of(Stage stage, Action action, Collection<Integer> nodes, List<OfflineGroup> groups) {
+    return new Step(stage, action, List.copyOf(nodes), groups, Optional.empty());
+  }
+
+  static Step of(Stage stage, Action action, Collection<Integer> nodes) {
+    return of(stage, action, nodes, List.of());
+  }
+
+  static Step of(Finding<?> finding) {
+    return new Step(
+        finding.kind().stage(), Action.FINDING, List.of(), List.of(), Optional.of(finding));
+  }
+
+  /** That of its first group. */
+  public Optional<Situation> situation() {
+    return groups.stream().findFirst().map(OfflineGroup::situation);
+  }
+
+  public int partitionCount() {
+    return groups.stream().mapToInt(group -> group.decisions().size()).sum();
+  }
+
+  public List<TopicPartition> partitions() {
+    return groups.stream().flatMap(group -> group.decisions().stream()).map(Decision::id).toList();
+  }
+
+  /** How many of its partitions lose nothing once the brokers that they await are back. */
+  public int returnWhole() {
+    int count = 0;
+    for (OfflineGroup group : groups) {
+      if (group.situation().returnsWhole() && nodes.stream().anyMatch(group::awaits)) {
+        count += group.decisions().size();
+      }
+    }
+    return count;
+  }
+
+  /** The other brokers that those partitions await. */
+  public Set<Integer> alsoAwaited() {
+    Set<Integer> others = new TreeSet<>();
+    for (OfflineGroup group : groups) {
+      if (nodes.stream().anyMatch(group::awaits)) {
+        others.addAll(group.first().brokers());
+      }
+    }
+    nodes.forEach(others::remove);
+    return others;
+  }
+
+  /** Of electing leaders for its partitions now. */
+  public DataLoss loss() {
+    return DataLoss.sum(groups.stream().map(OfflineGroup::loss).toList());
+  }
+
+  /** False while it has to wait for a step of a later stage, or for time to pass. */
+  boolean due() {
+    return finding.map(Finding::due).orElse(true);
+  }
+
+  /** Whether it may be impossible or never end, so that it must not hide the steps after it. */
+  boolean mayNeverEnd() {
+    if (finding.isEmpty()) {
+      return action != Action.RESTORE_ORDER && action != Action.CHECK;
+    }
+    NextStep next = finding.get().step();
+    return next.action().mode() == NextStep.Mode.IF_POSSIBLE || (due() && next.waits());
+  }
+}

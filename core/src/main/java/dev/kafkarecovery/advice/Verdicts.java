@@ -1,0 +1,153 @@
+package dev.kafkarecovery.advice;
+
+import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.Remedy;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.plan.StartRisks;
+import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.startup.LogSources;
+import dev.kafkarecovery.startup.causes.Causes;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.UnaryOperator;
+
+/** Joins the verdict of each node's disk with the cluster and the journals. */
+final class Verdicts {
+  private Verdicts() {}
+
+  /** For each node that is down, that a source tells of, or that has unsaved records. */
+  static Map<Integer, StartAdvice> of(Evidence evidence, Set<Integer> lost) {
+    Map<Integer, StartAdvice> verdicts = new TreeMap<>();
+    for (int node : nodes(evidence)) {
+      verdicts.put(node, of(node, evidence, lost));
+    }
+    return verdicts;
+  }
+
+  private static Set<Integer> nodes(Evidence evidence) {
+    Set<Integer> nodes = new TreeSet<>(evidence.nodes().keySet());
+    nodes.remove(LogSources.UNNAMED);
+    evidence.unsaved().open().forEach(tail -> nodes.add(tail.broker()));
+    Optional<ClusterSnapshot> cluster = evidence.cluster().asOptional();
+    if (cluster.isPresent()) {
+      cluster.get().brokers().forEach(broker -> nodes.remove(broker.id()));
+      cluster.get().down().forEach(broker -> nodes.add(broker.id()));
+    }
+    return nodes;
+  }
+
+  /** All that {@link #of} reads. It leaves out what changes with every reading. */
+  static List<Object> basis(Evidence evidence) {
+    List<Object> basis = new ArrayList<>();
+    basis.add(evidence.cluster().map(seen -> List.of(seen.partitions(), seen.gaps())));
+    basis.add(
+        evidence.journals().map(journals -> List.of(journals.unsaved(), journals.complete())));
+    for (int node : nodes(evidence)) {
+      BrokerStart start = evidence.start(node);
+      basis.add(List.of(node, start.verdict(), start.remedy(), start.faults(), start.pending()));
+      basis.add(start.pod().map(pod -> List.of(pod.name(), pod.state(), pod.reader())));
+      basis.add(anySaved(node, evidence));
+    }
+    return basis;
+  }
+
+  private static StartAdvice of(int node, Evidence evidence, Set<Integer> lost) {
+    BrokerStart start = evidence.start(node);
+    StartVerdict verdict = asItIs(node, evidence);
+    boolean outOfDate = outOfDate(node, verdict, evidence);
+    UnaryOperator<StartVerdict> limited =
+        known -> withLimits(known.withLost(lost), outOfDate, evidence);
+    Optional<Remedy> remedy =
+        start
+            .remedy()
+            .map(
+                found ->
+                    found.withAfter(limited.apply(evidence.unsaved().apply(node, found.after()))));
+    // A cause comes before its effects: while the controllers are down, that is no fault of this
+    // node.
+    boolean faulty =
+        start.faults().stream()
+            .anyMatch(fault -> evidence.controllerResponds() || !Causes.needsController(fault));
+    return new StartAdvice(
+        node,
+        limited.apply(verdict),
+        remedy.map(Remedy::after),
+        remedy.filter(Verdicts::harmless),
+        faulty || remedy.isPresent(),
+        start.pod().map(NodePod::name));
+  }
+
+  private static StartVerdict asItIs(int node, Evidence evidence) {
+    BrokerStart start = evidence.start(node);
+    UnsavedRecords unsaved = evidence.unsaved();
+    StartRisk.Kind missing =
+        start.pending() ? StartRisk.Kind.BEING_READ : StartRisk.Kind.DISK_NOT_READ;
+    StartVerdict verdict = start.verdict().orElse(StartVerdict.of(missing, ""));
+    boolean notCompared = verdict.has(StartRisk.Kind.DISK_NOT_READ) || start.running();
+    Optional<ClusterSnapshot> cluster = evidence.cluster().asOptional();
+    if (cluster.isPresent() && (notCompared || start.verdict().isEmpty())) {
+      // A snapshot does not say whether its tails are saved, so only the journalled ones count.
+      verdict =
+          StartRisks.of(node, cluster.get(), Map.of())
+              .with(verdict.risks())
+              .withUnsaved(verdict.unsaved());
+    }
+    verdict = unsaved.apply(node, verdict);
+    // With a reader, the start of a pod follows a verdict on its disk.
+    boolean startsUnread =
+        start.pod().filter(pod -> !pod.runs() || pod.reader().isEmpty()).isPresent();
+    if (startsUnread && notCompared && unsaved.unread().contains(node)) {
+      return with(verdict, StartRisk.Kind.ELECTED_UNREAD);
+    }
+    boolean onlyUnread =
+        verdict.has(StartRisk.Kind.DISK_NOT_READ) && verdict.kind() == StartVerdict.Kind.UNKNOWN;
+    return onlyUnread && anySaved(node, evidence)
+        ? with(verdict, StartRisk.Kind.SAVED_EARLIER)
+        : verdict;
+  }
+
+  private static boolean anySaved(int node, Evidence evidence) {
+    return evidence.salvage().filter(ledger -> ledger.anySavedFrom(node)).isPresent();
+  }
+
+  /** Whether the node's partitions have gained or lost leaders since its disk was compared. */
+  private static boolean outOfDate(int node, StartVerdict verdict, Evidence evidence) {
+    Optional<ClusterSnapshot> cluster = evidence.cluster().asOptional();
+    return cluster.isPresent()
+        && !verdict.has(StartRisk.Kind.NO_CLUSTER)
+        && !StartVerdict.offlineOn(node, cluster.get().partitions()).equals(verdict.offline());
+  }
+
+  private static StartVerdict withLimits(
+      StartVerdict verdict, boolean outOfDate, Evidence evidence) {
+    if (outOfDate) {
+      return with(verdict, StartRisk.Kind.BEING_READ);
+    }
+    boolean journalsRead =
+        evidence.journals().asOptional().filter(JournalState::complete).isPresent();
+    return verdict.startable() && !journalsRead
+        ? with(verdict, StartRisk.Kind.JOURNAL_UNREAD)
+        : verdict;
+  }
+
+  private static StartVerdict with(StartVerdict verdict, StartRisk.Kind risk) {
+    return verdict.with(List.of(StartRisk.of(risk, "")));
+  }
+
+  /**
+   * Without a cluster no start can be shown to be safe, and the remedy may be the only way to get
+   * one. It is then enough that the disk alone shows no risk.
+   */
+  private static boolean harmless(Remedy remedy) {
+    return remedy.after().without(StartRisk.Kind.NO_CLUSTER).startable();
+  }
+}

@@ -1,0 +1,203 @@
+package dev.kafkarecovery.advice;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.fake.Advised;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.files.SnapshotFile;
+import dev.kafkarecovery.plan.StartRisks;
+import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.startup.causes.Causes;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Random;
+import java.util.Set;
+import java.util.TreeMap;
+import org.junit.jupiter.api.Test;
+
+/** The order of the steps. */
+final class AdvisorTest {
+  private static final OperatorChoices NO_CHOICES = OperatorChoices.ofLost(Set.of());
+
+  private final FakeCluster cluster = new FakeCluster(Clock.systemUTC());
+  private final Collector collector = new Collector(new BrokerDisks(List.of()));
+  private final Map<Integer, BrokerRecovery> nodes = new TreeMap<>();
+  private UnsavedRecords unsaved = UnsavedRecords.NONE;
+
+  private ClusterSnapshot snapshot() {
+    return cluster.snapshot(Targets.ALL_OFFLINE, Duration.ZERO);
+  }
+
+  private Evidence evidence() {
+    collector.take(new SnapshotFile.Saved(snapshot(), Map.copyOf(nodes), unsaved));
+    return collector.evidence();
+  }
+
+  private Advice advise(Integer... lost) {
+    return Advisor.advise(evidence(), OperatorChoices.ofLost(Set.of(lost)));
+  }
+
+  private void readDisk(int node, StartRisk... more) {
+    put(
+        node,
+        BrokerRecovery.State.UNKNOWN,
+        StartRisks.of(node, snapshot(), Map.of()).with(List.of(more)));
+  }
+
+  private void put(
+      int node, BrokerRecovery.State state, StartVerdict verdict, StartFault... faults) {
+    nodes.put(node, Advised.node(node, state, verdict, faults));
+  }
+
+  private static List<String> named(List<Step> steps) {
+    return steps.stream()
+        .map(step -> step.action() + (step.nodes().isEmpty() ? "" : " " + step.nodes()))
+        .toList();
+  }
+
+  @Test
+  void a_start_that_is_shown_to_be_safe_comes_before_a_lossless_election() {
+    cluster.put(
+        partition("idle", 0).alive(1, "0:10").onDisk(3, "0:10").isr(3),
+        partition("orders", 0).alive(1, "0:10").onDisk(3, "0:20").isr(3));
+    assertThat(named(advise().steps())).startsWith("ELECT", "READ_DISK [3]");
+
+    readDisk(3);
+    assertThat(named(advise().steps())).startsWith("START [3]", "ELECT");
+  }
+
+  @Test
+  void the_broker_with_the_most_partitions_starts_first_and_alone() {
+    cluster.put(
+        partition("a", 0).onDisk(3, "0:10").isr(3),
+        partition("b", 0).onDisk(4, "0:10").isr(4),
+        partition("c", 0).onDisk(4, "0:10").isr(4));
+    readDisk(3);
+    readDisk(4);
+    assertThat(named(advise().steps())).startsWith("START [4]", "START [3]");
+    assertThat(named(advise().upcoming())).startsWith("START [4]").doesNotContain("START [3]");
+  }
+
+  @Test
+  void what_has_to_be_inspected_is_in_no_election() {
+    cluster.put(
+        partition("wiped", 0).alive(1, "0:5").alive(2, "0:100").elr(1),
+        partition("orders", 0).alive(1, "0:10").dead(3).isr(3));
+    Advice advice = advise(3);
+    assertThat(named(advice.steps())).startsWith("INSPECT", "ELECT");
+    assertThat(advice.steps().get(1).partitions()).containsExactly(new TopicPartition("orders", 0));
+    assertThat(advice.mayElectAll()).isFalse();
+  }
+
+  @Test
+  void journalled_records_are_saved_first_and_their_broker_is_stopped_if_it_starts() {
+    cluster.put(partition("idle", 0).alive(1, "0:10").dead(3).isr(3));
+    LogTail tail = new LogTail(new TopicPartition("orders", 0), "id", 3, 100, 150);
+    unsaved = new UnsavedRecords(List.of(tail), Set.of(), Set.of(), Optional.empty(), Set.of());
+    assertThat(named(advise(3).steps())).startsWith("SAVE [3]", "ELECT");
+
+    put(3, BrokerRecovery.State.RECOVERING, StartVerdict.of(StartRisk.Kind.RUNNING, ""));
+    assertThat(named(advise().steps())).startsWith("STOP_STARTING [3]", "SAVE [3]");
+  }
+
+  @Test
+  void without_a_controller_nothing_is_started_or_elected() {
+    cluster.put(partition("orders", 0).alive(1, "0:10").dead(3).elr(1));
+    cluster.loseQuorumWith(3);
+    assertThat(named(advise().steps())).containsExactly("RESTORE_CONTROLLER");
+  }
+
+  @Test
+  void a_broker_that_only_lacks_its_controller_needs_no_repair() {
+    StartFault fault =
+        Causes.ALL.stream()
+            .map(cause -> new StartFault(cause.code(), "", "", "", "", List.of(), ""))
+            .filter(Causes::needsController)
+            .findFirst()
+            .orElseThrow();
+    put(1, BrokerRecovery.State.UNKNOWN, StartVerdict.of(StartRisk.Kind.NO_CLUSTER, ""), fault);
+    collector.takeNodes(nodes);
+    assertThat(named(Advisor.advise(collector.evidence(), NO_CHOICES).steps()))
+        .containsExactly("START_CONTROLLERS [1]", "START_UNCOMPARED [1]");
+  }
+
+  @Test
+  void a_verdict_from_before_an_election_starts_nothing() {
+    cluster.put(
+        partition("a", 0).alive(1, "0:10").onDisk(3, "0:20").isr(3),
+        partition("b", 0).alive(1, "0:10").onDisk(3, "0:20").isr(3));
+    readDisk(3);
+    cluster.lead(new TopicPartition("a", 0), OptionalInt.of(1));
+    assertThat(named(advise().steps())).startsWith("AWAIT_VERDICT [3]");
+  }
+
+  @Test
+  void damage_that_only_the_verdict_knows_leads_to_the_election_of_those_partitions() {
+    cluster.put(
+        partition("a", 0).alive(1, "0:10").onDisk(3, "0:20").isr(3),
+        partition("b", 0).alive(1, "0:10").onDisk(3, "0:20").isr(3));
+    List<TopicPartition> damaged = List.of(new TopicPartition("b", 0));
+    readDisk(3, new StartRisk(StartRisk.Kind.TRUNCATES_OTHERS, damaged, List.of(), ""));
+    assertThat(named(advise().steps())).startsWith("ELECT", "KEEP_DOWN [3]");
+    assertThat(advise().steps().get(0).partitions()).isEqualTo(damaged);
+  }
+
+  @Test
+  void earlier_advice_changes_no_result() {
+    Random random = new Random(1);
+    Advice earlier = advise();
+    OperatorChoices choices = NO_CHOICES;
+    for (int change = 0; change < 500; change++) {
+      int node = 3 + random.nextInt(2);
+      switch (random.nextInt(5)) {
+        case 0 ->
+            cluster.put(
+                partition("t", random.nextInt(3))
+                    .alive(1, "0:2")
+                    .onDisk(node, "0:" + (1 + random.nextInt(3)))
+                    .isr(node));
+        case 1 -> readDisk(node);
+        case 2 ->
+            put(
+                node,
+                random.nextBoolean()
+                    ? BrokerRecovery.State.RECOVERING
+                    : BrokerRecovery.State.UNKNOWN,
+                StartVerdict.of(StartRisk.Kind.RUNNING, ""));
+        case 3 -> nodes.remove(node);
+        default ->
+            choices = random.nextBoolean() ? NO_CHOICES : OperatorChoices.ofLost(Set.of(node));
+      }
+      Advice fresh = Advisor.advise(evidence(), choices);
+      earlier = Advisor.advise(evidence(), choices, earlier);
+      assertThat(earlier.steps()).isEqualTo(fresh.steps());
+      assertThat(earlier.nodes()).isEqualTo(fresh.nodes());
+      assertThat(earlier.partitions().decisions()).isEqualTo(fresh.partitions().decisions());
+    }
+  }
+
+  @Test
+  void a_review_names_the_brokers_that_would_avoid_or_reduce_its_loss() {
+    cluster.put(
+        partition("orders", 0).alive(1, "1:10").dead(4).dead(5).isr(5),
+        partition("other", 0).dead(6).isr(6));
+    readDisk(6);
+    Advice advice = advise();
+    assertThat(named(advice.before(Advised.proposal(advice))))
+        .containsExactly("READ_DISK [5]", "READ_DISK [4]");
+  }
+}
