@@ -32,7 +32,7 @@ import java.util.function.IntFunction;
 /** What is known about the brokers that are down: on a screen of its own, and while none serves. */
 record DownBrokersPane(App app, Session session) {
   Binding binding() {
-    return Binding.of('f', "", "why brokers are down, the fix, and the start order", this::open);
+    return Binding.of('f', "", "why brokers are down, their verdicts, and the fix", this::open);
   }
 
   /** Opens the same page. The footer promises a fix only if there is one. */
