@@ -149,7 +149,8 @@ final class CollectRun {
         tiered |= proposal.offloaded();
       }
       CommandAdvice advice =
-          CommandAdvice.of(environment, connection, disks, journal, context, output);
+          CommandAdvice.of(
+              environment, connection, ConfigFile.of(command), disks, journal, context, output);
       if (!tiered || environment.stop().requested()) {
         advice.printNext();
         return status;

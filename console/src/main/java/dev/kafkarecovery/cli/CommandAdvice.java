@@ -12,6 +12,7 @@ import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.progress.InvalidOptionException;
 import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.text.AdviceLine;
+import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.StartText;
@@ -34,6 +35,7 @@ final class CommandAdvice {
   private final Output output;
   private final Set<Integer> lost;
   private final Collector collector;
+  private Advice last;
 
   /**
    * @param lost the brokers that the options declare lost
@@ -52,18 +54,21 @@ final class CommandAdvice {
     this.output = output;
     this.lost = lost;
     collector = new Collector(disks);
+    last = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(lost));
   }
 
   /** For a command that has its context, and takes no lost brokers. */
   static CommandAdvice of(
       Environment environment,
       ConnectionOptions connection,
+      ConfigFile config,
       BrokerDisks disks,
       @Nullable Path journal,
       RecoveryContext context,
       Output output) {
     CommandAdvice sources =
         new CommandAdvice(environment, connection, disks, journal, output, Set.of());
+    var unusedSaved = sources.selectSavedSources(config, context.log().clusterId());
     var unused = sources.connect(context, /* throughShells= */ false);
     return sources;
   }
@@ -73,7 +78,11 @@ final class CommandAdvice {
    * because of them. Empty if that fails, or the command was told to stop.
    */
   static Optional<Advice> separately(
-      Environment environment, ConnectionOptions connection, Contexts contexts, Output output)
+      Environment environment,
+      ConnectionOptions connection,
+      ConfigFile config,
+      Contexts contexts,
+      Output output)
       throws InterruptedException {
     if (environment.stop().requested()) {
       return Optional.empty();
@@ -86,13 +95,11 @@ final class CommandAdvice {
             of(
                 environment,
                 connection,
+                config,
                 disks,
                 contexts.journals().chosen().orElse(null),
                 context,
                 output);
-        var unused =
-            sources.selectSavedSources(
-                ConfigFile.withoutCluster(environment.variables()), context.log().clusterId());
         return Optional.of(sources.readAll(Collector.Scope.CONFIRMED));
       }
     } catch (ClusterException | UsageException e) {
@@ -101,17 +108,22 @@ final class CommandAdvice {
               .formatted(
                   e.getMessage(),
                   Program.REPAIR.command(
-                      "check " + connection.asTyped(contexts.journals().chosen().orElse(null)))));
+                      "check "
+                          + connection.withAllSources(contexts.journals().chosen().orElse(null)))));
       return Optional.empty();
     }
   }
 
   /** Ends such a command with the next steps. */
   static void printNextSeparately(
-      Environment environment, ConnectionOptions connection, Contexts contexts, Output output)
+      Environment environment,
+      ConnectionOptions connection,
+      ConfigFile config,
+      Contexts contexts,
+      Output output)
       throws InterruptedException {
-    String options = connection.asTyped(contexts.journals().chosen().orElse(null));
-    separately(environment, connection, contexts, output)
+    String options = connection.withAllSources(contexts.journals().chosen().orElse(null));
+    separately(environment, connection, config, contexts, output)
         .ifPresent(advice -> NextText.lines(advice, options).forEach(output::error));
   }
 
@@ -152,7 +164,17 @@ final class CommandAdvice {
   Advice advice() {
     Set<Integer> declared = collector.declaredLost();
     declared.addAll(lost);
-    return Advisor.advise(collector.evidence(), OperatorChoices.ofLost(declared));
+    return advise(declared);
+  }
+
+  private Advice advise(Set<Integer> declared) {
+    last = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(declared), last);
+    return last;
+  }
+
+  /** The same if only the brokers are lost that the options name, as an election assumes. */
+  Advice adviceAsTyped() {
+    return advise(lost);
   }
 
   /** Reads every source again. */
@@ -206,7 +228,9 @@ final class CommandAdvice {
 
   /** Prints the verdict on each stopped node, and gives those lines. */
   List<String> verdicts(Advice advice) {
-    return print(AdviceLine.plain(new StartText(advice, options()).all()));
+    List<String> lines = new ArrayList<>(AdviceLine.plain(new StartText(advice, options()).all()));
+    lines.addAll(LostBrokerText.declared(advice));
+    return print(lines);
   }
 
   private List<String> print(List<String> lines) {
@@ -233,6 +257,6 @@ final class CommandAdvice {
 
   /** The options that a printed command needs. */
   String options() {
-    return connection.asTyped(journal);
+    return connection.withAllSources(journal);
   }
 }

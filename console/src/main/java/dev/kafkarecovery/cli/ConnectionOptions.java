@@ -158,11 +158,24 @@ final class ConnectionOptions {
 
   /** The options that reach this cluster and this journal, if one was named. */
   String asTyped(@Nullable Path journal) {
-    return asTyped() + (journal == null ? "" : " --journal " + Words.path(journal));
+    return asTyped() + journalOption(journal);
+  }
+
+  /** The same with the logs and gauges, so that the next command advises by the same sources. */
+  String withAllSources(@Nullable Path journal) {
+    return asTyped(/* withLogs= */ true) + progress.asTyped() + journalOption(journal);
+  }
+
+  private static String journalOption(@Nullable Path journal) {
+    return journal == null ? "" : " --journal " + Words.path(journal);
   }
 
   /** The options that reach this cluster, as one would type them. */
   String asTyped() {
+    return asTyped(/* withLogs= */ false);
+  }
+
+  private String asTyped(boolean withLogs) {
     String named = cluster == null ? "" : "--cluster %s ".formatted(Words.shell(cluster));
     String config = commandConfig == null ? "" : " --command-config " + Words.path(commandConfig);
     String disks = logDirs.isEmpty() ? "" : " --log-dirs " + Words.shell(String.join(",", logDirs));
@@ -172,7 +185,7 @@ final class ConnectionOptions {
           "--bootstrap-server "
               + (bootstrapServer == null ? "HOST:PORT" : Words.shell(bootstrapServer)));
     }
-    return named + String.join(" ", place) + config + hosts.asTyped() + disks;
+    return named + String.join(" ", place) + config + hosts.asTyped(withLogs) + disks;
   }
 
   /**

@@ -157,6 +157,7 @@ public final class ElectLeadersCommand implements Callable<Integer> {
       List<Decision> decisions = basis.advice().partitions().decide(snapshot, plan.declaredLost());
       report.seen(snapshot, decisions, basis.advice().recovery());
       report.planned(plan);
+      elections.hasPlan();
       GapText.sentences(snapshot).forEach(output::error);
       Journals.leftUndone(basis.advice(), options.journal(), connection).forEach(output::error);
       elections.warn(Journals.notices(context.log(), basis.history()));

@@ -76,12 +76,15 @@ record ElectionBasis(
     }
     IncidentHistory history =
         collector.readJournals(failure -> output.error(MemoryText.notRecorded(failure)));
+    if (reading == Reading.ALL) {
+      var unused = sources.withFindings();
+    }
     return new ElectionBasis(
         context,
         snapshot,
         history,
         context.log().witness().choices(snapshot, history),
-        reading == Reading.ALL ? sources.withFindings() : sources.advice());
+        sources.adviceAsTyped());
   }
 
   /** Later reviews are compared with the leaders of this plan. */

@@ -8,6 +8,7 @@ import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
@@ -42,6 +43,7 @@ final class ElectionOutput {
   private final Map<TopicPartition, Runnable> unprinted = new TreeMap<>();
 
   private final OperationRunner runner;
+  private boolean hasPlan;
   private Optional<Path> journal = Optional.empty();
 
   ElectionOutput(
@@ -64,6 +66,11 @@ final class ElectionOutput {
               report.problem("cluster", reason);
               output.document(() -> report.document(status));
             });
+  }
+
+  /** The operator has a plan, so the next step offers no command that chooses the leaders anew. */
+  void hasPlan() {
+    hasPlan = true;
   }
 
   void failed() {
@@ -231,9 +238,8 @@ final class ElectionOutput {
   void printNext(CommandAdvice sources) throws InterruptedException {
     Advice advice = sources.advice();
     if (options.format() != Output.Format.json && !environment.stop().requested()) {
-      sources
-          .next(advice.findings().isPresent() ? advice : sources.withFindings())
-          .forEach(output::error);
+      Advice checked = advice.findings().isPresent() ? advice : sources.withFindings();
+      NextText.lines(checked, sources.options(), hasPlan).forEach(output::error);
     }
   }
 

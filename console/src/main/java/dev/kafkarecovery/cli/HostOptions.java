@@ -300,8 +300,12 @@ final class HostOptions {
     unjournalled = true;
   }
 
-  /** The options that a next command needs. It reads the configuration file by itself. */
-  String asTyped() {
+  /**
+   * The options that a next command needs. It reads the configuration file by itself.
+   *
+   * @param withLogs also the logs whose findings are journalled
+   */
+  String asTyped(boolean withLogs) {
     String options = "";
     if (!connectVia.isEmpty() && !fromConfigFile("--connect-via")) {
       options += repeated("--connect-via", "CONNECT_VIA", List.of(connectVia));
@@ -309,14 +313,17 @@ final class HostOptions {
     if (shellReplaced || !fromConfigFile("--broker-shell")) {
       options += repeated("--broker-shell", "BROKER_SHELL", shellCommands);
     }
-    return unjournalled ? options + sources() : options;
+    return withLogs || unjournalled ? options + sources() : options;
   }
 
   private String sources() {
     StringBuilder options = new StringBuilder();
     metadataLogs.forEach(folder -> options.append(" --metadata-log ").append(Words.path(folder)));
     if (!fromConfigFile("--broker-log")) {
-      logFiles.forEach(file -> options.append(" --broker-log ").append(Words.shell(file)));
+      // A pipe cannot be read a second time.
+      logFiles.stream()
+          .filter(file -> !file.matches("(.*=)?(-|/dev/.*|/proc/.*)"))
+          .forEach(file -> options.append(" --broker-log ").append(Words.shell(file)));
     }
     if (!fromConfigFile("--broker-log-command")) {
       options.append(repeated("--broker-log-command", "BROKER_LOG_COMMAND", logCommands));

@@ -32,10 +32,15 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Produces saved records: a picocli mixin with the options of it. */
 final class ProduceRun {
+
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
@@ -128,7 +133,7 @@ final class ProduceRun {
 
       RestoreProposal proposal = review(context, salvage, options, runner, output);
       if (partOfRecovery) {
-        CommandAdvice.separately(environment, connection, contexts, output)
+        CommandAdvice.separately(environment, connection, ConfigFile.of(command), contexts, output)
             .ifPresent(
                 advice ->
                     NextText.warnings(advice, advice.before(Stage.RESTORE)).forEach(output::error));
@@ -160,7 +165,8 @@ final class ProduceRun {
               new RestoreWorkflow(context, proposal),
               new Presenter(proposal, context.log(), environment.stop(), output));
       if (partOfRecovery) {
-        CommandAdvice.printNextSeparately(environment, connection, contexts, output);
+        CommandAdvice.printNextSeparately(
+            environment, connection, ConfigFile.of(command), contexts, output);
       }
       return runner.status();
     }

@@ -6,6 +6,7 @@ import dev.kafkarecovery.progress.JmxSource;
 import dev.kafkarecovery.progress.PrometheusSource;
 import dev.kafkarecovery.progress.RecoverySource;
 import dev.kafkarecovery.progress.SourceAddresses;
+import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -130,6 +131,18 @@ final class ProgressOptions {
     } else {
       metricsUrl = addresses.text();
     }
+  }
+
+  /** The addresses that work without further options, and that cannot hold a secret. */
+  String asTyped() {
+    StringBuilder options = new StringBuilder();
+    for (SourceAddresses source : configured()) {
+      boolean plain = source.text().replaceAll("https?://|/metrics", "").matches("[\\w.:=,{}-]+");
+      if (plain && !hasLogin() && !jmxTls && metricsNames.isEmpty()) {
+        options.append(" --%s %s".formatted(source.kind().setting(), Words.shell(source.text())));
+      }
+    }
+    return options.toString();
   }
 
   boolean hasLogin() {

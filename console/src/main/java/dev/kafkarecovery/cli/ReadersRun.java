@@ -14,12 +14,17 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /**
  * {@code kafka-repair readers}: adds readers to the pods whose Kafka does not run, or ends them.
  */
 final class ReadersRun {
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
+
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
   @Option(names = "--stop", description = "End all readers of this cluster.")
@@ -70,7 +75,8 @@ final class ReadersRun {
     }
     if (!stop && !change.dryRun()) {
       cluster.lookAgain();
-      CommandAdvice.printNextSeparately(environment, connection, contexts, output);
+      CommandAdvice.printNextSeparately(
+          environment, connection, ConfigFile.of(command), contexts, output);
     }
     return runner.status();
   }

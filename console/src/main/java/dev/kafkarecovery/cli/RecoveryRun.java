@@ -295,7 +295,7 @@ final class RecoveryRun {
         output.table(PartitionReport.reasons(decisions, recovery));
       }
     }
-    sources.verdicts(advice).forEach(report::warn);
+    sources.verdicts(sources.advice()).forEach(report::warn);
     GapText.sentences(snapshot, request.detail() == Detail.REASONS).forEach(output::error);
 
     if (snapshot.mayHidePartitions()) {
@@ -409,6 +409,7 @@ final class RecoveryRun {
   }
 
   private void writePlan(RecoveryPlan plan) {
+    elections.hasPlan();
     request
         .files()
         .writePlan(plan, connection.asTyped(options.journal()), environment, output, report);

@@ -19,7 +19,6 @@ import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.text.FindingText;
-import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.RepairReview;
@@ -133,9 +132,6 @@ final class RepairTool {
         }
       }
       warnings.addAll(sources.verdicts(advice));
-      List<String> declared = LostBrokerText.declared(advice);
-      warnings.addAll(declared);
-      output.lines(declared);
       List<String> paused = connection.leftOnKubernetes();
       warnings.addAll(paused);
       output.verbatim(paused);
@@ -438,7 +434,7 @@ final class RepairTool {
   private void show(Advice advice, Output output, boolean details) {
     checked = Optional.of(advice);
     advice.findings().flatMap(FindingText::limit).ifPresent(warnings::add);
-    new FindingsOutput(advice, connection.asTyped(journal)).print(output, details);
+    new FindingsOutput(advice, connection.withAllSources(journal)).print(output, details);
   }
 
   private Output output(Environment environment) {

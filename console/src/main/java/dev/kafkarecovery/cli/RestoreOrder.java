@@ -41,7 +41,12 @@ final class RestoreOrder {
   }
 
   /** Does it; gives the exit status. */
-  int run(Cluster cluster, BrokerDisks disks, Path journalFile, ConnectionOptions connection)
+  int run(
+      Cluster cluster,
+      BrokerDisks disks,
+      Path journalFile,
+      ConnectionOptions connection,
+      ConfigFile config)
       throws InterruptedException {
     JournalReader.Findings findings = JournalReader.read(journalFile);
     List<UnfinishedRun> runs = findings.unfinished();
@@ -71,7 +76,8 @@ final class RestoreOrder {
     OrderRestoreWorkflow workflow = new OrderRestoreWorkflow(context, journalFile, changes);
     OrderRestoreWorkflow.Orders orders = workflow.dryRun();
     CommandAdvice advice =
-        CommandAdvice.of(environment, connection, disks, options.journal(), context, output);
+        CommandAdvice.of(
+            environment, connection, config, disks, options.journal(), context, output);
     Review review =
         OrderText.review(orders, journalFile).warning(advice.warningsBefore(Stage.ASSIGNMENTS));
     runner.show(review);

@@ -13,10 +13,15 @@ import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Spec;
 
 /** Names the remote segments to copy: a picocli mixin with the options of it. */
 final class SegmentsRun {
+  @Spec(Spec.Target.MIXEE)
+  private @Nullable CommandSpec command;
+
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
   @Option(
@@ -38,9 +43,7 @@ final class SegmentsRun {
     try (Cluster cluster = connection.open(environment, disks)) {
       RecoveryContext context =
           Contexts.of(environment, journal, Optional.empty()).neverReadOnly().connect(cluster);
-      if (connection
-              .hosts()
-              .select(ConfigFile.withoutCluster(environment.variables()), context.log().clusterId())
+      if (connection.hosts().select(ConfigFile.of(command), context.log().clusterId())
           || connection.reachesDisks()) {
         // It finds the disks behind the shells.
         var unused = cluster.snapshot(Targets.ALL_OFFLINE, DiskComparison.LOOK);
@@ -54,7 +57,9 @@ final class SegmentsRun {
       if (dismiss && !survey.open().isEmpty()) {
         output.line(SegmentText.DISMISSED);
       }
-      CommandAdvice.of(environment, connection, disks, journal, context, output).printNext();
+      CommandAdvice.of(
+              environment, connection, ConfigFile.of(command), disks, journal, context, output)
+          .printNext();
       return survey.unread().isEmpty() && survey.uncompared().isEmpty()
           ? ExitStatus.FINE
           : ExitStatus.FAILED;

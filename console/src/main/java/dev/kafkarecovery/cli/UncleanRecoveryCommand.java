@@ -165,7 +165,7 @@ public final class UncleanRecoveryCommand implements Callable<Integer> {
     BrokerDisks disks = connection.disks(environment);
     try (Cluster cluster = connection.open(environment, disks)) {
       return new RestoreOrder(environment, options, output, report)
-          .run(cluster, disks, journal, connection);
+          .run(cluster, disks, journal, connection, ConfigFile.of(command));
     }
   }
 

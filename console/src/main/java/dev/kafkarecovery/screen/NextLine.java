@@ -106,7 +106,8 @@ record NextLine(Advice advice, PartitionTable table, RecoveryTable rows, boolean
           CHECK_PROCESS,
           KEEP_DOWN ->
           "f";
-      case SAVE, READ_DISK -> "r or p adds a disk";
+      case SAVE -> "r adds the disk";
+      case READ_DISK -> "f; r adds a disk";
       case SUPPLY_DIRS -> "r";
       case AWAIT_ANSWER -> "d";
       case DECLARE_LOST -> "b";

@@ -24,9 +24,19 @@ public record NextText(Advice advice, Step step) {
    * @param connection the options that reach this cluster
    */
   public static List<String> lines(Advice advice, String connection) {
+    return lines(advice, connection, /* hasPlan= */ false);
+  }
+
+  /**
+   * @param hasPlan whether the operator has a plan, which no other command may elect in place of
+   */
+  public static List<String> lines(Advice advice, String connection, boolean hasPlan) {
     List<String> lines = new ArrayList<>();
     for (Step step : advice.upcoming()) {
       lines.add((lines.isEmpty() ? "Next: " : "Then: ") + new NextText(advice, step).sentence(""));
+      if (hasPlan && step.action() == Action.ELECT) {
+        continue;
+      }
       for (String command : new StepCommands(advice, step, connection).lines()) {
         if (!lines.contains(command)) {
           lines.add(command);
@@ -66,6 +76,11 @@ public record NextText(Advice advice, Step step) {
    */
   public String sentence(String keys) {
     String why = why();
+    if (advice.overtakesRewind(step)) {
+      why +=
+          (why.isEmpty() ? "" : "; ")
+              + "first stop the groups that need a rewind, or they skip records once producers resume";
+    }
     return what()
         + (keys.isEmpty() ? "" : " (" + keys + ")")
         + (why.isEmpty() ? "" : ": " + why)
@@ -132,8 +147,7 @@ public record NextText(Advice advice, Step step) {
       case SAVE_DIFFERENCES -> "a start may truncate them";
       case SAVE -> "they are not saved, and a start may truncate them";
       case SAVE_LATER ->
-          "%s on it can be saved only then. If it has to start first, copy its disk"
-              .formatted(unsaved());
+          "%s on it are not saved. If it has to start first, copy its disk".formatted(unsaved());
       case START,
           START_AT_RISK,
           START_UNCOMPARED,
@@ -149,9 +163,9 @@ public record NextText(Advice advice, Step step) {
       case AWAIT_ANSWER -> "if not, check that %s, runs, and the connection".formatted(CONTROLLERS);
       case INSPECT -> SituationText.cause(step.situation().orElseThrow());
       case COPY_SEGMENTS -> "Kafka may delete them after an election";
-      case ELECT -> cost(step.loss());
+      case ELECT -> cost(step.loss()) + (step.loss().none() ? "" : ifNotLost());
       case KEEP_DOWN -> "a start would lose records, or harm the quorum";
-      case RECREATE -> "their records are lost, unless they are saved from a disk";
+      case RECREATE -> "their records are lost, unless they are saved from a disk" + ifNotLost();
       case AWAIT_LEADER -> "they cannot lead now";
       case FINDING -> FindingText.problem(step.finding().orElseThrow().summary());
       case RESTORE_ORDER -> "an earlier run has changed it. Wait if that run is still going on";
@@ -172,6 +186,9 @@ public record NextText(Advice advice, Step step) {
   private String gain() {
     if (step.stage() == Stage.CONTROLLER) {
       return "it is a controller, and no broker serves without a majority of them";
+    }
+    if (step.action() == Action.START_UNCOMPARED && !advice.controllersRan()) {
+      return CONTROLLERS + ", has to run too";
     }
     int whole = step.returnWhole();
     int others = step.partitionCount() - whole;
@@ -210,11 +227,18 @@ public record NextText(Advice advice, Step step) {
     };
   }
 
+  private String ifNotLost() {
+    Set<Integer> brokers = advice.couldReturn(step);
+    return brokers.isEmpty()
+        ? ""
+        : ". If %s can run after all, a start is better".formatted(Words.brokers(brokers));
+  }
+
   private static String cost(DataLoss loss) {
     if (!loss.none()) {
       return "data loss: "
           + DecisionText.loss(loss)
-          + (loss.removed() > 0 ? ", less what is saved first" : "");
+          + (loss.removed() > 0 ? ", less what can be read and saved" : "");
     }
     if (loss.abandoned() == 0) {
       return "nothing is lost";

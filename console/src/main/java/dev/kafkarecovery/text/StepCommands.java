@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -40,12 +41,15 @@ record StepCommands(Advice advice, Step step, String connection) {
               ? run("Once ZooKeeper and the controller work", look())
               : run("For the steps", Program.REPAIR.command("quorum"));
       case SAVE_DIFFERENCES ->
-          run("Run", collect(advice.stopped().differences().directory()) + " --differences");
+          List.of(
+              line("Run", collect(advice.stopped().differences().directory()) + " --differences"),
+              line("Afterwards", look()));
       case SAVE -> save();
-      case READ_DISK, SUPPLY_DIRS ->
-          run(
-              "With DISKS set to the log directories, here or behind --broker-shell",
-              look() + " --log-dirs \"${DISKS:?}\"");
+      case READ_DISK ->
+          step.returnWhole() > 0
+              ? List.of(withDisks(look()), "  " + VerdictText.WITHOUT_DISKS)
+              : List.of(withDisks(look()));
+      case SUPPLY_DIRS -> List.of(withDisks(look()));
       case STOP_STARTING,
           STOP_EMPTY_LEADER,
           START,
@@ -57,7 +61,9 @@ record StepCommands(Advice advice, Step step, String connection) {
           SAVE_LATER ->
           run("Afterwards", look());
       case START_AT_RISK, START_UNCOMPARED, FIX, SETTLE_VERDICT, CHECK_PROCESS, KEEP_DOWN ->
-          run("For the verdict, and again afterwards", look());
+          step.action() == Action.FIX && !hasDisks()
+              ? List.of(withDisks(look()))
+              : run("For the verdict, and again afterwards", look());
       case INSPECT, FIX_LOG, REPAIR_DIRS ->
           run("For the reasons", recovery(ALL + " --show-replica-info --details", List.of()));
       case COPY_SEGMENTS ->
@@ -89,6 +95,12 @@ record StepCommands(Advice advice, Step step, String connection) {
     };
   }
 
+  private String withDisks(String command) {
+    return line(
+        "With DISKS set to the log directories, here or behind --broker-shell",
+        command + " --log-dirs \"${DISKS:?}\"");
+  }
+
   private List<String> holds() {
     Set<String> commands = new LinkedHashSet<>();
     for (int node : step.nodes()) {
@@ -97,14 +109,20 @@ record StepCommands(Advice advice, Step step, String connection) {
     return List.copyOf(commands);
   }
 
+  private boolean hasDisks() {
+    return step.nodes().stream()
+        .map(advice::start)
+        .allMatch(start -> start.diskChecked() || start.pod().isPresent());
+  }
+
   private List<String> save() {
-    boolean hasDisks =
-        step.nodes().stream()
-            .map(advice::start)
-            .allMatch(start -> start.diskChecked() || start.pod().isPresent());
-    return run(
-        hasDisks ? "Run" : "With the disks in --log-dirs, or behind --broker-shell",
-        collect(advice.unsaved().directory()));
+    String collect = collect(advice.unsaved().directory());
+    if (hasDisks()) {
+      return run("Run", collect);
+    }
+    return List.of(
+        withDisks(collect),
+        line("Only if the disks are gone for good", Program.REPAIR.command("dismiss unsaved")));
   }
 
   private String collect(Optional<Path> directory) {
@@ -113,17 +131,16 @@ record StepCommands(Advice advice, Step step, String connection) {
 
   /** No command may elect a partition for which another step is advised. */
   private List<String> elections() {
-    String elect = " --automated-recovery";
+
     boolean lossless = step.stage() == Stage.LOSSLESS_ELECTIONS;
+    String elect = " --automated-recovery" + (lossless ? " --max-loss 0" : "");
     boolean noOthers = step.partitionCount() == advice.partitions().decisions().size();
     if (noOthers || (!lossless && advice.mayElectAll())) {
-      return run(
-          noOthers ? "Run" : "Together with the other elections",
-          change(ALL + elect + (lossless ? " --max-loss 0" : "")));
+      return run(noOthers ? "Run" : "Together with the other elections", change(ALL + elect));
     }
     if (step.partitionCount() > ELECTIONS_NAMED) {
       return lossless
-          ? run("To elect only where nothing is lost", change(ALL + elect + " --max-loss 0"))
+          ? run("To elect only where nothing is lost", change(ALL + elect))
           : run(
               "To elect only these, in the console",
               Program.CONSOLE.command(lostOption(List.of()).strip()).strip());

@@ -20,10 +20,11 @@ public final class VerdictText {
 
   private static final String COST =
       "A start truncates records that an unclean election left only there, and with an empty disk it can make other replicas truncate.";
+  static final String WITHOUT_DISKS =
+      "If no disk can be read, start only the last leader of offline partitions, on its own volumes, and keep the others down until their own verdict.";
+
   private static final String SUPPLY_DISK =
-      "--broker-shell or --log-dirs does that. "
-          + COST
-          + " If no disk can be read, start only the last leader of offline partitions, on its own volumes, and keep the others down until their own verdict.";
+      "--broker-shell or --log-dirs does that. " + COST + " " + WITHOUT_DISKS;
 
   static final String COST_WITHOUT_CLUSTER =
       "Until a broker serves, no start can be shown to be safe. A start truncates records that an unclean election left only on its disk: if there may have been one, copy the disk first.";

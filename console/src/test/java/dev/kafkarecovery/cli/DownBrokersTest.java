@@ -174,7 +174,7 @@ final class DownBrokersTest {
     assertThat(start.diskChecked()).isFalse();
     assertThat(start.verdict().orElseThrow().risks())
         .extracting(StartRisk::kind)
-        .containsExactly(StartRisk.Kind.DATA_MISSING);
+        .containsExactly(StartRisk.Kind.DATA_MISSING, StartRisk.Kind.DISK_NOT_READ);
     rig.variables.put("BARE", "");
     assertThat(rig.recovery("--show-replica-info", "--snapshot=" + saved).out())
         .contains("old copy")

@@ -97,7 +97,8 @@ final class MemoryTest {
     rig.cluster.freeze(2);
     rig.now = rig.now.plusSeconds(60);
     console.press("elect 2", "enter");
-    console.settled();
+    console.press("escape");
+    console.select("orders-1");
     console.press("c", "elect 1", "enter");
     assertThat(rig.cluster.elections()).containsExactly(Set.of(new TopicPartition("orders", 1)));
 

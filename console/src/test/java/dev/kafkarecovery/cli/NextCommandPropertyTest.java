@@ -135,7 +135,10 @@ final class NextCommandPropertyTest {
   private static String[] split(String arguments) throws IOException {
     Process shell =
         new ProcessBuilder(
-                "sh", "-c", "printf '%s\\0' " + arguments.replaceFirst("^produce ", "produce @"))
+                "sh",
+                "-c",
+                "printf '%s\\0' "
+                    + arguments.replaceFirst("^produce |^collect |--salvage-dir ", "$0@"))
             .start();
     return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
         .replaceFirst("\0$", "")

@@ -68,7 +68,7 @@ final class RepairCommandTest {
       assertThat(repair("check").status()).isEqualTo(1);
       String[] next =
           run.out()
-              .replaceFirst("(?s).*Next[^\n]*: bin/kafka-repair ([^\n]*).*", "$1 --yes")
+              .replaceFirst("(?s).*Next: [^\n]*\n[^\n]*: bin/kafka-repair ([^\n]*).*", "$1 --yes")
               .split(" ", -1);
       followed.add(next[0]);
       run = repair(next);
@@ -160,7 +160,7 @@ final class RepairCommandTest {
     kafka.commits.clear();
     rig.recover();
     kafka.stalled.add(ORDERS);
-    assertThat(repair("check").out()).contains("Next: bin/kafka-repair min-isr --advance-only");
+    assertThat(repair("check").out()).contains("Run: bin/kafka-repair min-isr --advance-only");
     HeadlessConsole screen = rig.console();
     assertThat(screen.press("c")).contains("Advance 1 high watermark");
     screen.press("y");

@@ -54,7 +54,7 @@ final class UnreadCommitsTest {
                 .filter(line -> line.startsWith("Next")))
         .first()
         .asString()
-        .contains("coordinators");
+        .contains("1 coordinator");
   }
 
   @ParameterizedTest

@@ -43,7 +43,7 @@ final class ProductionIT {
       truth.assertProductionSettings();
 
       WorkedIncident manual = new WorkedIncident(folder, lab, deadDisks(lab));
-      manual.next(0, "PARTITION |clicks.history-2 |First copy");
+      manual.next(0, "PARTITION |clicks.history-2 |Next|Then: copy");
       List<String> segments =
           RemoteObjects.named(manual.next(0, "\\d+ offsets|\\S+, topic ID|  SEGMENT|Object names"));
       assertThat(segments).hasSize(2);
@@ -54,7 +54,9 @@ final class ProductionIT {
       assertReport(truth);
       truth.assertLeaders();
 
-      manual.next(1, "PROBLEM|[\\d,]+ .*(below min ISR|truncation offset|not restored)  |Next");
+      manual.next(
+          1,
+          "PROBLEM|[\\d,]+ .*(below min ISR|truncation offset|not restored)  |Next|  If brokers");
       manual.next(0, "LOWERS|Replica moves", "--yes");
       truth.assertRecords();
       repair.resumeApplications();

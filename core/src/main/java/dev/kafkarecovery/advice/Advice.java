@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** What the {@link Advisor} has concluded, with the facts that its wording needs. */
 public final class Advice {
@@ -103,7 +104,14 @@ public final class Advice {
     List<Step> upcoming = new ArrayList<>();
     boolean verdictsHold = true;
     for (Step step : steps) {
-      if (verdictsHold || !step.action().starts()) {
+      boolean needless =
+          step.stage() == Stage.LOSSLESS_ELECTIONS
+              && upcoming.stream()
+                  .anyMatch(
+                      start ->
+                          start.stage() == Stage.SAFE_STARTS
+                              && start.groups().containsAll(step.groups()));
+      if (!needless && (verdictsHold || !step.action().starts())) {
         upcoming.add(step);
       }
       verdictsHold &= step.groups().isEmpty() && step.action() != Action.START_UNCOMPARED;
@@ -135,6 +143,30 @@ public final class Advice {
       }
     }
     return true;
+  }
+
+  /** Whether groups would skip records if this step let producers resume before their rewind. */
+  public boolean overtakesRewind(Step step) {
+    boolean letsProducersResume =
+        step.action().starts() || step.action() == Action.FIX || step.action() == Action.WAIT;
+    return letsProducersResume
+        && step.stage().compareTo(Stage.REWINDS) < 0
+        && steps.stream().anyMatch(later -> later.stage() == Stage.REWINDS);
+  }
+
+  /**
+   * The lost brokers that were in sync for this step's partitions, and whose disks allow a start.
+   */
+  public Set<Integer> couldReturn(Step step) {
+    Set<Integer> brokers = new TreeSet<>();
+    step.groups().forEach(group -> brokers.addAll(group.first().partition().lastInSync()));
+    brokers.retainAll(lost);
+    brokers.retainAll(
+        nodes.values().stream()
+            .filter(node -> node.outcome().startable())
+            .map(StartAdvice::node)
+            .toList());
+    return brokers;
   }
 
   public Set<Integer> lost() {

@@ -137,7 +137,13 @@ record NodeSteps(
       }
       // While partitions are offline, one start can change the verdict on the next.
       if (!groups.isEmpty() && (action.starts() || action == Action.FIX || action == Action.WAIT)) {
-        steps.add(Step.of(stage.get(), action, List.of(id), concerned(List.of(id), action)));
+        List<OfflineGroup> helped = concerned(List.of(id), action);
+        if (stage.get() == Stage.SAFE_STARTS) {
+          groups.stream()
+              .filter(group -> group.lossless() && group.first().brokers().equals(List.of(id)))
+              .forEach(helped::add);
+        }
+        steps.add(Step.of(stage.get(), action, List.of(id), helped));
       } else {
         together
             .computeIfAbsent(Map.entry(stage.get(), action), unused -> new ArrayList<>())

@@ -27,6 +27,10 @@ public record OfflineGroup(
     return decisions.get(0);
   }
 
+  boolean lossless() {
+    return situation.step() == Situation.Step.ELECT_WITHOUT_LOSS;
+  }
+
   /** Whether they wait for this broker, which was in sync or has the only logs that are left. */
   public boolean awaits(int broker) {
     return state != State.ELECTING && !situation.elects() && first().brokers().contains(broker);

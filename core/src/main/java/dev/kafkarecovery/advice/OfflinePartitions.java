@@ -78,6 +78,7 @@ public final class OfflinePartitions {
               Situation.of(decision),
               state(decision, chosen),
               decision.brokers(),
+              chosen.lost().isEmpty() ? List.of() : decision.partition().lastInSync(),
               decision.partly(),
               decision.better(),
               decision.keepDown(),

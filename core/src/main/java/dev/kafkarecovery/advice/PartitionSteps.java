@@ -83,10 +83,13 @@ final class PartitionSteps {
     if (first.state() == OfflineGroup.State.LEADER_UNAVAILABLE) {
       return Optional.of(Step.of(Stage.AFTER_ELECTIONS, Action.AWAIT_LEADER, List.of(), alike));
     }
-    boolean lossless = first.situation().step() == Situation.Step.ELECT_WITHOUT_LOSS;
+
     return Optional.of(
         Step.of(
-            lossless ? Stage.LOSSLESS_ELECTIONS : Stage.ELECTIONS, Action.ELECT, List.of(), alike));
+            first.lossless() ? Stage.LOSSLESS_ELECTIONS : Stage.ELECTIONS,
+            Action.ELECT,
+            List.of(),
+            alike));
   }
 
   /** A verdict has verified the segments, and may know of damage that the planner does not. */

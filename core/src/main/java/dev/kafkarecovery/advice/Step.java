@@ -57,7 +57,8 @@ public record Step(
   public int returnWhole() {
     int count = 0;
     for (OfflineGroup group : groups) {
-      if (group.situation().returnsWhole() && nodes.stream().anyMatch(group::awaits)) {
+      boolean returns = group.situation().returnsWhole() && nodes.stream().anyMatch(group::awaits);
+      if (returns || group.lossless()) {
         count += group.decisions().size();
       }
     }

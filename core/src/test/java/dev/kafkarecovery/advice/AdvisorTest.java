@@ -78,6 +78,8 @@ final class AdvisorTest {
 
     readDisk(3);
     assertThat(named(advise().steps())).startsWith("START [3]", "ELECT");
+    assertThat(advise().steps().get(0).returnWhole()).isEqualTo(2);
+    assertThat(named(advise().upcoming())).doesNotContain("ELECT");
   }
 
   @Test
@@ -199,5 +201,13 @@ final class AdvisorTest {
     Advice advice = advise();
     assertThat(named(advice.before(Advised.proposal(advice))))
         .containsExactly("READ_DISK [5]", "READ_DISK [4]");
+  }
+
+  @Test
+  void an_election_names_a_lost_broker_that_its_disk_allows_to_start() {
+    cluster.put(partition("orders", 0).alive(1, "0:10").onDisk(3, "0:20").isr(3));
+    assertThat(advise(3).couldReturn(advise(3).steps().get(0))).isEmpty();
+    readDisk(3);
+    assertThat(advise(3).couldReturn(advise(3).steps().get(0))).containsExactly(3);
   }
 }
