@@ -62,10 +62,10 @@ final class AdviceArchitectureTest {
         .that()
         .resideInAnyPackage("..text..", "..screen..", "..presenter..", "..review..", "..cli..")
         .should()
-        .callCodeUnitWhere(constructs(StartVerdict.class, NextStep.class))
+        .callCodeUnitWhere(constructs(StartVerdict.class, NextStep.class, RecoveryPlanner.class))
         .orShould()
         .dependOnClassesThat()
-        .belongToAnyOf(RecoveryPlanner.class, StartRisks.class, UnsavedCheck.class)
+        .belongToAnyOf(StartRisks.class, UnsavedCheck.class)
         .check(MAIN);
   }
 

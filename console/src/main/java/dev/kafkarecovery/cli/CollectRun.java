@@ -102,7 +102,7 @@ final class CollectRun {
       requireDisks(disks);
     }
     CopiedSegments copies = segments == null ? CopiedSegments.NONE : CopiedSegments.read(segments);
-    disks.trustTopicIds(partitions -> connection.topicIds(environment, partitions));
+
     try (Cluster cluster = connection.open(environment, disks)) {
       if (mayBeSaved) {
         var unused =
@@ -126,8 +126,8 @@ final class CollectRun {
       RecoveryContext context =
           Contexts.of(environment, journal, Optional.empty())
               .neverReadOnly()
-              .searching(connection.electionSources(disks, /* throughShells= */ false))
-              .open(cluster, snapshot.clusterId());
+              .open(cluster, snapshot.clusterId())
+              .searching(connection.electionSources(disks, /* throughShells= */ false));
       Journals.notices(context.log()).forEach(output::error);
       int status = ExitStatus.FINE;
       boolean tiered = segments != null || !context.log().history().salvage().tiered().isEmpty();

@@ -4,6 +4,7 @@ import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Advisor;
 import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.advice.OperatorChoices;
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
@@ -19,6 +20,7 @@ import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -169,6 +171,19 @@ final class CommandAdvice {
 
   private Advice advise(Set<Integer> declared) {
     last = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(declared), last);
+    // The quorum's steps read running nodes too.
+    boolean needsQuorum = last.steps().stream().anyMatch(step -> step.stage() == Stage.CONTROLLER);
+    Map<String, Integer> inUse = new HashMap<>(disks.directories());
+    inUse
+        .values()
+        .removeIf(
+            id ->
+                needsQuorum
+                    || last.cluster()
+                        .flatMap(seen -> seen.broker(id))
+                        .filter(Broker::serving)
+                        .isEmpty());
+    connection.leaveOut(inUse.keySet());
     return last;
   }
 

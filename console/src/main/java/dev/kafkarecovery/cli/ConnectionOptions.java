@@ -118,6 +118,8 @@ final class ConnectionOptions {
   /** The files that were read: a second time a pipe would be empty. */
   private final Map<Path, Properties> files = new HashMap<>();
 
+  private Set<String> inUse = Set.of();
+
   /** The name of the cluster in the configuration file or on Kubernetes; empty if it has none. */
   String clusterName() {
     return cluster == null ? kubernetes.name() : cluster + kubernetes.currentContext();
@@ -178,7 +180,9 @@ final class ConnectionOptions {
   private String asTyped(boolean withLogs) {
     String named = cluster == null ? "" : "--cluster %s ".formatted(Words.shell(cluster));
     String config = commandConfig == null ? "" : " --command-config " + Words.path(commandConfig);
-    String disks = logDirs.isEmpty() ? "" : " --log-dirs " + Words.shell(String.join(",", logDirs));
+    List<String> stopped =
+        logDirs.stream().filter(directory -> !inUse.contains(absolute(directory))).toList();
+    String disks = stopped.isEmpty() ? "" : " --log-dirs " + Words.shell(String.join(",", stopped));
     List<String> place = new ArrayList<>(kubernetes.asTyped());
     if (bootstrapServer != null || place.isEmpty()) {
       place.add(
@@ -257,11 +261,11 @@ final class ConnectionOptions {
     return disks(environment, BrokerDisks.Running.REFUSED, hosts);
   }
 
-  /** The same, and the metadata logs of running nodes, and the disks of those that are watched. */
+  /** The same for a command that only looks, so that it can be repeated after a start. */
   BrokerDisks disksIncludingRunning(Environment environment) {
     return disks(
         environment,
-        tellsOfRecovery() ? BrokerDisks.Running.ACCEPTED : BrokerDisks.Running.FOR_METADATA,
+        tellsOfRecovery() ? BrokerDisks.Running.ACCEPTED : BrokerDisks.Running.DEFERRED,
         hosts);
   }
 
@@ -296,6 +300,9 @@ final class ConnectionOptions {
               through.shells(),
               names,
               kubernetes.cluster().map(Pods.class::cast));
+      if (namesCluster()) {
+        disks.trustTopicIds(partitions -> topicIds(environment, partitions));
+      }
       disks.knownPaths().expect(ports());
       disks.knownPaths().resume(pathsFolder(environment).read());
       return disks;
@@ -473,7 +480,7 @@ final class ConnectionOptions {
   }
 
   /** On a connection of its own, since it is asked in the middle of a snapshot. */
-  Set<String> topicIds(Environment environment, Set<TopicPartition> partitions) {
+  private Set<String> topicIds(Environment environment, Set<TopicPartition> partitions) {
     try (Cluster cluster = open(environment, new BrokerDisks(List.of()))) {
       return cluster.snapshot(Targets.of(partitions), DiskComparison.LOOK).partitions().stream()
           .map(PartitionState::topicId)
@@ -487,10 +494,16 @@ final class ConnectionOptions {
   /** The option for the local directories that were added in the console; may be empty. */
   String addedDirectories(BrokerDisks disks) {
     Set<String> added = new TreeSet<>(disks.directories().keySet());
-    for (String named : logDirs) {
-      added.remove(
-          Path.of(named.replaceFirst("^\\d+=", "")).toAbsolutePath().normalize().toString());
-    }
+    logDirs.forEach(named -> added.remove(absolute(named)));
     return added.isEmpty() ? "" : " --log-dirs " + Words.shell(String.join(",", added));
+  }
+
+  /** Printed commands leave out these local directories, since a change refuses those in use. */
+  void leaveOut(Set<String> directories) {
+    inUse = directories;
+  }
+
+  private static String absolute(String named) {
+    return Path.of(named.replaceFirst("^\\d+=", "")).toAbsolutePath().normalize().toString();
   }
 }

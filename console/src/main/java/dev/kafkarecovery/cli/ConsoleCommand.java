@@ -143,7 +143,6 @@ public final class ConsoleCommand implements Callable<Integer> {
             : Optional.of("The console was started with --read-only.").filter(any -> readOnly);
     Contexts contexts =
         Contexts.of(environment, journal, refusal)
-            .searching(connection.electionSources(disks, /* throughShells= */ true))
             .savingTo(
                 id ->
                     salvage(id)
@@ -160,9 +159,6 @@ public final class ConsoleCommand implements Callable<Integer> {
                 connection.pathsFolder(environment).write(paths, environment.clock().instant());
               }
             });
-    if (connection.namesCluster()) {
-      disks.trustTopicIds(partitions -> connection.topicIds(environment, partitions));
-    }
     Optional<Cluster> cluster =
         saved.isPresent() || connection.withoutCluster()
             ? Optional.empty()
@@ -181,7 +177,10 @@ public final class ConsoleCommand implements Callable<Integer> {
                   lostBrokers.ids(),
                   disks,
                   connection.errorLog(disks),
-                  contexts::open,
+                  (live, id) ->
+                      contexts
+                          .open(live, id)
+                          .searching(connection.electionSources(disks, /* throughShells= */ true)),
                   saved.isPresent()
                       ? listener -> Optional.empty()
                       : new ConfiguredSources(

@@ -1,7 +1,6 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
-import dev.kafkarecovery.cluster.ElectionSources;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.execute.ExecutionSettings;
 import dev.kafkarecovery.files.JournalStore;
@@ -25,8 +24,7 @@ record Contexts(
     JournalStore journals,
     Function<String, Optional<String>> readOnly,
     Function<String, Optional<SalvageTarget>> salvage,
-    ExecutionSettings settings,
-    ElectionSources sources) {
+    ExecutionSettings settings) {
   private static final Duration CONNECT = Duration.ofSeconds(30);
 
   /**
@@ -44,26 +42,20 @@ record Contexts(
                         .readOnly(id)
                         .map(key -> "This cluster is read-only (%s).".formatted(key))),
         id -> Optional.empty(),
-        ExecutionSettings.DEFAULT,
-        ElectionSources.NONE);
+        ExecutionSettings.DEFAULT);
   }
 
   /** For a command that never changes the cluster, and is there to write files. */
   Contexts neverReadOnly() {
-    return new Contexts(journals, id -> Optional.empty(), salvage, settings, sources);
+    return new Contexts(journals, id -> Optional.empty(), salvage, settings);
   }
 
   Contexts savingTo(Function<String, Optional<SalvageTarget>> target) {
-    return new Contexts(journals, readOnly, target, settings, sources);
-  }
-
-  /** With the files in which elections by others can be found. */
-  Contexts searching(ElectionSources files) {
-    return new Contexts(journals, readOnly, salvage, settings, files);
+    return new Contexts(journals, readOnly, target, settings);
   }
 
   Contexts withRetries(int retries) {
-    return new Contexts(journals, readOnly, salvage, settings.withRetries(retries), sources);
+    return new Contexts(journals, readOnly, salvage, settings.withRetries(retries));
   }
 
   RecoveryContext open(Cluster cluster, String clusterId) {
@@ -72,8 +64,7 @@ record Contexts(
         new IncidentLog(journals, clusterId),
         readOnly.apply(clusterId),
         salvage.apply(clusterId),
-        settings,
-        sources);
+        settings);
   }
 
   /** The same after a first snapshot, which also finds a broker whose metadata is current. */

@@ -94,10 +94,7 @@ final class RepairTool {
 
   int check(Environment environment) throws InterruptedException {
     Output output = output(environment);
-    BrokerDisks disks =
-        connection.tellsOfRecovery()
-            ? connection.disksIncludingRunning(environment)
-            : connection.disks(environment);
+    BrokerDisks disks = connection.disksIncludingRunning(environment);
     CommandAdvice sources =
         new CommandAdvice(environment, connection, disks, journal, output, Set.of());
     if (connection.withoutCluster()) {
@@ -106,7 +103,7 @@ final class RepairTool {
       output.error(StartText.NO_CLUSTER);
       return finish(output, ExitStatus.FAILED);
     }
-    disks.trustTopicIds(partitions -> connection.topicIds(environment, partitions));
+
     try (Cluster cluster = connection.open(environment, disks)) {
       RecoveryContext context;
       Advice advice;
@@ -161,7 +158,7 @@ final class RepairTool {
           log, log.report(), topic, contexts.readOnly().apply(clusterId).isEmpty(), environment);
     }
     Output output = new Output(environment, format);
-    BrokerDisks disks = connection.disks(environment);
+    BrokerDisks disks = connection.disksIncludingRunning(environment);
     try (Cluster cluster = connection.open(environment, disks)) {
       CommandAdvice sources =
           new CommandAdvice(environment, connection, disks, journal, output, Set.of());
@@ -174,7 +171,9 @@ final class RepairTool {
       recall(context, found, found.health().downBrokers(), output);
       Optional<IncidentReport> report = context.report().map(one -> one.checked(found.asCheck()));
       int status = print(context.log(), report, topic, context.readOnly().isEmpty(), environment);
-      sources.next(advice).forEach(output::error);
+      if (!advice.steps().isEmpty()) {
+        sources.next(advice).forEach(output::error);
+      }
       return status;
     } catch (ClusterException e) {
       throw new ClusterException(

@@ -10,6 +10,7 @@ import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.NextText;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -51,12 +52,19 @@ record NextLine(Advice advice, PartitionTable table, RecoveryTable rows, boolean
     if (steps.size() == 1) {
       return lines;
     }
+    // A step for a broker may be impossible, so its alternative matters most.
+    Step second =
+        steps.stream()
+            .skip(1)
+            .filter(
+                step ->
+                    step.action() == Action.DECLARE_LOST
+                        && !Collections.disjoint(step.nodes(), steps.get(0).nodes()))
+            .findFirst()
+            .orElse(steps.get(1));
     List<String> both =
         Text.wrap(
-            first
-                + " Then "
-                + new NextText(advice, steps.get(1)).sentence(keys.apply(steps.get(1))),
-            width);
+            first + " Then " + new NextText(advice, second).sentence(keys.apply(second)), width);
     int room = lines.size() + (steps.get(0).action() == Action.ELECT ? 0 : 1);
     return both.size() <= room ? both : lines;
   }

@@ -149,7 +149,7 @@ public final class CollectText {
   public static Review review(CollectProposal proposal, Path directory) {
     List<String> remarks = new ArrayList<>();
     remarks.add(
-        "Copies the records that the leaders lack to %s. The cluster and the disks are not changed. Keep these brokers stopped until then: they truncate their logs at startup."
+        "Copies the records that the leaders lack to %s. The cluster and the disks are not changed. Keep these brokers stopped meanwhile: they truncate their logs at startup."
             .formatted(Words.place(directory)));
     afterElections(proposal).ifPresent(remarks::add);
     if (proposal.saved() > 0) {

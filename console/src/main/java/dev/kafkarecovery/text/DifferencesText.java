@@ -15,7 +15,7 @@ final class DifferencesText {
    */
   static List<AdviceLine> saveFirst(DiskDifferences unsaved, String disks, String start) {
     List<LogTail> tails = unsaved.tails();
-    long offsets = tails.stream().mapToLong(tail -> tail.to() - tail.from()).sum();
+    long offsets = LogTail.offsets(tails);
     String size =
         tails.stream().allMatch(tail -> tail.bytes().isPresent())
             ? " (about %s)"

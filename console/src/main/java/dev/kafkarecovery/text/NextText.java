@@ -43,6 +43,15 @@ public record NextText(Advice advice, Step step) {
         }
       }
     }
+    boolean afterIncident =
+        advice
+            .findings()
+            .flatMap(found -> found.incident().continuedBy(found.health().cluster()))
+            .isPresent();
+    if (lines.isEmpty() && afterIncident) {
+      lines.add(
+          "No step is left. For what was lost: " + Program.REPAIR.command("report " + connection));
+    }
     return lines;
   }
 
@@ -120,7 +129,7 @@ public record NextText(Advice advice, Step step) {
       case ELECT -> election(partitions);
       case KEEP_DOWN -> "keep %s down, and do what %s verdict asks for".formatted(brokers, its());
       case DECLARE_LOST ->
-          "if %s will not come back, declare %s lost".formatted(brokers, one("it", "them"));
+          "only if %s will not come back, declare it lost".formatted(one("", "one of ") + brokers);
       case RECREATE -> "create empty replicas for " + partitions;
       case AWAIT_LEADER -> "wait for the leaders that you chose, or choose others";
       case AWAIT_ELECTIONS -> "wait for the elections that are under way";
@@ -145,7 +154,12 @@ public record NextText(Advice advice, Step step) {
           "%s could not reach one. If they run, check the settings and the network"
               .formatted(Words.brokers(step.nodes()));
       case SAVE_DIFFERENCES -> "a start may truncate them";
-      case SAVE -> "they are not saved, and a start may truncate them";
+      case SAVE ->
+          "a start may truncate unsaved records"
+              + (step.returnWhole() == 0
+                  ? ""
+                  : ". Afterwards a start may bring back "
+                      + Words.count(step.returnWhole(), "partition"));
       case SAVE_LATER ->
           "%s on it are not saved. If it has to start first, copy its disk".formatted(unsaved());
       case START,
@@ -160,7 +174,9 @@ public record NextText(Advice advice, Step step) {
           gain();
       case FIX_LOG, SUPPLY_DIRS, REPAIR_DIRS ->
           "that may reduce the loss in " + Words.count(step.partitionCount(), "partition");
-      case AWAIT_ANSWER -> "if not, check that %s, runs, and the connection".formatted(CONTROLLERS);
+      case AWAIT_ANSWER ->
+          "if not, check that %s, runs, and that --bootstrap-server reaches a broker that runs"
+              .formatted(CONTROLLERS);
       case INSPECT -> SituationText.cause(step.situation().orElseThrow());
       case COPY_SEGMENTS -> "Kafka may delete them after an election";
       case ELECT -> cost(step.loss()) + (step.loss().none() ? "" : ifNotLost());
@@ -179,7 +195,10 @@ public record NextText(Advice advice, Step step) {
     boolean mayReturn =
         next.repair().orElse(null) instanceof MoveRequest move
             && !advice.lost().containsAll(move.lost());
-    return mayReturn ? "if the data is lost for good, " + label : label;
+    return mayReturn
+        ? "only if %s will not come back, %s"
+            .formatted(ReplicaFindingText.down(advice.findings().orElseThrow()), label)
+        : label;
   }
 
   /** What the return of its nodes brings. */
@@ -187,8 +206,9 @@ public record NextText(Advice advice, Step step) {
     if (step.stage() == Stage.CONTROLLER) {
       return "it is a controller, and no broker serves without a majority of them";
     }
-    if (step.action() == Action.START_UNCOMPARED && !advice.controllersRan()) {
-      return CONTROLLERS + ", has to run too";
+    if (step.action() == Action.START_UNCOMPARED) {
+      String first = advice.controllersRan() ? "" : CONTROLLERS + ", has to run too, and ";
+      return first + "a broker whose disk was not given comes first if it stopped later";
     }
     int whole = step.returnWhole();
     int others = step.partitionCount() - whole;
@@ -201,15 +221,18 @@ public record NextText(Advice advice, Step step) {
               + Words.count(whole, "partition")
               + (awaited.isEmpty()
                   ? intact
-                  : " if %s can be started too, and all data is intact"
-                      .formatted(Words.brokers(awaited))));
+                  : intact + ", with %s where needed".formatted(Words.brokers(awaited))));
     }
     if (others > 0) {
       gains.add(
           "%s may still lack records"
               .formatted(Words.count(others, whole > 0 ? "other partition" : "partition")));
     }
-    boolean onlyReduces = whole == 0 && others > 0 && step.stage() == Stage.OTHER_LOGS;
+    Set<Integer> unread = advice.unreadPeers(step);
+    if (!unread.isEmpty()) {
+      gains.add("if you can, first add the disk of " + Words.brokers(unread));
+    }
+    boolean onlyReduces = gains.size() == 1 && others > 0 && step.stage() == Stage.OTHER_LOGS;
     return onlyReduces
         ? "that may reduce the loss in " + Words.count(others, "partition")
         : String.join("; ", gains);
@@ -254,8 +277,7 @@ public record NextText(Advice advice, Step step) {
     for (int node : step.nodes()) {
       tails.addAll(Objects.requireNonNull(advice.nodes().get(node)).outcome().unsaved());
     }
-    long offsets = LogTail.longest(tails).stream().mapToLong(tail -> tail.to() - tail.from()).sum();
-    return "up to " + Words.count(offsets, "record");
+    return "up to " + Words.count(LogTail.offsets(tails), "record");
   }
 
   private String pods() {

@@ -28,13 +28,10 @@ public final class OutageText {
     stopped = all.stopped();
     advice = all.nodes();
     toStart =
-        all.nodesTo(
-            Action.START_UNCOMPARED,
-            Action.FIX,
-            Action.AWAIT_VERDICT,
-            Action.READ_DISK,
-            Action.SETTLE_VERDICT,
-            Action.CHECK_PROCESS);
+        new ArrayList<>(
+            all.nodesTo(
+                Action.START_UNCOMPARED, Action.FIX, Action.SETTLE_VERDICT, Action.CHECK_PROCESS));
+    toStart.addAll(all.nodesTo(Action.AWAIT_VERDICT, Action.READ_DISK));
     running =
         all.recovery().values().stream()
             .filter(BrokerRecovery::runs)

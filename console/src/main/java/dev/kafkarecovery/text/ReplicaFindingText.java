@@ -400,14 +400,15 @@ final class ReplicaFindingText implements FamilyText<Step> {
   }
 
   private static String moveIfLost(Findings all) {
-    return "Move the replicas of %s if that data is lost for good.".formatted(down(all))
+    return "The replicas on %s return with a start, once its verdict allows one. Move them if that data is lost for good."
+            .formatted(down(all))
         + (all.offline().failedDirs().isEmpty()
             ? ""
             : " A log directory that was repaired needs a restart of its broker.");
   }
 
   /** {@code broker 4 and log directory /data2 of broker 3}. */
-  private static String down(Findings all) {
+  static String down(Findings all) {
     List<String> places = new ArrayList<>();
     List<Integer> stopped = new ArrayList<>();
     for (int broker : all.health().downBrokers()) {

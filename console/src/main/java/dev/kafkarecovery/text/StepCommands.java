@@ -1,6 +1,5 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -45,10 +44,7 @@ record StepCommands(Advice advice, Step step, String connection) {
               line("Run", collect(advice.stopped().differences().directory()) + " --differences"),
               line("Afterwards", look()));
       case SAVE -> save();
-      case READ_DISK ->
-          step.returnWhole() > 0
-              ? List.of(withDisks(look()), "  " + VerdictText.WITHOUT_DISKS)
-              : List.of(withDisks(look()));
+      case READ_DISK -> readDisks();
       case SUPPLY_DIRS -> List.of(withDisks(look()));
       case STOP_STARTING,
           STOP_EMPTY_LEADER,
@@ -60,10 +56,12 @@ record StepCommands(Advice advice, Step step, String connection) {
           AWAIT_ELECTIONS,
           SAVE_LATER ->
           run("Afterwards", look());
-      case START_AT_RISK, START_UNCOMPARED, FIX, SETTLE_VERDICT, CHECK_PROCESS, KEEP_DOWN ->
-          step.action() == Action.FIX && !hasDisks()
-              ? List.of(withDisks(look()))
-              : run("For the verdict, and again afterwards", look());
+      case FIX ->
+          hasDisks()
+              ? run("A check shows the fault and its fix. Repeat it afterwards", look())
+              : List.of(withDisks(look()));
+      case START_AT_RISK, START_UNCOMPARED, SETTLE_VERDICT, CHECK_PROCESS, KEEP_DOWN ->
+          run("A check shows the verdict on its start. Repeat it afterwards", look());
       case INSPECT, FIX_LOG, REPAIR_DIRS ->
           run("For the reasons", recovery(ALL + " --show-replica-info --details", List.of()));
       case COPY_SEGMENTS ->
@@ -75,7 +73,10 @@ record StepCommands(Advice advice, Step step, String connection) {
               "  " + SegmentText.dismiss(connection));
       case ELECT -> elections();
       case DECLARE_LOST ->
-          run("To see what that costs", recovery(ALL + " --show-replica-info", step.nodes()));
+          run(
+              "To see what that costs"
+                  + (step.nodes().size() == 1 ? "" : ", with only the lost ones named"),
+              recovery(ALL + " --show-replica-info", step.nodes()));
       case RECREATE -> run("Run", change(ALL + " --create-empty-replicas"));
       case CHECK -> run("Run", Program.REPAIR.command("check"));
       case FINDING -> {
@@ -93,6 +94,17 @@ record StepCommands(Advice advice, Step step, String connection) {
                               "--restore-order " + Words.path(run.journal()))))
               .toList();
     };
+  }
+
+  private List<String> readDisks() {
+    if (advice.cluster().isEmpty()) {
+      return List.of(
+          withDisks(look()),
+          "  If a disk cannot be read, begin with the broker that stopped last.");
+    }
+    return step.returnWhole() > 0
+        ? List.of(withDisks(look()), "  " + VerdictText.WITHOUT_DISKS)
+        : List.of(withDisks(look()));
   }
 
   private String withDisks(String command) {
@@ -138,12 +150,15 @@ record StepCommands(Advice advice, Step step, String connection) {
     if (noOthers || (!lossless && advice.mayElectAll())) {
       return run(noOthers ? "Run" : "Together with the other elections", change(ALL + elect));
     }
+    if (lossless) {
+      return run(
+          "To elect only where nothing is lost, with exit status 1 for the rest",
+          change(ALL + elect));
+    }
     if (step.partitionCount() > ELECTIONS_NAMED) {
-      return lossless
-          ? run("To elect only where nothing is lost", change(ALL + elect))
-          : run(
-              "To elect only these, in the console",
-              Program.CONSOLE.command(lostOption(List.of()).strip()).strip());
+      return run(
+          "To elect only these, in the console",
+          Program.CONSOLE.command(lostOption(List.of()).strip()).strip());
     }
     List<String> lines = new ArrayList<>();
     for (TopicPartition id : step.partitions()) {

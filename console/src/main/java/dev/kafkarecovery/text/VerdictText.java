@@ -234,11 +234,12 @@ public final class VerdictText {
           risk.equals(StartRisk.of(StartRisk.Kind.DISK_NOT_READ, ""))
               && verdict.has(StartRisk.Kind.SAVED_EARLIER);
       if (risk.kind() == StartRisk.Kind.NOT_REPAIRED) {
-        reasons.add(0, reason(risk, subject.inPod()));
+        reasons.add(0, reason(risk, subject.inPod() || verdict.harmful()));
       } else if (!outweighed && !saidAlready) {
         boolean asItIs = verdict.has(StartRisk.Kind.NOT_REPAIRED);
         reasons.add(
-            (asItIs ? "Unless the repair changes it: " : "") + reason(risk, subject.inPod()));
+            (asItIs ? "Unless the repair changes it: " : "")
+                + reason(risk, subject.inPod() || verdict.harmful()));
       }
     }
     if (verdict.kind() == StartVerdict.Kind.SAVE_FIRST) {
@@ -266,7 +267,7 @@ public final class VerdictText {
 
   private static String truncation(int node, StartVerdict verdict) {
     List<LogTail> tails = verdict.unsaved();
-    long offsets = tails.stream().mapToLong(tail -> tail.to() - tail.from()).sum();
+    long offsets = LogTail.offsets(tails);
     Set<String> logs = new LinkedHashSet<>();
     for (LogTail tail : tails) {
       logs.add(tail.id() + (tail.broker() == node ? "" : " on broker " + tail.broker()));
@@ -278,7 +279,10 @@ public final class VerdictText {
         .formatted(Words.count(offsets, "record"), Words.few(logs));
   }
 
-  private static String reason(StartRisk risk, boolean inPod) {
+  /**
+   * @param noBlindStart whether a start without reading the disk must not be offered
+   */
+  private static String reason(StartRisk risk, boolean noBlindStart) {
     String partitions = Words.few(ComputedList.of(risk.partitions(), TopicPartition::toString));
     String brokers = Words.brokers(risk.brokers());
     return switch (risk.kind()) {
@@ -341,7 +345,7 @@ public final class VerdictText {
       case BEING_READ -> "its disk is still being compared with the cluster.";
       case DISK_NOT_READ ->
           risk.detail().isEmpty()
-              ? "its disk was not compared with the cluster. " + (inPod ? COST : SUPPLY_DISK)
+              ? "its disk was not compared with the cluster. " + (noBlindStart ? COST : SUPPLY_DISK)
               : "its disk was not read in full (%s). %s".formatted(risk.detail(), COST);
       case RUNNING -> "a process already runs on its disk.";
       case DIRECTORIES_UNCONFIRMED ->

@@ -84,7 +84,7 @@ final class DrawnIncident {
     // Later runs begin journals of their own.
     rig.now = rig.now.plusSeconds(1);
     for (int broker = 3; broker <= 4; broker++) {
-      if (random.nextInt(4) == 0) {
+      if (random.nextInt(3) == 0) {
         withoutDisk(broker);
       }
     }

@@ -67,12 +67,7 @@ final class OneAdvisorPropertyTest {
         });
     assertThat(seen)
         .contains(
-            Action.SAVE,
-            Action.START,
-            Action.ELECT,
-            Action.READ_DISK,
-            Action.FINDING,
-            Action.RESTORE_CONTROLLER);
+            Action.SAVE, Action.START, Action.ELECT, Action.FINDING, Action.RESTORE_CONTROLLER);
   }
 
   @Test

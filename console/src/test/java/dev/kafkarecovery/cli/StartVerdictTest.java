@@ -417,4 +417,23 @@ final class StartVerdictTest {
             "--log-dirs=3=" + broker.disk.directory);
     assertThat(run.out()).as(run.err()).containsPattern("orders-0 +3 +100 +150");
   }
+
+  @Test
+  void check_can_be_repeated_after_the_start_and_its_commands_leave_that_disk_out()
+      throws IOException {
+    broker.put(partition("orders", 0).alive(3, "0:10").dead(4).leader(3).isr(3)).fill(0, 10);
+    try (FileChannel lock =
+        FileChannel.open(
+            broker.file(".lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+      assertThat(lock.lock().isValid()).isTrue();
+      Rig.Run run =
+          broker.repair("check", "--log-dirs=" + broker.disk.directory, "--broker-log=4=@4.log");
+      assertThat(run.out().lines().filter(line -> line.contains("--lost-brokers 4")))
+          .singleElement()
+          .asString()
+          .contains("--broker-log", "4=4.log")
+          .doesNotContain("--log-dirs");
+      assertThat(broker.repair("check", "--log-dirs=" + broker.disk.directory).status()).isZero();
+    }
+  }
 }

@@ -4,6 +4,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.files.UnfinishedRun;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.RepairRequest;
@@ -114,7 +115,12 @@ public final class Advice {
       if (!needless && (verdictsHold || !step.action().starts())) {
         upcoming.add(step);
       }
-      verdictsHold &= step.groups().isEmpty() && step.action() != Action.START_UNCOMPARED;
+      boolean decidesStartOrder =
+          cluster().isEmpty()
+              && step.stage() == Stage.AWAITED_BROKERS
+              && step.action() != Action.WAIT;
+      verdictsHold &=
+          step.groups().isEmpty() && !decidesStartOrder && step.action() != Action.START_UNCOMPARED;
       if (!step.mayNeverEnd()) {
         break;
       }
@@ -167,6 +173,19 @@ public final class Advice {
             .map(StartAdvice::node)
             .toList());
     return brokers;
+  }
+
+  /** The stopped brokers whose disks would remove the risk of this start. */
+  public Set<Integer> unreadPeers(Step step) {
+    Set<Integer> peers = new TreeSet<>();
+    for (StartAdvice node : nodes.values()) {
+      for (StartRisk risk : node.outcome().risks()) {
+        if (risk.kind() == StartRisk.Kind.REPLICAS_UNREAD && step.nodes().contains(node.node())) {
+          peers.addAll(risk.brokers());
+        }
+      }
+    }
+    return peers;
   }
 
   public Set<Integer> lost() {

@@ -3,6 +3,7 @@ package dev.kafkarecovery.advice;
 import dev.kafkarecovery.check.controller.ControllerCheck;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.files.UnfinishedRun;
@@ -17,6 +18,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 
 /**
  * Turns the evidence into a verdict for each stopped node and one list of steps. It reads nothing
@@ -30,7 +32,8 @@ import java.util.Optional;
  *   <li>Stop the applications that would make a restore impossible.
  *   <li>Save the records that a stopped broker would truncate.
  *   <li>Start a broker that is shown to bring offline partitions back whole, after its remedy if it
- *       has one. The one with the most partitions comes first.
+ *       has one. The one with the most partitions comes first. A fix or a pending verdict that may
+ *       lead to such a start stands here too.
  *   <li>Elect where nothing is lost.
  *   <li>Bring back the other brokers that offline partitions would gain from: fix them, read their
  *       disks, or wait for them. Inspect what cannot be decided.
@@ -43,8 +46,8 @@ import java.util.Optional;
  * </ol>
  *
  * <p>While no broker answers, the first item is followed by: save what differs between the disks;
- * start the controllers that running or failed brokers need; wait for the brokers that run; start
- * the others, those with the newest logs first. Brokers with a warning stay down.
+ * start the controllers that running or failed brokers need; wait for the brokers that run; read
+ * every disk; start the others, those with the newest logs first. Brokers with a warning stay down.
  */
 public final class Advisor {
   private Advisor() {}
@@ -78,12 +81,17 @@ public final class Advisor {
     if (evidence.cluster().isKnown()) {
       steps.addAll(ofNodes.save());
       addFindings(evidence, partitions, steps);
-      if (steps.stream().noneMatch(Advisor::needsQuorumSteps)) {
+      if (!evidence.controllerResponds()) {
+        steps.removeIf(step -> step.stage().compareTo(Stage.UNSAVED_RECORDS) > 0);
+      } else if (!rebuilding(evidence, choices.lost())) {
+        steps.removeIf(
+            step ->
+                step.finding()
+                    .filter(finding -> finding.is(ControllerCheck.REBUILD_UNFINISHED))
+                    .isPresent());
         steps.addAll(ofNodes.bringBack());
         steps.addAll(PartitionSteps.of(evidence, nodes, partitions.groups()));
         addCleanUp(evidence, partitions, steps);
-      } else {
-        steps.removeIf(step -> step.stage().compareTo(Stage.UNSAVED_RECORDS) > 0);
       }
       steps.sort(
           Comparator.comparing(Step::stage)
@@ -116,9 +124,15 @@ public final class Advisor {
     return BrokerRecovery.timeLeft(step.nodes(), evidence.nodes()).orElse(Duration.ofDays(365));
   }
 
-  private static boolean needsQuorumSteps(Step step) {
-    return step.action() == Action.RESTORE_CONTROLLER
-        || (step.stage() == Stage.CONTROLLER && !step.mayNeverEnd());
+  /** Whether the quorum's steps have yet to bring back a broker that is not lost. */
+  private static boolean rebuilding(Evidence evidence, Set<Integer> lost) {
+    List<Broker> waiting =
+        evidence
+            .findings()
+            .asOptional()
+            .map(found -> found.evidence(ControllerCheck.REBUILD_UNFINISHED))
+            .orElse(List.of());
+    return waiting.stream().anyMatch(broker -> !lost.contains(broker.id()));
   }
 
   private static void addFindings(

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.advice;
 
 import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.check.unfinished.DismissWorkflow;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Finding;
@@ -32,7 +33,8 @@ final class EarlierSteps {
   /** A repair has the stage of the first finding that asks for one of its kind. */
   static List<Step> of(Advice advice, RepairRequest repair) {
     boolean movesAll = repair instanceof MoveRequest move && !move.internalOnly();
-    Stage stage = Stage.INTERNAL_TOPICS;
+    Stage stage =
+        repair instanceof DismissWorkflow.Request ? Stage.SAFE_STARTS : Stage.INTERNAL_TOPICS;
     for (Finding<?> finding : advice.findings().map(Findings::all).orElse(List.of())) {
       boolean onlyPartOfIt = movesAll && finding.kind().stage() == Stage.INTERNAL_TOPICS;
       if (asksFor(finding, repair) && !onlyPartOfIt) {

@@ -138,7 +138,7 @@ record NodeSteps(
       // While partitions are offline, one start can change the verdict on the next.
       if (!groups.isEmpty() && (action.starts() || action == Action.FIX || action == Action.WAIT)) {
         List<OfflineGroup> helped = concerned(List.of(id), action);
-        if (stage.get() == Stage.SAFE_STARTS) {
+        if (stage.get() == Stage.SAFE_STARTS && node.outcome().startable()) {
           groups.stream()
               .filter(group -> group.lossless() && group.first().brokers().equals(List.of(id)))
               .forEach(helped::add);
@@ -204,8 +204,9 @@ record NodeSteps(
       awaited |= group.awaits(id);
       bringsBackWhole |= group.awaits(id) && situation.returnsWhole();
     }
-    boolean proven = action.starts() || (action == Action.FIX && node.remedy().isPresent());
-    if (proven && bringsBackWhole) {
+    boolean leadsToStart =
+        action.starts() || action == Action.FIX || action == Action.AWAIT_VERDICT;
+    if (leadsToStart && bringsBackWhole) {
       return Optional.of(Stage.SAFE_STARTS);
     }
     return Optional.of(awaited ? Stage.AWAITED_BROKERS : Stage.OTHER_LOGS);

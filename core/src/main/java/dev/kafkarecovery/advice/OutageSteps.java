@@ -39,10 +39,13 @@ record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes) {
     List<Integer> order = startOrder(disks);
     List<Integer> running = order.stream().filter(id -> !warns(id) && runs(id)).toList();
     order.removeAll(running);
+    List<Step> reading = takeUnread(order);
     if (!controllersRan(evidence)) {
       List<Integer> gaveUp = failedBy(Causes::needsController);
       List<Integer> voters = order.stream().filter(disks.controllers()::contains).toList();
       if (!voters.isEmpty() && !(running.isEmpty() && gaveUp.isEmpty())) {
+        steps.addAll(reading);
+        reading.clear();
         voters.forEach(id -> steps.add(Step.of(Stage.CONTROLLER, action(id), List.of(id))));
         order.removeAll(voters);
       } else if (!gaveUp.isEmpty()) {
@@ -50,12 +53,21 @@ record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes) {
       }
     }
     addWaits(running, steps);
-    List<Integer> unread = order.stream().filter(id -> action(id) == Action.AWAIT_VERDICT).toList();
-    if (!unread.isEmpty()) {
-      steps.add(Step.of(Stage.AWAITED_BROKERS, Action.AWAIT_VERDICT, unread));
-      order.removeAll(unread);
-    }
+    steps.addAll(reading);
     order.forEach(id -> steps.add(Step.of(Stage.AWAITED_BROKERS, action(id), List.of(id))));
+    return steps;
+  }
+
+  /** Any of these may have the newest logs, so they are read before another is started. */
+  private List<Step> takeUnread(List<Integer> order) {
+    List<Step> steps = new ArrayList<>();
+    for (Action reading : List.of(Action.AWAIT_VERDICT, Action.READ_DISK)) {
+      List<Integer> unread = order.stream().filter(id -> action(id) == reading).toList();
+      if (!unread.isEmpty()) {
+        steps.add(Step.of(Stage.AWAITED_BROKERS, reading, unread));
+        order.removeAll(unread);
+      }
+    }
     return steps;
   }
 

@@ -1,8 +1,11 @@
 package dev.kafkarecovery.cluster;
 
 import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -88,5 +91,19 @@ public record LogTail(
   /** Its name in findings and in dismissals. */
   public String subject() {
     return "%s on broker %d, offsets %d to %d".formatted(id, broker, from, to - 1);
+  }
+
+  /** How many offsets these hold. Logs that end in the same epoch are copies, and count once. */
+  public static long offsets(List<LogTail> tails) {
+    Map<List<Object>, Long> countedTo = new HashMap<>();
+    long count = 0;
+    for (LogTail tail : tails.stream().sorted(Comparator.comparingLong(LogTail::from)).toList()) {
+      List<Object> history =
+          List.of(tail.id, tail.topicId, tail.epoch.isPresent() ? tail.epoch : tail.broker);
+      long from = Math.max(tail.from, countedTo.getOrDefault(history, 0L));
+      count += Math.max(0, tail.to - from);
+      countedTo.put(history, Math.max(from, tail.to));
+    }
+    return count;
   }
 }

@@ -67,8 +67,9 @@ public final class BrokerDisks {
   /** What is done with a directory whose lock is held. */
   public enum Running {
     REFUSED,
-    FOR_METADATA,
-    /** Its broker may be starting. Its logs are read once it has stopped. */
+    /** Its metadata log is read at once, and its other logs once it has stopped. */
+    DEFERRED,
+    /** The same, and a wrong identity is shown as a cause. */
     ACCEPTED
   }
 
@@ -179,11 +180,7 @@ public final class BrokerDisks {
         continue;
       }
       BrokerDisk disk = openInTime(new DiskFile(Host.local(), path), named.broker());
-      boolean accepted =
-          running == Running.ACCEPTED
-              || (running == Running.FOR_METADATA
-                  && disk.contents() != BrokerDisk.Contents.PARTITIONS);
-      put(accepted ? disk : disk.requireStopped());
+      put(running != Running.REFUSED ? disk : disk.requireStopped());
     }
   }
 
@@ -250,7 +247,7 @@ public final class BrokerDisks {
 
   /** Like the constructor, but accepts a running node's directory for the metadata log in it. */
   public static BrokerDisks includingRunning(List<String> directories) {
-    return new BrokerDisks(directories, Running.FOR_METADATA, new BrokerShells(), List.of());
+    return new BrokerDisks(directories, Running.DEFERRED, new BrokerShells(), List.of());
   }
 
   private boolean takeFound(DiskFile directory, int broker, boolean named) {

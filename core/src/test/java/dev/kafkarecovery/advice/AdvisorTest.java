@@ -210,4 +210,22 @@ final class AdvisorTest {
     readDisk(3);
     assertThat(advise(3).couldReturn(advise(3).steps().get(0))).containsExactly(3);
   }
+
+  @Test
+  void while_no_broker_answers_none_is_started_before_all_disks_are_read() {
+    put(2, BrokerRecovery.State.UNKNOWN, StartVerdict.of(StartRisk.Kind.NO_CLUSTER, ""));
+    put(3, BrokerRecovery.State.UNKNOWN, StartVerdict.of(StartRisk.Kind.DISK_NOT_READ, ""));
+    collector.takeNodes(nodes);
+    assertThat(named(Advisor.advise(collector.evidence(), NO_CHOICES).upcoming()))
+        .containsExactly("READ_DISK [3]");
+  }
+
+  @Test
+  void copies_of_unsaved_records_count_once_and_other_histories_in_full() {
+    cluster.put(
+        partition("a", 0).alive(1, "0:10").onDisk(3, "0:30").onDisk(4, "0:30").isr(3, 4),
+        partition("b", 0).alive(1, "0:15").onDisk(3, "0:10 1:17").isr(3));
+    readDisk(3);
+    assertThat(LogTail.offsets(advise().nodes().get(3).verdict().unsaved())).isEqualTo(20 + 5 + 7);
+  }
 }
