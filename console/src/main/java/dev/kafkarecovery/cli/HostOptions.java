@@ -322,7 +322,7 @@ final class HostOptions {
     if (!fromConfigFile("--broker-log")) {
       // A pipe cannot be read a second time.
       logFiles.stream()
-          .filter(file -> !file.matches("(.*=)?(-|/dev/.*|/proc/.*)"))
+          .filter(file -> !file.matches("(.*=)?(-|/dev/stdin|/dev/fd/.*|/proc/.*)"))
           .forEach(file -> options.append(" --broker-log ").append(Words.shell(file)));
     }
     if (!fromConfigFile("--broker-log-command")) {

@@ -345,7 +345,7 @@ public final class Elections {
     private List<TopicPartition> rest() {
       return electable(
           incident.advice().steps().stream()
-              .filter(next -> next.action() == Action.ELECT)
+              .takeWhile(next -> next.action() == Action.ELECT)
               .flatMap(next -> next.groups().stream())
               .flatMap(group -> group.decisions().stream()));
     }

@@ -65,7 +65,10 @@ record NextLine(Advice advice, PartitionTable table, RecoveryTable rows, boolean
     List<String> both =
         Text.wrap(
             first + " Then " + new NextText(advice, second).sentence(keys.apply(second)), width);
-    int room = lines.size() + (steps.get(0).action() == Action.ELECT ? 0 : 1);
+    int room =
+        Math.max(
+            advice.cluster().isEmpty() ? 3 : 0,
+            lines.size() + (steps.get(0).action() == Action.ELECT ? 0 : 1));
     return both.size() <= room ? both : lines;
   }
 

@@ -5,6 +5,8 @@ import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.finding.Finding;
+import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.NextStep;
 import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.plan.DataLoss;
@@ -49,8 +51,19 @@ public record NextText(Advice advice, Step step) {
             .flatMap(found -> found.incident().continuedBy(found.health().cluster()))
             .isPresent();
     if (lines.isEmpty() && afterIncident) {
+      Findings found = advice.findings().orElseThrow();
+      for (Finding<?> finding : found.all()) {
+        if (finding.step().repair().isPresent()) {
+          StepText optional = new StepText(finding.step(), found);
+          lines.add(
+              "Your decision: %s: %s."
+                  .formatted(optional.label(), FindingText.problem(finding.summary())));
+          lines.add("  " + optional.line(connection));
+        }
+      }
       lines.add(
-          "No step is left. For what was lost: " + Program.REPAIR.command("report " + connection));
+          "No required step is left. For what was lost: "
+              + Program.REPAIR.command("report " + connection));
     }
     return lines;
   }
@@ -155,11 +168,13 @@ public record NextText(Advice advice, Step step) {
               .formatted(Words.brokers(step.nodes()));
       case SAVE_DIFFERENCES -> "a start may truncate them";
       case SAVE ->
-          "a start may truncate unsaved records"
-              + (step.returnWhole() == 0
-                  ? ""
-                  : ". Afterwards a start may bring back "
-                      + Words.count(step.returnWhole(), "partition"));
+          advice.onlyJournalled(step)
+              ? "an earlier run saw some that the disk may no longer have. Dismiss those if no disk has them"
+              : "a start may truncate unsaved records"
+                  + (step.returnWhole() == 0
+                      ? ""
+                      : ". Afterwards a start may bring back "
+                          + Words.count(step.returnWhole(), "partition"));
       case SAVE_LATER ->
           "%s on it are not saved. If it has to start first, copy its disk".formatted(unsaved());
       case START,

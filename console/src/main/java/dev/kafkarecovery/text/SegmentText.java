@@ -17,7 +17,7 @@ public final class SegmentText {
   public static final String NAMES =
       "Object names depend on the plugin: search the store for the segment ID. Aiven's plugin uses TOPIC-TOPIC_ID/PARTITION/FIRST_OFFSET-SEGMENT_ID.log, after its prefix. Keep the names; indexes are not needed.";
   public static final String FOLDER =
-      "The folder that holds the copies, in any layout. It is not modified. Enter on the step lists the segments to copy.";
+      "The folder that holds the copies, in any layout. It is not modified. To list the segments to copy, press esc, then enter.";
   public static final String TITLE = "Copied remote segments";
   public static final String DISMISS =
       "Stop asking for these segments? Their records stay missing. Copies can still be collected with kafka-salvage collect.";

@@ -129,12 +129,12 @@ record StepCommands(Advice advice, Step step, String connection) {
 
   private List<String> save() {
     String collect = collect(advice.unsaved().directory());
-    if (hasDisks()) {
+    if (hasDisks() && !advice.onlyJournalled(step)) {
       return run("Run", collect);
     }
     return List.of(
-        withDisks(collect),
-        line("Only if the disks are gone for good", Program.REPAIR.command("dismiss unsaved")));
+        hasDisks() ? line("Run", collect) : withDisks(collect),
+        line("Only if no disk has them any more", Program.REPAIR.command("dismiss unsaved")));
   }
 
   private String collect(Optional<Path> directory) {

@@ -3,8 +3,10 @@ package dev.kafkarecovery.advice;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.files.UnfinishedRun;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.RepairRequest;
@@ -14,9 +16,11 @@ import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.startup.StoppedCluster;
+import dev.kafkarecovery.workflow.UnsavedCheck;
 import dev.kafkarecovery.workflow.election.Proposal;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -186,6 +190,24 @@ public final class Advice {
       }
     }
     return peers;
+  }
+
+  /**
+   * Whether the journals know of unsaved records that a disk of this step, as read now, does not
+   * show.
+   */
+  public boolean onlyJournalled(Step step) {
+    Map<Integer, List<LogTail>> shown = UnsavedCheck.atRisk(evidence.nodes());
+    for (int node : step.nodes()) {
+      Set<TopicPartition> ids = new HashSet<>();
+      shown.getOrDefault(node, List.of()).forEach(tail -> ids.add(tail.id()));
+      if (start(node).diskChecked()
+          && unsaved().open().stream()
+              .anyMatch(tail -> tail.broker() == node && !ids.contains(tail.id()))) {
+        return true;
+      }
+    }
+    return false;
   }
 
   public Set<Integer> lost() {

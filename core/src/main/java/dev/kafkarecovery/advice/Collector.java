@@ -265,9 +265,8 @@ public final class Collector {
    */
   public Findings readAll(@Nullable RecoveryWatch watch, Scope scope) throws InterruptedException {
     if (watch != null) {
-      readPartitions();
+      take(context().cluster().snapshot(Targets.of(Set.of()), READ_LIMIT));
       readNodes(watch, Patience.ESTIMATES);
-      return check(scope);
     }
     // The check's own snapshot suffices, unless there are logs to compare.
     Findings found = check(scope);

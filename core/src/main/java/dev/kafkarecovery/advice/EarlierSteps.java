@@ -23,7 +23,10 @@ final class EarlierSteps {
   static List<Step> of(Advice advice, Stage stage) {
     List<Step> earlier = new ArrayList<>();
     for (Step step : advice.steps()) {
-      if (step.stage().compareTo(stage) < 0 && step.action() != Action.DECLARE_LOST) {
+      List<Stage> waitsFor =
+          step.finding().map(finding -> finding.step().after()).orElse(List.of());
+      boolean followsIt = waitsFor.stream().anyMatch(other -> other.compareTo(stage) >= 0);
+      if (step.stage().compareTo(stage) < 0 && !followsIt && step.action() != Action.DECLARE_LOST) {
         earlier.add(step);
       }
     }

@@ -228,4 +228,14 @@ final class AdvisorTest {
     readDisk(3);
     assertThat(LogTail.offsets(advise().nodes().get(3).verdict().unsaved())).isEqualTo(20 + 5 + 7);
   }
+
+  @Test
+  void records_that_the_disk_no_longer_shows_can_be_dismissed() {
+    cluster.put(partition("idle", 0).onDisk(3, "0:10").isr(3));
+    LogTail tail = new LogTail(new TopicPartition("orders", 0), "id", 3, 100, 150);
+    unsaved = new UnsavedRecords(List.of(tail), Set.of(), Set.of(), Optional.empty(), Set.of());
+    assertThat(advise().onlyJournalled(advise().steps().get(0))).isFalse();
+    readDisk(3);
+    assertThat(advise().onlyJournalled(advise().steps().get(0))).isTrue();
+  }
 }
