@@ -295,7 +295,7 @@ final class JsonReport {
 
   /** What is known of brokers without a cluster. */
   synchronized void told(Map<Integer, BrokerRecovery> recovery, List<String> sentences) {
-    recovery = recovery;
+    this.recovery = recovery;
     warnings.addAll(sentences);
   }
 }

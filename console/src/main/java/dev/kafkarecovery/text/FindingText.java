@@ -33,7 +33,11 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
   }
 
   public String problem() {
-    return problem(finding.summary());
+    return problem(finding);
+  }
+
+  static String problem(Finding<?> finding) {
+    return problem(new FindingSummary(finding.kind().code(), finding.count(), List.of()));
   }
 
   /** {@code 53 partitions below min ISR}. */

@@ -30,6 +30,8 @@ public record NextText(Advice advice, Step step) {
   }
 
   /**
+   * The same for a command that may work with a plan.
+   *
    * @param hasPlan whether the operator has a plan, which no other command may elect in place of
    */
   public static List<String> lines(Advice advice, String connection, boolean hasPlan) {
@@ -56,8 +58,7 @@ public record NextText(Advice advice, Step step) {
         if (finding.step().repair().isPresent()) {
           StepText optional = new StepText(finding.step(), found);
           lines.add(
-              "Your decision: %s: %s."
-                  .formatted(optional.label(), FindingText.problem(finding.summary())));
+              "Your decision: %s: %s.".formatted(optional.label(), FindingText.problem(finding)));
           lines.add("  " + optional.line(connection));
         }
       }
@@ -198,7 +199,7 @@ public record NextText(Advice advice, Step step) {
       case KEEP_DOWN -> "a start would lose records, or harm the quorum";
       case RECREATE -> "their records are lost, unless they are saved from a disk" + ifNotLost();
       case AWAIT_LEADER -> "they cannot lead now";
-      case FINDING -> FindingText.problem(step.finding().orElseThrow().summary());
+      case FINDING -> FindingText.problem(step.finding().orElseThrow());
       case RESTORE_ORDER -> "an earlier run has changed it. Wait if that run is still going on";
       case RESUME_OPERATOR -> "it is still paused";
       case DECLARE_LOST, AWAIT_ELECTIONS, CHECK -> "";
@@ -223,7 +224,7 @@ public record NextText(Advice advice, Step step) {
     }
     if (step.action() == Action.START_UNCOMPARED) {
       String first = advice.controllersRan() ? "" : CONTROLLERS + ", has to run too, and ";
-      return first + "a broker whose disk was not given comes first if it stopped later";
+      return first + "a broker whose disk was not read comes first if it stopped later";
     }
     int whole = step.returnWhole();
     int others = step.partitionCount() - whole;

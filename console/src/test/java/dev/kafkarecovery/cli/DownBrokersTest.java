@@ -245,4 +245,15 @@ final class DownBrokersTest {
     assertThat(rig.recovery("--show-replica-info", "--snapshot=@seen.json").out())
         .contains("Save first", "30 records");
   }
+
+  @Test
+  void json_has_the_stopped_brokers_also_without_a_cluster() {
+    rig.variables.put("BARE", "");
+    assertThat(
+            rig.recovery("--show-replica-info", "--log-dirs=3=" + disk, "--output=json")
+                .tree()
+                .get("recovery")
+                .findValuesAsText("broker"))
+        .containsExactly("3");
+  }
 }

@@ -119,12 +119,7 @@ public final class Advice {
       if (!needless && (verdictsHold || !step.action().starts())) {
         upcoming.add(step);
       }
-      boolean decidesStartOrder =
-          cluster().isEmpty()
-              && step.stage() == Stage.AWAITED_BROKERS
-              && step.action() != Action.WAIT;
-      verdictsHold &=
-          step.groups().isEmpty() && !decidesStartOrder && step.action() != Action.START_UNCOMPARED;
+      verdictsHold &= step.groups().isEmpty() && step.action() != Action.START_UNCOMPARED;
       if (!step.mayNeverEnd()) {
         break;
       }

@@ -100,7 +100,7 @@ public final class Advisor {
               .thenComparing(step -> -step.partitionCount()));
       deferWaiting(steps);
     } else {
-      steps.addAll(new OutageSteps(evidence, nodes).steps());
+      steps.addAll(new OutageSteps(evidence, nodes, choices.lost()).steps());
       if (steps.isEmpty()) {
         steps.add(Step.of(Stage.BROKERS, Action.CHECK, List.of()));
       }

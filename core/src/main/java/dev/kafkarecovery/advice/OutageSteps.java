@@ -19,7 +19,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /** The steps while no broker answers, in their order. They replace no verdict. */
-record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes) {
+record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes, Set<Integer> lost) {
 
   /** One that has loaded its logs and does not serve may have lost the controllers since. */
   static boolean controllersRan(Evidence evidence) {
@@ -74,6 +74,7 @@ record OutageSteps(Evidence evidence, Map<Integer, StartAdvice> nodes) {
   private List<Integer> startOrder(StoppedCluster disks) {
     Set<Integer> all = new TreeSet<>(nodes.keySet());
     disks.brokers().forEach(broker -> all.add(broker.id()));
+    all.removeIf(id -> lost.contains(id) && !warns(id));
     List<Integer> order = new ArrayList<>(all);
     order.sort(
         Comparator.comparing(this::warns)

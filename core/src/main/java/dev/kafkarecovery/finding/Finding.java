@@ -37,11 +37,13 @@ public record Finding<E>(Kind<E> kind, List<E> evidence, NextStep step) {
   }
 
   public FindingSummary summary() {
-    List<String> subjects = subjects();
-    long count =
-        kind.amount().isPresent()
-            ? evidence.stream().mapToLong(kind.amount().get()).sum()
-            : subjects.size();
-    return new FindingSummary(kind.code(), count, subjects);
+    return new FindingSummary(kind.code(), count(), subjects());
+  }
+
+  /** It names no subject, so that a screen can ask for it in every frame. */
+  public long count() {
+    return kind.amount().isPresent()
+        ? evidence.stream().mapToLong(kind.amount().get()).sum()
+        : evidence.stream().map(kind.subject()).distinct().count();
   }
 }

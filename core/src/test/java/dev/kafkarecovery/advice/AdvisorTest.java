@@ -212,12 +212,15 @@ final class AdvisorTest {
   }
 
   @Test
-  void while_no_broker_answers_none_is_started_before_all_disks_are_read() {
+  void while_no_broker_answers_the_disks_are_read_before_a_start() {
     put(2, BrokerRecovery.State.UNKNOWN, StartVerdict.of(StartRisk.Kind.NO_CLUSTER, ""));
     put(3, BrokerRecovery.State.UNKNOWN, StartVerdict.of(StartRisk.Kind.DISK_NOT_READ, ""));
     collector.takeNodes(nodes);
     assertThat(named(Advisor.advise(collector.evidence(), NO_CHOICES).upcoming()))
-        .containsExactly("READ_DISK [3]");
+        .containsExactly("READ_DISK [3]", "START_UNCOMPARED [2]");
+    assertThat(
+            named(Advisor.advise(collector.evidence(), OperatorChoices.ofLost(Set.of(3))).steps()))
+        .containsExactly("START_UNCOMPARED [2]");
   }
 
   @Test
