@@ -110,7 +110,14 @@ record ConsoleOperator(Shell shell) {
             "a question", screen -> CONSENT.matcher(screen).find() || screen.contains("Press y"));
     Matcher consent = CONSENT.matcher(shell.screen());
     if (consent.find()) {
-      shell.type(consent.group(1)).press("Enter");
+      String typed = "here: " + consent.group(1);
+      // On a busy machine a review is visible a moment before it takes keys.
+      shell.await(
+          "the consent",
+          screen ->
+              screen.contains(typed)
+                  || shell.press("C-u").type(consent.group(1)).screen().contains(typed));
+      shell.press("Enter");
       return consent.group(1);
     }
     shell.type("y");

@@ -157,7 +157,8 @@ final class ProductionIT {
     List<String> named = RemoteObjects.named(shell.screen());
     assertThat(named).as(shell.screen()).hasSize(2);
     Path copies = RemoteObjects.copy(lab, named, folder.resolve("segments"));
-    shell.press("Escape").await("KAFKA RECOVERY").type("c").await("holds the copies");
+    shell.press("Escape").await("the list to close", screen -> !screen.contains("esc back"));
+    shell.type("c").await("holds the copies");
     shell.type(copies.toString()).press("Enter").await("Saves 910 offsets").type("y");
     shell.await(
         "the step to end",

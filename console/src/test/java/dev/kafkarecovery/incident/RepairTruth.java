@@ -134,7 +134,8 @@ final class RepairTruth implements AutoCloseable {
    */
   private void keepWriting(KafkaProducer<String, String> producer, TopicPartition id) {
     var record =
-        new ProducerRecord<String, String>(id.topic(), id.partition(), "key", LIVE_TRANSACTION);
+        new ProducerRecord<String, String>(
+            id.topic(), id.partition(), "new-probe", LIVE_TRANSACTION);
     var unused =
         writer.scheduleWithFixedDelay(
             () -> {
