@@ -4,7 +4,6 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.finding.Stage;
-import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
@@ -87,7 +86,7 @@ record NextLine(Advice advice, PartitionTable table, RecoveryTable rows, boolean
     if (step.action() != Action.ELECT && step.action() != Action.RECREATE) {
       return key(step);
     }
-    boolean wholeGroup = step.situation().orElseThrow().step() != Situation.Step.KEEP_DOWN;
+    boolean wholeGroup = !step.situation().orElseThrow().keepsDown();
     if (!wholeGroup
         || !step.situation().equals(advice.nextSituation())
         || rows.nextRepair().isPresent()) {

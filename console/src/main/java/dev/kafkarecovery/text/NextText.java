@@ -261,6 +261,9 @@ public record NextText(Advice advice, Step step) {
       case KEEP_DOWN_AND_ELECT -> "keep %s down, and elect %s".formatted(brokers, partitions);
       case KEEP_DOWN ->
           "keep %s down, and elect only %s".formatted(brokers, Words.partitions(step.partitions()));
+      case FIX_LOG ->
+          "if the logs of %s cannot be fixed, elect only %s"
+              .formatted(brokers, Words.partitions(step.partitions()));
       case REPAIR -> "if %s cannot be repaired, elect %s".formatted(brokers, partitions);
       default -> "elect " + partitions;
     };

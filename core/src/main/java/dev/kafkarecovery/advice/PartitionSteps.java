@@ -92,12 +92,13 @@ final class PartitionSteps {
             alike));
   }
 
-  /** A verdict has verified the segments, and may know of damage that the planner does not. */
+  /**
+   * The elections that a verdict asks for, because of a log that is damaged or cannot be loaded.
+   */
   private static Optional<Step> electionForVerdict(
       List<OfflineGroup> alike, Map<Integer, StartAdvice> nodes) {
     Situation situation = alike.get(0).situation();
-    if (situation.step() != Situation.Step.KEEP_DOWN
-        || situation.kind() != Decision.Kind.ELECT_NEWEST) {
+    if (!situation.keepsDown() || situation.kind() != Decision.Kind.ELECT_NEWEST) {
       return Optional.empty();
     }
     Set<TopicPartition> endangered = new HashSet<>();

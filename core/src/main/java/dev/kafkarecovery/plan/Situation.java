@@ -123,6 +123,11 @@ public record Situation(
     return evidence == Evidence.DAMAGED || evidence == Evidence.NOT_LOADABLE;
   }
 
+  /** Whether its brokers stay down, and an election is not known to be the way out. */
+  public boolean keepsDown() {
+    return step == Step.KEEP_DOWN || step == Step.FIX_LOG;
+  }
+
   /** Whether the step is an election and nothing else. */
   public boolean elects() {
     return step == Step.ELECT_WITHOUT_LOSS

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
@@ -240,5 +241,19 @@ final class AdvisorTest {
     assertThat(advise().onlyJournalled(advise().steps().get(0))).isFalse();
     readDisk(3);
     assertThat(advise().onlyJournalled(advise().steps().get(0))).isTrue();
+  }
+
+  @Test
+  void a_log_that_cannot_be_fixed_leaves_the_election() {
+    Optional<Replica.Storage> stray =
+        Optional.of(new Replica.Storage("/d", 1, Optional.of("a stray")));
+    cluster.put(
+        partition("a", 0)
+            .alive(1, "0:10")
+            .onDisk(3, "0:20")
+            .with(replica -> replica.withStorage(stray))
+            .isr(3));
+    readDisk(3);
+    assertThat(named(advise().steps())).startsWith("FIX_LOG [3]", "ELECT");
   }
 }

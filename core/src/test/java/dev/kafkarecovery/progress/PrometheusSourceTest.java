@@ -117,7 +117,7 @@ final class PrometheusSourceTest {
     assertUnknown(
         read("https://{host}:" + ports.answering("no", 1)),
         Reason.FAILED,
-        "TLS handshake failed with page");
+        "TLS handshake failed with exporter page");
   }
 
   @Test
