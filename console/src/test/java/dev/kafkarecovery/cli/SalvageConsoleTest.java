@@ -34,7 +34,7 @@ final class SalvageConsoleTest {
     console.press("y");
 
     assertThat(console.select("2 salvaged records"))
-        .contains("records saved: f shows whether to start it", "missing from 1 topic");
+        .contains("nothing more to save", "missing from 1 topic");
     assertThat(console.press("c", "enter"))
         .containsPattern("pay-0 +10 +11:04:31 +restore +k +first")
         .contains("0x1b5b324a");

@@ -20,6 +20,7 @@ import dev.kafkarecovery.workflow.UnsavedCheck;
 import dev.kafkarecovery.workflow.election.Proposal;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -102,8 +103,8 @@ public final class Advice {
   }
 
   /**
-   * The next step, and those that it must not hide. A step for offline partitions can change every
-   * verdict, so no start is listed after one.
+   * The next step, and those that it must not hide. A step that gives partitions a leader can
+   * change every verdict, so no start is listed after one.
    */
   public List<Step> upcoming() {
     List<Step> upcoming = new ArrayList<>();
@@ -116,10 +117,21 @@ public final class Advice {
                       start ->
                           start.stage() == Stage.SAFE_STARTS
                               && start.groups().containsAll(step.groups()));
-      if (!needless && (verdictsHold || !step.action().starts())) {
+      // A repair may bring back the very logs whose absence calls for an election.
+      boolean awaitsFix =
+          step.stage() == Stage.ELECTIONS
+              && upcoming.stream()
+                  .anyMatch(
+                      fix ->
+                          fix.action() == Action.FIX
+                              && !Collections.disjoint(
+                                  fix.nodes(), step.situation().orElseThrow().actOn()));
+      if (!needless && !awaitsFix && (verdictsHold || !step.action().starts())) {
         upcoming.add(step);
       }
-      verdictsHold &= step.groups().isEmpty() && step.action() != Action.START_UNCOMPARED;
+      boolean givesLeaders =
+          !step.groups().isEmpty() && (step.action().starts() || step.action() == Action.ELECT);
+      verdictsHold &= !givesLeaders && step.action() != Action.START_UNCOMPARED;
       if (!step.mayNeverEnd()) {
         break;
       }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartRisk;
@@ -255,5 +256,19 @@ final class AdvisorTest {
             .isr(3));
     readDisk(3);
     assertThat(named(advise().steps())).startsWith("FIX_LOG [3]", "ELECT");
+  }
+
+  @Test
+  void a_broker_to_fix_hides_no_other_start_and_defers_the_election_of_its_logs() {
+    cluster.put(
+        partition("a", 0).alive(1, "0:10").onDisk(3, "0:20").isr(3),
+        partition("b", 0).alive(1, "0:10").notOnDisk(3, Reason.NO_REPLICA).isr(3),
+        partition("c", 0).onDisk(4, "0:10").dead(5).isr(5));
+    readDisk(3, StartRisk.of(StartRisk.Kind.NOT_REPAIRED, ""));
+    readDisk(4);
+    assertThat(named(advise(5).steps())).contains("ELECT");
+    assertThat(named(advise(5).upcoming()))
+        .startsWith("FIX [3]", "START [4]")
+        .doesNotContain("ELECT");
   }
 }
