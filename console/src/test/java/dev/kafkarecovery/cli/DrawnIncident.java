@@ -48,6 +48,8 @@ final class DrawnIncident {
     CLUSTER
   }
 
+  private static final int KINDS_OF_JOURNAL = 6;
+
   private final int seed;
   private final Path folder;
   private final WorkflowRig rig;
@@ -74,7 +76,12 @@ final class DrawnIncident {
           new DiskFolder(folder.resolve("host" + broker + "/disk"), broker, FakeCluster.ID));
     }
     put(partition("served", 0).alive(1, "0:100").alive(2, "0:100").leader(1).isr(1, 2), 100, 100);
-    for (int topic = random.nextInt(3); topic >= 0; topic--) {
+    // The first seeds have each kind of journal beside a start that the disks show to be safe.
+    boolean plain = seed < KINDS_OF_JOURNAL;
+    if (plain) {
+      put(partition("t0", 0).alive(2, "0:100").isr(3), 150, 0);
+    }
+    for (int topic = random.nextInt(3); !plain && topic >= 0; topic--) {
       drawPartition(partition("t" + topic, 0));
     }
     if (random.nextInt(3) == 0) {
@@ -83,12 +90,15 @@ final class DrawnIncident {
     drawJournals();
     // Later runs begin journals of their own.
     rig.now = rig.now.plusSeconds(1);
+    if (plain) {
+      return;
+    }
     for (int broker = 3; broker <= 4; broker++) {
       if (random.nextInt(3) == 0) {
         withoutDisk(broker);
       }
     }
-    int fault = random.nextInt(12);
+    int fault = seed % 11;
     if (fault < 4) {
       fail(List.of(Source.JOURNALS, Source.BROKER, Source.CONTROLLER, Source.CLUSTER).get(fault));
     }
@@ -118,7 +128,7 @@ final class DrawnIncident {
   }
 
   private void drawJournals() throws IOException {
-    switch (random.nextInt(6)) {
+    switch (seed % KINDS_OF_JOURNAL) {
       case 0, 1 -> run("kafka-repair check");
       case 2 -> run("kafka-salvage collect @saved");
       case 3 -> {

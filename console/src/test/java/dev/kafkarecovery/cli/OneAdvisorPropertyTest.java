@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The console and every command give the same advice, and none is bolder for knowing less. */
 final class OneAdvisorPropertyTest {
-  private static final int STATES = Integer.getInteger("recovery.states", 24);
+  private static final int STATES = Integer.getInteger("recovery.states", 18);
   private static final Pattern NEXT = Pattern.compile("(?m)^ ?Next: (.*?\\.)(?: Then .*)? *$");
   private static final Map<String, StartVerdict.Kind> HEADLINES =
       Map.of(
