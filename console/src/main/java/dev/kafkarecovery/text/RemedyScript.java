@@ -86,6 +86,11 @@ public final class RemedyScript {
    */
   public static List<String> forSelection(List<String> script) {
     List<String> lines = new ArrayList<>(script);
+    if (script.indexOf("(") == 0) {
+      // These two lines are one only where no blank follows the backslash.
+      lines.add(1, "true \\");
+      lines.add(2, "false || { echo 'Nothing was changed: copy from sed to END.'; exit 1; }");
+    }
     lines.add(0, "sed 's/ *$//' <<'END' | sh");
     lines.add("END");
     return lines;

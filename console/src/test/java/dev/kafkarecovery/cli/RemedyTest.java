@@ -139,6 +139,16 @@ final class RemedyTest {
   }
 
   @Test
+  void selection_without_its_first_and_last_line_changes_nothing() throws Exception {
+    Path checkpoint = corruptCheckpoint();
+    List<String> shown =
+        RemedyScript.forSelection(broker.advice().at("/remedy/script").asText().lines().toList());
+
+    assertThat(broker.sh(String.join("   \n", shown.subList(1, shown.size() - 1)))).isEqualTo(1);
+    assertThat(checkpoint).exists();
+  }
+
+  @Test
   void link_to_the_directory_is_the_same_directory() throws Exception {
     Path link = Files.createSymbolicLink(folder.resolve("host/link"), broker.disk.directory);
 
