@@ -72,11 +72,7 @@ record StepCommands(Advice advice, Step step, String connection) {
                   VerdictText.collect(advice.salvageDirectory()) + " --segments segments"),
               "  " + SegmentText.dismiss(connection));
       case ELECT -> elections();
-      case DECLARE_LOST ->
-          run(
-              "To see what that costs"
-                  + (step.nodes().size() == 1 ? "" : ", with only the lost ones named"),
-              recovery(ALL + " --show-replica-info", step.nodes()));
+      case DECLARE_LOST -> declareLost();
       case RECREATE -> run("Run", change(ALL + " --create-empty-replicas"));
       case CHECK -> run("Run", Program.REPAIR.command("check"));
       case FINDING -> {
@@ -94,6 +90,18 @@ record StepCommands(Advice advice, Step step, String connection) {
                               "--restore-order " + Words.path(run.journal()))))
               .toList();
     };
+  }
+
+  /** A command that named them all would give up intact brokers together with the lost one. */
+  private List<String> declareLost() {
+    String show = ALL + " --show-replica-info";
+    if (step.nodes().size() == 1) {
+      return run("To see what that costs", recovery(show, step.nodes()));
+    }
+    String separator = advice.lost().isEmpty() ? " --lost-brokers " : ",";
+    return run(
+        "To see what that costs, with LOST set to the lost IDs",
+        recovery(show, List.of()) + separator + "\"${LOST:?}\"");
   }
 
   private List<String> readDisks() {
