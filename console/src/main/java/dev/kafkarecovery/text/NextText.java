@@ -147,7 +147,10 @@ public record NextText(Advice advice, Step step) {
       case RECREATE -> "create empty replicas for " + partitions;
       case AWAIT_LEADER -> "wait for the leaders that you chose, or choose others";
       case AWAIT_ELECTIONS -> "wait for the elections that are under way";
-      case CHECK -> "check whether applications work";
+      case CHECK ->
+          advice.cluster().isPresent()
+              ? "check whether applications work"
+              : "check the connection, or add the disks of the stopped brokers";
       case FINDING -> repair(step.finding().orElseThrow().step());
       case RESTORE_ORDER -> "restore the replica order";
       case RESUME_OPERATOR -> "resume the operator";

@@ -74,7 +74,10 @@ record StepCommands(Advice advice, Step step, String connection) {
       case ELECT -> elections();
       case DECLARE_LOST -> declareLost();
       case RECREATE -> run("Run", change(ALL + " --create-empty-replicas"));
-      case CHECK -> run("Run", Program.REPAIR.command("check"));
+      case CHECK ->
+          advice.cluster().isPresent()
+              ? run("Run", Program.REPAIR.command("check"))
+              : List.of(line("Once a broker answers", look()), withDisks(look()));
       case FINDING -> {
         StepText text =
             new StepText(step.finding().orElseThrow().step(), advice.findings().orElseThrow());
@@ -182,7 +185,8 @@ record StepCommands(Advice advice, Step step, String connection) {
 
   /** A check knows only those lost brokers that an election or the console has journalled. */
   private String look() {
-    return advice.lost().isEmpty() || advice.partitions().decisions().isEmpty()
+    boolean allLed = advice.cluster().isPresent() && advice.partitions().decisions().isEmpty();
+    return advice.lost().isEmpty() || allLed
         ? Program.REPAIR.command("check")
         : recovery(ALL + " --show-replica-info", List.of());
   }

@@ -5,13 +5,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Advisor;
+import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.advice.OperatorChoices;
 import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.fake.Advised;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.time.Clock;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
@@ -40,5 +48,30 @@ final class StepCommandsTest {
     assertThat(lostBrokersInCommand(Set.of())).isEqualTo("\"${LOST:?}\"");
     assertThat(lostBrokersInCommand(Set.of(3))).isEqualTo("3,\"${LOST:?}\"");
     assertThat(lostBrokersInCommand(Set.of(3, 4))).isEqualTo("3,4,5");
+  }
+
+  private static List<String> firstCommandsInOutage(
+      Map<Integer, BrokerRecovery> nodes, Set<Integer> lost) {
+    Collector collector = new Collector(new BrokerDisks(List.of()));
+    collector.takeNodes(nodes);
+    Advice advice = Advisor.advise(collector.evidence(), OperatorChoices.ofLost(lost));
+    return new StepCommands(advice, advice.steps().get(0), "").lines();
+  }
+
+  @Test
+  void an_outage_without_any_known_node_asks_for_the_disks() {
+    assertThat(firstCommandsInOutage(Map.of(), Set.of()))
+        .anyMatch(line -> line.contains("--log-dirs"));
+  }
+
+  @Test
+  void the_command_after_a_start_in_an_outage_keeps_the_lost_brokers() {
+    BrokerRecovery stopped =
+        Advised.node(
+            2, BrokerRecovery.State.UNKNOWN, StartVerdict.of(StartRisk.Kind.NO_CLUSTER, ""));
+    assertThat(firstCommandsInOutage(Map.of(2, stopped), Set.of(3)))
+        .singleElement()
+        .asString()
+        .contains("--lost-brokers 3");
   }
 }
