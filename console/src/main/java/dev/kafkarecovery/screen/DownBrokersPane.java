@@ -141,6 +141,10 @@ record DownBrokersPane(App app, Session session) {
       if (hasCommand(line)) {
         ShellWord.fold(indent + Sanitizer.clean(line.text()), Math.max(20, width))
             .forEach(part -> wrapped.add(new TextScreen.Line(part, role)));
+        if (line.text().equals("(")) {
+          RemedyScript.FOLD_GUARD.forEach(
+              guard -> wrapped.add(new TextScreen.Line(indent + guard, role)));
+        }
       } else {
         Text.wrap(line.text(), Math.max(1, width - indent.length()))
             .forEach(part -> wrapped.add(new TextScreen.Line(indent + part, role)));

@@ -25,6 +25,10 @@ public final class RemedyScript {
       "change() { \"$@\" || { echo \"Failed halfway. Keep the broker down. %s.\" >&2; exit 1; }; }"
           .formatted(AGAIN);
 
+  /** Refuses a folded script if a blank follows its backslashes, which would cut a path in two. */
+  public static final List<String> FOLD_GUARD =
+      List.of("true \\", "false || { echo 'Nothing was changed: copy it with y.'; exit 1; }");
+
   private RemedyScript() {}
 
   public static List<String> lines(Remedy remedy) {
@@ -87,9 +91,7 @@ public final class RemedyScript {
   public static List<String> forSelection(List<String> script) {
     List<String> lines = new ArrayList<>(script);
     if (script.indexOf("(") == 0) {
-      // These two lines are one only where no blank follows the backslash.
-      lines.add(1, "true \\");
-      lines.add(2, "false || { echo 'Nothing was changed: copy from sed to END.'; exit 1; }");
+      lines.addAll(1, FOLD_GUARD);
     }
     lines.add(0, "sed 's/ *$//' <<'END' | sh");
     lines.add("END");
