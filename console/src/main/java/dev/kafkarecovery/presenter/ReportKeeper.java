@@ -1,5 +1,7 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.files.FileException;
@@ -11,8 +13,10 @@ import dev.kafkarecovery.workflow.RecoveryContext;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** Journals what the console sees, and keeps the incident report. */
 public final class ReportKeeper {
@@ -32,6 +36,8 @@ public final class ReportKeeper {
   /** Not journalled until a partition is seen offline: it may have been the network. */
   private Optional<IncidentEvent.Silence> silence = Optional.empty();
 
+  private boolean refused;
+  private final Set<Integer> seenStarting = new HashSet<>();
   private volatile boolean written;
 
   public ReportKeeper(Desk desk, Checks checks) {
@@ -71,20 +77,34 @@ public final class ReportKeeper {
     return written;
   }
 
-  /** No broker answers. */
-  public void unanswered() {
-    silentSince = silentSince.or(() -> Optional.of(desk.app().clock().instant()));
+  /**
+   * No broker answers. Mere silence counts as an outage only if the brokers that answer afterwards
+   * were seen to be starting meanwhile.
+   */
+  public void unanswered(Instant since, boolean refused) {
+    silentSince = Optional.of(since);
+    this.refused |= refused;
+    for (BrokerRecovery broker : desk.incident().recovery().values()) {
+      if (broker.comingBack()) {
+        seenStarting.add(broker.broker());
+      }
+    }
   }
 
   /** The new outages, with the silence before them. */
   private List<IncidentEvent> news(ClusterSnapshot snapshot) {
     Instant now = snapshot.takenAt();
     silence = silence.filter(past -> now.isBefore(past.until().plus(AFTERMATH)));
-    if (silentSince.isPresent()) {
+    List<Integer> live =
+        snapshot.brokers().stream().filter(Broker::serving).map(Broker::id).toList();
+    boolean confirmed = refused || (!live.isEmpty() && seenStarting.containsAll(live));
+    if (silentSince.isPresent() && confirmed) {
       IncidentEvent.Silence ended = new IncidentEvent.Silence(silentSince.get(), now);
       silence = Optional.of(silence.map(ended::with).orElse(ended));
-      silentSince = Optional.empty();
     }
+    silentSince = Optional.empty();
+    refused = false;
+    seenStarting.clear();
     List<IncidentEvent> news = new ArrayList<>(desk.context().log().observe(snapshot));
     if (!news.isEmpty()) {
       silence.ifPresent(news::add);

@@ -47,6 +47,9 @@ record DownBrokersPane(App app, Session session) {
   }
 
   void open() {
+    if (session.incident().snapshot().isEmpty() && session.failure().isPresent()) {
+      session.progress().seeNoCluster();
+    }
     app.open(new AdviceScreen(width -> wrap(lines(), width)));
   }
 
@@ -214,7 +217,7 @@ record DownBrokersPane(App app, Session session) {
   private List<TextScreen.Line> connection(int width) {
     List<TextScreen.Line> lines = new ArrayList<>();
     Optional<ClusterException> failure = session.failure();
-    if (failure.isPresent()) {
+    if (failure.isPresent() && session.trouble().isPresent()) {
       add(lines, ConnectionText.summary(failure.get()), Role.OFFLINE, width);
       ConnectionText.firstReason(failure.get())
           .ifPresent(reason -> add(lines, reason, Role.TEXT, width));
@@ -223,6 +226,13 @@ record DownBrokersPane(App app, Session session) {
     } else {
       String address = Text.cut(session.address(), Math.max(1, width - 20));
       add(lines, "Connecting to %s ...".formatted(address), Role.TEXT, width);
+      if (failure.isPresent()) {
+        add(
+            lines,
+            "No answer yet: the brokers or this machine may be slow. d shows each address. If you know that the brokers are down, f reads their logs and disks.",
+            Role.NOTICE,
+            width);
+      }
     }
     return lines;
   }

@@ -42,6 +42,9 @@ import java.util.stream.Stream;
 /** The console's connection to a cluster, and what its screens share. */
 final class Session {
 
+  /** Brokers that are silent for less than this are taken to be slow. */
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
   private final App app;
   private final ConsoleProgram.Setup setup;
   private final Incident incident;
@@ -62,6 +65,8 @@ final class Session {
   private final QuorumSteps quorum;
   private final ReaderStep readers;
   private Optional<ClusterException> trouble = Optional.empty();
+  private Optional<Instant> unansweredSince = Optional.empty();
+  private boolean connecting;
   private Optional<Screen> leaving = Optional.empty();
 
   /**
@@ -217,30 +222,38 @@ final class Session {
     return connection.name();
   }
 
-  /** What keeps the cluster from being seen; empty if it is seen. */
+  /** What keeps the cluster from being seen; empty if it is seen, or may only be slow. */
   Optional<String> trouble() {
-    return trouble.map(ConnectionText::summary);
+    return connecting ? Optional.empty() : trouble.map(ConnectionText::summary);
   }
 
-  /** The same in full. */
+  /** Why the last look failed. */
   Optional<ClusterException> failure() {
     return trouble;
   }
 
   void trouble(Optional<ClusterException> failure) {
-    Optional<String> sentence = failure.map(ConnectionText::summary);
-    if (trouble.isPresent() && sentence.isEmpty()) {
-      app.say("");
+    boolean wasTold = trouble().isPresent();
+    Instant now = app.clock().instant();
+    Instant since = unansweredSince.orElse(now);
+    trouble = failure;
+    unansweredSince = failure.isPresent() ? Optional.of(since) : Optional.empty();
+    boolean silent = failure.isPresent() && failure.get().onlySilence();
+    connecting = silent && !wasTold && now.isBefore(since.plus(PATIENCE));
+    if (trouble().isEmpty()) {
+      if (wasTold) {
+        app.say("");
+      }
+      return;
     }
     // Without a snapshot the main screen shows it.
-    if (trouble.isEmpty() && incident.snapshot().isPresent()) {
-      sentence.ifPresent(app::say);
+    if (!wasTold && incident.snapshot().isPresent()) {
+      trouble().ifPresent(app::say);
     }
-    trouble = failure;
-    sentence.ifPresent(any -> progress.seeNoCluster());
-    failure
-        .filter(cause -> cause.kind() == ClusterException.Kind.CONNECTION)
-        .ifPresent(any -> reports.unanswered());
+    progress.seeNoCluster();
+    if (failure.orElseThrow().kind() == ClusterException.Kind.CONNECTION) {
+      reports.unanswered(since, /* refused= */ !silent);
+    }
   }
 
   /** Whether a saved snapshot is shown instead of a cluster. */

@@ -51,7 +51,7 @@ public final class ConnectionText {
       return List.of(String.valueOf(failure.getMessage()));
     }
     List<String> lines = new ArrayList<>();
-    lines.add("No broker answers. The console keeps trying these addresses:");
+    lines.add("No answer so far. The console keeps trying these addresses:");
     failure.attempts().forEach(one -> lines.add("- " + line(one)));
     return lines;
   }

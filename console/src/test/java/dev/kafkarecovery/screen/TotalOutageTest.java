@@ -1,5 +1,6 @@
 package dev.kafkarecovery.screen;
 
+import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.Broker;
@@ -15,6 +16,7 @@ import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.progress.LoadingRate;
 import dev.kafkarecovery.startup.DiskDifferences;
 import dev.kafkarecovery.startup.StoppedCluster;
@@ -31,6 +33,8 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The first screen while no broker answers, at 80x24. */
 final class TotalOutageTest {
@@ -275,5 +279,37 @@ final class TotalOutageTest {
     look();
 
     assertThat(console.text()).contains("Next:", "30, 29", "22 more", "truncates", "empty disk");
+  }
+
+  @Test
+  void silence_gets_no_advice_until_it_has_lasted() {
+    attempts.set(0, new Attempt("b1:9092", Result.NO_RESPONSE, "no response within 5 s"));
+    look();
+    console.now = console.now.plusSeconds(100);
+    look();
+    assertThat(console.session.trouble()).isEmpty();
+
+    console.now = console.now.plusSeconds(30);
+    look();
+    assertThat(console.session.trouble()).isPresent();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"NO_RESPONSE,2,false", "NO_RESPONSE,1,true", "REFUSED,2,true"})
+  void silence_is_journalled_only_if_something_confirms_it(
+      Result result, int starting, boolean journalled) {
+    attempts.set(0, new Attempt("b1:9092", result, ""));
+    console.coming(starting, State.RECOVERING, 700, Duration.ofMinutes(4));
+    look();
+    console.now = console.now.plusSeconds(200);
+    look();
+
+    console.cluster.before(FakeCluster.Call.SNAPSHOT, () -> {});
+    console.cluster.put(partition("orders", 0).alive(1, "0:10").dead(2).isr(2));
+    console.look();
+
+    IncidentReport report =
+        console.session.checks().findings().orElseThrow().report().orElseThrow();
+    assertThat(report.silence().isPresent()).isEqualTo(journalled);
   }
 }

@@ -70,4 +70,16 @@ public final class ClusterException extends RuntimeException {
   public Kind kind() {
     return kind;
   }
+
+  /** Whether an address merely took too long, as it does on an overloaded machine. */
+  public boolean onlySilence() {
+    boolean anySilent = false;
+    for (Attempt attempt : attempts) {
+      if (attempt.result() == Result.LOGIN_REJECTED || attempt.result() == Result.FAILED) {
+        return false;
+      }
+      anySilent |= attempt.result() == Result.NO_RESPONSE;
+    }
+    return anySilent;
+  }
 }
