@@ -1,6 +1,7 @@
 package dev.kafkarecovery.review;
 
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Key;
@@ -25,6 +26,7 @@ import java.util.stream.Stream;
 /** What electing these leaders costs: the decision, a line for each notice, and the partitions. */
 public final class ElectionPage implements Page {
   private static final int MIN_ROWS = 4;
+  private static final Duration OLD = Duration.ofSeconds(30);
 
   /** A larger review opens before its warnings are known, since finding them takes a while. */
   private static final int WORDED_AT_ONCE = 10_000;
@@ -108,7 +110,7 @@ public final class ElectionPage implements Page {
     text = words.apply(proposal);
     hasWarnings = rows.size() <= WORDED_AT_ONCE;
     items = hasWarnings ? items(text) : List.of();
-    decision = hasWarnings ? text.decision() : text.totalLoss();
+    decision = hasWarnings ? text.decision() : List.of();
     harmless =
         proposal.newReplicas().isEmpty() && rows.stream().allMatch(PlannedElection::losesNothing);
     prompt = text.prompt();
@@ -137,12 +139,12 @@ public final class ElectionPage implements Page {
   }
 
   private List<Item> items(ProposalText said) {
+    Optional<Notice> salvage = salvages ? said.salvage() : Optional.empty();
     return Stream.of(
-            said.salvage().filter(any -> salvages).stream()
-                .map(one -> new Item("•", Role.TEXT, one)),
             Stream.concat(leading.stream(), said.notices().stream())
                 .map(one -> new Item("▲", Role.WAITING, one)),
-            said.remarkNotices().stream().map(one -> new Item("•", Role.TEXT, one)))
+            Stream.concat(said.remarkNotices().stream(), salvage.stream())
+                .map(one -> new Item("•", Role.TEXT, one)))
         .flatMap(some -> some)
         .toList();
   }
@@ -200,19 +202,21 @@ public final class ElectionPage implements Page {
 
   @Override
   public Canvas draw(Canvas canvas) {
-    String age =
-        Words.duration(Duration.between(proposal.snapshot().takenAt(), app.clock().instant()));
+    Duration age = Duration.between(proposal.snapshot().takenAt(), app.clock().instant());
+    String title = text.action() + " on " + cluster + (harmless ? "" : ". This cannot be undone");
     Canvas inside =
         Frame.draw(
             canvas,
             Role.BORDER_ACTIVE,
-            text.action() + " on " + cluster,
-            "read %s ago".formatted(age));
+            title,
+            age.compareTo(OLD) > 0 ? Words.duration(age) + " old" : "");
+    Role role = harmless ? Role.DONE : Role.LOSS;
     int y = 0;
     for (String sentence : decision) {
       for (String line : Text.wrap(sentence, inside.width())) {
-        inside.put(0, y++, line, harmless ? Role.DONE : Role.LOSS);
+        inside.put(0, y++, line, role);
       }
+      role = proposal.newReplicas().isEmpty() ? Role.STRONG : role;
     }
     int question = inside.height() - 1;
     y +=
@@ -266,7 +270,7 @@ public final class ElectionPage implements Page {
     canvas.put(0, 0, "PARTITION", Role.COLUMN_HEAD);
     canvas.put(
         name, 0, proposal.newReplicas().isEmpty() ? "NEW LEADER" : "REPLICAS", Role.COLUMN_HEAD);
-    canvas.put(loss, 0, "DATA LOSS", Role.COLUMN_HEAD);
+    canvas.put(loss, 0, "LOST", Role.COLUMN_HEAD);
     for (int y = 0; y < shown.size(); y++) {
       PlannedElection election = shown.get(y);
       canvas.put(0, y + 1, Text.cutMiddle(election.id().toString(), name - 1), Role.TEXT);
@@ -278,7 +282,7 @@ public final class ElectionPage implements Page {
           Text.width(cost) <= canvas.width() - loss
               ? cost
               : DecisionText.briefLoss(election.loss()),
-          election.loss().none() ? Role.DONE : Role.LOSS);
+          role(election));
       canvas.put(
           loss + losses + 2,
           y + 1,
@@ -289,5 +293,13 @@ public final class ElectionPage implements Page {
     if (more > 0) {
       canvas.putRight(canvas.width(), 0, "%s more below".formatted(Words.number(more)), Role.DIM);
     }
+  }
+
+  private Role role(PlannedElection election) {
+    if (election.loss().none()) {
+      return Role.DONE;
+    }
+    ElectionCost cost = proposal.cost(election);
+    return cost.lost() > 0 || cost.saved() == 0 || cost.unknown() ? Role.LOSS : Role.TEXT;
   }
 }

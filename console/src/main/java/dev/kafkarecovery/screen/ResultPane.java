@@ -63,8 +63,7 @@ final class ResultPane {
     int digits = Text.widest(parts, NetText.Part::amount);
     for (NetText.Part part : parts) {
       String amount = " ".repeat(digits - part.amount().length() + 2) + part.amount() + " ";
-      boolean alarm =
-          part.kind() == NetText.Part.Kind.MISSING || part.kind() == NetText.Part.Kind.UNKNOWN;
+      boolean alarm = part.kind() == NetText.Part.Kind.MISSING;
       Role role = alarm ? Role.LOSS : Role.TEXT;
       add(lines, (alarm ? "▲ " : "  ") + amount, part.words(), role, width);
     }

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.advice.RecordsAtRisk;
 import dev.kafkarecovery.history.NetResult;
 import dev.kafkarecovery.salvage.Fate;
 import java.util.ArrayList;
@@ -18,10 +19,8 @@ public record NetText(NetResult net) {
   public record Part(String amount, String name, String detail, Kind kind) {
     /** What became of its records. */
     public enum Kind {
-      RESTORED,
-      LEFT_OUT,
-      MISSING,
-      UNKNOWN
+      SAFE,
+      MISSING
     }
 
     /** What follows the amount. */
@@ -66,14 +65,48 @@ public record NetText(NetResult net) {
     for (Part part : counted()) {
       terms.add(part.amount() + " " + part.name());
     }
-    if (!net.alarming()
-        && !net.salvaged().containsKey(Fate.INTERNAL)
-        && !net.salvaged().containsKey(Fate.OUT_OF_ORDER)) {
-      terms.add(net.nothingMissing() ? "none missing" : "none known to be missing");
+    boolean allSaved = net.atRisk() + net.lost() + net.untracked() == 0 && !net.unknown();
+    if (allSaved && !net.salvaged().containsKey(Fate.OUT_OF_ORDER)) {
+      terms.add(net.allSeen() ? "none lost" : "none known to be lost");
     }
     return "%s: %s.".formatted(headline(), String.join(", ", terms))
-        + (net.unknown() ? " An unknown number more may be missing" + unknownCause() + "." : "")
+        + (net.unknown() ? " Whether more were lost is unknown" + unknownCause() + "." : "")
         + unchecked().map(limit -> " " + limit).orElse("");
+  }
+
+  /** The sum on one line, with Kafka's own topics and the partitions that are still offline. */
+  public String brief(NetResult internal, RecordsAtRisk offline) {
+    List<String> terms = new ArrayList<>();
+    long atRisk = net.atRisk() + offline.unsaved();
+    if (atRisk > 0) {
+      boolean bound = offline.upperBound() || (net.atRisk() > 0 && net.upperBound());
+      terms.add(amount(atRisk, bound) + (offline.unknown() ? " + unknown" : "") + " at risk");
+    } else if (offline.unknown()) {
+      terms.add("an unknown number at risk");
+    }
+    addTerm(terms, net.restorable() + offline.saved(), net.interrupted(), "saved");
+    if (net.restored() > 0) {
+      terms.add(
+          (net.interrupted() ? "at least " : "") + Words.number(net.restored()) + " put back");
+    }
+    addTerm(terms, net.leftOut(), /* bound= */ false, "left out");
+    addTerm(terms, net.lost(), net.upperBound(), "lost");
+    addTerm(terms, internal.truncated(), internal.upperBound(), "lost in internal topics");
+    addTerm(terms, net.untracked(), net.upperBound(), "not journalled");
+    if (net.unknown() || internal.unknown()) {
+      terms.add(net.lost() + internal.truncated() > 0 ? "perhaps more" : "loss unknown");
+    }
+    return terms.isEmpty() ? "no loss seen" : String.join(", ", terms);
+  }
+
+  private static void addTerm(List<String> terms, long count, boolean bound, String name) {
+    if (count > 0) {
+      terms.add(amount(count, bound) + " " + name);
+    }
+  }
+
+  private static String amount(long count, boolean bound) {
+    return (bound ? "up to " : "") + Words.number(count);
   }
 
   /** What a count does not cover, although nothing points to a loss there. */
@@ -105,8 +138,7 @@ public record NetText(NetResult net) {
   public List<Part> parts() {
     List<Part> parts = counted();
     if (!parts.isEmpty() && net.unknown()) {
-      parts.add(
-          new Part("unknown", "how many more are missing", unknownCause(), Part.Kind.UNKNOWN));
+      parts.add(new Part("unknown", "whether more were lost", unknownCause(), Part.Kind.MISSING));
     }
     return parts;
   }
@@ -122,42 +154,53 @@ public record NetText(NetResult net) {
   private List<Part> counted() {
     List<Part> parts = new ArrayList<>();
     String upTo = net.upperBound() ? "up to " : "";
+    if (net.atRisk() > 0) {
+      Map<String, Long> places = new LinkedHashMap<>();
+      places.put("only on a stopped broker's disk", net.onDisks());
+      places.put("may still be in remote storage", net.remote());
+      parts.add(
+          new Part(
+              upTo + Words.number(net.atRisk()),
+              "at risk",
+              ": " + shares(places),
+              Part.Kind.MISSING));
+    }
+    if (net.restorable() > 0) {
+      String amount = (net.interrupted() ? "up to " : "") + Words.number(net.restorable());
+      parts.add(new Part(amount, "saved", ", and not put back", Part.Kind.MISSING));
+    }
     if (net.restored() > 0) {
       String amount = (net.interrupted() ? "at least " : "") + Words.number(net.restored());
-      parts.add(new Part(amount, "restored", ", at new offsets", Part.Kind.RESTORED));
+      parts.add(new Part(amount, "put back", ", at new offsets", Part.Kind.SAFE));
     }
     if (net.leftOut() > 0) {
       Map<String, Long> reasons = new LinkedHashMap<>();
       net.reasonsLeftOut().forEach((fate, count) -> reasons.put(BalanceText.fate(fate), count));
-      String detail = " on purpose: " + (reasons.size() == 1 ? "records " : "") + shares(reasons);
-      parts.add(new Part(Words.number(net.leftOut()), "left out", detail, Part.Kind.LEFT_OUT));
+      String detail =
+          ", and still saved: " + (reasons.size() == 1 ? "records " : "") + shares(reasons);
+      parts.add(new Part(Words.number(net.leftOut()), "left out", detail, Part.Kind.SAFE));
     }
-    if (net.missing() > 0) {
-      String amount = (net.interrupted() ? "up to " : upTo) + Words.number(net.missing());
-      String detail = " from %s: %s".formatted(Words.few(net.missingFrom(), 3), whereabouts());
-      parts.add(new Part(amount, "missing", detail, Part.Kind.MISSING));
+    if (net.lost() > 0) {
+      String detail =
+          " from "
+              + Words.few(net.lostFrom(), 3)
+              + (net.abandoned() == 0
+                  ? ""
+                  : "; %s were of an older history".formatted(Words.number(net.abandoned())));
+      parts.add(new Part(upTo + Words.number(net.lost()), "lost", detail, Part.Kind.MISSING));
     }
     if (net.untracked() > 0) {
       String detail = ": an earlier release may have saved and restored them";
       parts.add(
           new Part(
-              upTo + Words.number(net.untracked()), "not journalled", detail, Part.Kind.UNKNOWN));
+              upTo + Words.number(net.untracked()), "not journalled", detail, Part.Kind.MISSING));
     }
     return parts;
   }
 
-  private String whereabouts() {
-    Map<String, Long> places = new LinkedHashMap<>();
-    places.put("saved and can be restored", net.restorable());
-    places.put("may still be in remote storage", net.remote());
-    places.put("not saved", net.unsalvaged());
-    places.put("not saved, of an older history", net.abandoned());
-    places.values().removeIf(count -> count == 0);
-    return shares(places);
-  }
-
   /** The only share needs no count. */
   private static String shares(Map<String, Long> counts) {
+    counts.values().removeIf(count -> count == 0);
     List<String> shares = new ArrayList<>();
     counts.forEach(
         (what, count) -> shares.add(counts.size() == 1 ? what : Words.number(count) + " " + what));

@@ -279,11 +279,9 @@ public record NextText(Advice advice, Step step) {
         : ". If %s can run after all, a start is better".formatted(Words.brokers(brokers));
   }
 
-  private static String cost(DataLoss loss) {
+  private String cost(DataLoss loss) {
     if (!loss.none()) {
-      return "data loss: "
-          + DecisionText.loss(loss)
-          + (loss.removed() > 0 ? ", less what can be read and saved" : "");
+      return new CostText(advice.cost(step)).brief();
     }
     if (loss.abandoned() == 0) {
       return "nothing is lost";

@@ -126,7 +126,7 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
       advice.add(
           "To do: ask the Kafka operators whether they could copy the records from remote storage.");
     }
-    if (net.unsalvaged() + net.abandoned() + net.remote() + net.untracked() > 0 || net.unknown()) {
+    if (net.lost() + net.atRisk() + net.untracked() > 0 || net.unknown()) {
       advice.add(
           "To do: send what stays missing again from its source, if you can. Producers do not retry writes that were acknowledged.");
     }

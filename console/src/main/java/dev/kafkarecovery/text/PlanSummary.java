@@ -109,6 +109,15 @@ public final class PlanSummary {
           ? "No current record is lost: every new leader has them all."
           : "Nothing is lost: every new leader has all records.";
     }
+    return "DATA MAY BE LOST in " + amounts();
+  }
+
+  /** The same where a salvage comes first. */
+  String truncation() {
+    return "Truncated in " + amounts();
+  }
+
+  private String amounts() {
     List<String> what = new ArrayList<>();
     if (lost > 0) {
       what.add(DecisionText.records(total, lost, "record"));
@@ -117,11 +126,10 @@ public final class PlanSummary {
       what.add("an unknown number of records in " + Words.count(unknown, "partition"));
     }
     what.addAll(unread());
-    return "DATA MAY BE LOST in %s: %s."
-        .formatted(Words.count(lossy, "partition"), String.join(", ", what));
+    return "%s: %s.".formatted(Words.count(lossy, "partition"), String.join(", ", what));
   }
 
-  /** The same for the top of the console's review, with the elections that lose nothing. */
+  /** The same with the elections that lose nothing. */
   public String decision() {
     if (lossy == 0) {
       return loss();
@@ -146,22 +154,6 @@ public final class PlanSummary {
   /** Only the first part of a sum says what is counted. */
   private static String unknownNumber(List<String> earlierParts) {
     return earlierParts.isEmpty() ? "an unknown number of records" : "an unknown number";
-  }
-
-  /** What is salvaged, in a few words. */
-  String savedBriefly(long unreadable) {
-    if (removed <= unreadable) {
-      return "Nothing can be salvaged";
-    }
-    long saved = removed - unreadable;
-    boolean anyCurrent = saved > abandoned;
-    return "%s %s salvaged first%s%s"
-        .formatted(
-            DecisionText.capital(
-                DecisionText.records(total, saved, anyCurrent ? "record" : "abandoned record")),
-            Words.are(saved),
-            unreadable == 0 ? "" : "; %s cannot".formatted(Words.number(unreadable)),
-            anyCurrent ? ". A restore follows" : "");
   }
 
   /** {@code 30 abandoned records}. */

@@ -6,6 +6,7 @@ import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.history.Outage;
+import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.text.TextTable.Align;
@@ -61,9 +62,10 @@ public final class ProposalText {
 
   /** What stands before the words to type, and explains their number. */
   public String prompt() {
-    return proposal.newReplicas().isEmpty()
-        ? "%s may lose data. Type".formatted(Words.number(summary.lossy()))
-        : stake() + " Type";
+    boolean onlySome = proposal.newReplicas().isEmpty() && summary.lossy() < elections.size();
+    return onlySome
+        ? "%s may truncate records. Type".formatted(Words.number(summary.lossy()))
+        : "Type";
   }
 
   /** The loss. */
@@ -72,7 +74,8 @@ public final class ProposalText {
       return List.of();
     }
     if (proposal.newReplicas().isEmpty()) {
-      return List.of(summary.loss());
+      boolean salvages = summary.lossy() > 0 && proposal.salvageDirectory().isPresent();
+      return salvages ? List.of(decision().get(0), summary.truncation()) : List.of(summary.loss());
     }
     return List.of(
         "ALL REPLICAS ARE LOST for %s: %s."
@@ -83,18 +86,19 @@ public final class ProposalText {
             .formatted(DecisionText.loss(summary.total())));
   }
 
-  /** The part of {@link #decision} that needs no look at the replicas. */
-  public List<String> totalLoss() {
-    return proposal.newReplicas().isEmpty() ? List.of(summary.decision()) : cost();
-  }
-
-  /** What the console's review begins with. */
+  /** What a review begins with: what is lost, and then what is saved. */
   public List<String> decision() {
-    if (!proposal.newReplicas().isEmpty()) {
+    if (!proposal.newReplicas().isEmpty() || summary.lossy() == 0) {
       return cost();
     }
-    return List.of(
-        summary.decision() + (proposal.risksRemote() ? " Tiered storage may lose more." : ""));
+    CostText text = new CostText(proposal.cost());
+    String lost =
+        (proposal.salvageDirectory().isPresent() ? "Lost for good: " : "Lost unless saved: ")
+            + text.lost()
+            + ".";
+    return text.cost().saved() == 0
+        ? List.of(lost)
+        : List.of(lost, "Saved first: " + text.saved() + ".");
   }
 
   private List<Notice> earlierSteps() {
@@ -186,7 +190,7 @@ public final class ProposalText {
     if (!blocked.isEmpty()) {
       notices.add(
           new Notice(
-              "%s of these will reject acks=all".formatted(Words.number(blocked.size())),
+              "%s will reject acks=all writes".formatted(Words.number(blocked.size())),
               List.of(
                   "Afterwards %s of this election will be below min.insync.replicas: acks=all writes%s fail until brokers return or replicas are moved. Other partitions are not counted here."
                       .formatted(
@@ -258,7 +262,7 @@ public final class ProposalText {
     if (!clients.complete()) {
       notices.add(
           new Notice(
-              "Some groups or transactions are unchecked",
+              "Some clients are unchecked",
               "Some consumer groups or transactions could not be checked, so more may be affected. "
                   + (!proposal.offsetsFirst().isEmpty()
                       ? "To see more, elect __consumer_offsets first."
@@ -329,7 +333,7 @@ public final class ProposalText {
     if (proposal.salvageDirectory().isEmpty()) {
       return Optional.of(
               new Notice(
-                  "Nothing is salvaged",
+                  "Nothing is saved",
                   "Nothing is salvaged. --salvage-dir would save the records that can still be read.",
                   List.of()))
           .filter(any -> summary.salvageable());
@@ -338,9 +342,7 @@ public final class ProposalText {
     long lastSeen = proposal.onlyLastSeen();
     return summary
         .saved(proposal.salvageDirectory().get(), offloaded, lastSeen)
-        .map(
-            sentence ->
-                new Notice(summary.savedBriefly(offloaded + lastSeen), sentence, List.of()));
+        .map(sentence -> new Notice("Salvage details", sentence, List.of()));
   }
 
   /** The whole review, for a second person. */
@@ -409,6 +411,11 @@ public final class ProposalText {
   }
 
   public String loss(PlannedElection election) {
+    ElectionCost cost = proposal.cost(election);
+    if (proposal.newReplicas().isEmpty() && cost.saved() > 0) {
+      CostText text = new CostText(cost);
+      return "%s; %s saved first".formatted(text.lost(), text.saved());
+    }
     return ImpactText.bounded(proposal.impact(election), proposal.snapshot().takenAt());
   }
 

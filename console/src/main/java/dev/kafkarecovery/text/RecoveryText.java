@@ -48,7 +48,7 @@ public final class RecoveryText {
             .filter(known -> known.start().running())
             .isPresent();
     if (runs) {
-      return "process runs";
+      return "not responding";
     }
     return recovery
         .filter(known -> known.comingBack() || shuttingDown)

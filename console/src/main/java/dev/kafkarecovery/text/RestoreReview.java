@@ -108,16 +108,17 @@ public record RestoreReview(RestoreProposal proposal) {
     List<String> lines = new ArrayList<>(List.of(effect(), ""));
     for (var sent : proposal.sending().entrySet()) {
       String records = Words.number(sent.getValue()) + " " + RestoreText.sentAs(sent.getKey());
-      lines.add("Restore: " + records + "." + choice(sent.getKey(), excluding, "leaves them out"));
+      lines.add("Put back: " + records + "." + choice(sent.getKey(), excluding, "leaves them out"));
     }
-    for (var left : proposal.skipped().entrySet()) {
+    Map<Fate, Long> skipped = proposal.skipped();
+    // A record counts once, however many replicas held it.
+    skipped.remove(Fate.DUPLICATE);
+    for (var left : skipped.entrySet()) {
       String records = Words.number(left.getValue()) + " " + RestoreText.skippedAs(left.getKey());
       lines.add("Leave out: " + records + "." + choice(left.getKey(), including, "includes them"));
     }
     if (proposal.internalRanges() > 0) {
-      lines.add(
-          "Leave out: %s of internal topics."
-              .formatted(Words.count(proposal.internalRanges(), "range")));
+      lines.add("Records of Kafka's internal topics cannot be put back.");
     }
     lines.addAll(ApplicationText.review(proposal, naming, correcting));
     return lines;

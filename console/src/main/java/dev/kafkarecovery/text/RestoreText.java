@@ -35,7 +35,7 @@ public final class RestoreText {
   }
 
   static String sentAs(Fate fate) {
-    return fate == Fate.PENDING ? "lost from the topic" : BalanceText.fate(fate);
+    return fate == Fate.PENDING ? "that their topics lack" : BalanceText.fate(fate);
   }
 
   static String skippedAs(Fate fate) {

@@ -135,7 +135,7 @@ public final class ResultText {
                     : TopicText.outcome(id.topic(), outage)
                         + outage
                             .impact()
-                            .map(impact -> "; lost: " + ImpactText.truncated(impact))
+                            .map(impact -> "; truncated: " + ImpactText.truncated(impact))
                             .orElse(""));
   }
 
@@ -236,7 +236,9 @@ public final class ResultText {
   private static String cost(ElectionResult result) {
     Optional<DataLoss> loss = result.election().basis().map(Basis::loss);
     String lost =
-        loss.filter(one -> !one.none()).map(one -> "; lost: " + DecisionText.loss(one)).orElse("");
+        loss.filter(one -> !one.none())
+            .map(one -> "; truncated: " + DecisionText.loss(one))
+            .orElse("");
     return loss.filter(one -> one.abandoned() > 0)
         .map(
             one ->

@@ -252,7 +252,7 @@ public final class VerdictText {
       reasons.add(
           0,
           subject.hasRemedy()
-              ? "once the commands print Done, its start removes no unsaved record and harms no other node. That was rehearsed on a view of its disk. If anybody has elected a leader since, run this again first."
+              ? "once the commands print Done, its start removes no unsaved record and harms no other node. If anybody has elected a leader since, run this again first."
               : "its disk was read, and it removes no unsaved record and harms no other node.");
     }
     if (verdict.has(StartRisk.Kind.RUNNING) && !subject.inPod() && verdict.harmful()) {
@@ -398,7 +398,7 @@ public final class VerdictText {
   public static String warning(StartAdvice advice, boolean starting) {
     StartVerdict verdict = advice.outcome();
     if (advice.step() == StartAdvice.Step.SAVE) {
-      return (starting ? "STOP IT" : "SAVE FIRST") + ": would truncate unsaved records";
+      return (starting ? "STOP IT" : "DO NOT START") + ": would truncate unsaved records";
     }
     for (StartRisk risk : verdict.risks()) {
       String partitions = Words.count(risk.partitions().size(), "partition");

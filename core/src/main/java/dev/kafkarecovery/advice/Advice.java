@@ -12,6 +12,7 @@ import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.history.SalvageLedger;
+import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
@@ -137,6 +138,15 @@ public final class Advice {
       }
     }
     return upcoming;
+  }
+
+  /** Of electing leaders for the step's partitions now, after a salvage. */
+  public ElectionCost cost(Step step) {
+    return partitions.cost(step.groups(), evidence.salvage());
+  }
+
+  public RecordsAtRisk atRisk() {
+    return partitions.atRisk(evidence.salvage());
   }
 
   /** The open steps that belong before a change of this stage. */

@@ -1,19 +1,26 @@
 package dev.kafkarecovery.advice;
 
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.history.SalvageLedger;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.ElectionCost;
+import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.workflow.RemoteCopies;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -83,16 +90,17 @@ public final class OfflinePartitions {
               decision.better(),
               decision.keepDown(),
               decision.leader().isPresent(),
-              decision.risksRemote());
+              decision.risksRemote(),
+              decision.id().internal(),
+              decision.loss().lost().isPresent(),
+              allReadable(decision));
       alike.computeIfAbsent(key, unused -> new ArrayList<>()).add(decision);
     }
     List<OfflineGroup> groups = new ArrayList<>();
     for (List<Decision> members : alike.values()) {
       List<DataLoss> losses = new ArrayList<>(members.size());
       for (Decision decision : members) {
-        Integer leader = chosen.leaders().get(decision.id());
-        losses.add(
-            leader == null ? decision.loss() : decision.lossIfElected(leader, chosen.lost()));
+        losses.add(loss(decision, chosen));
       }
       Decision first = members.get(0);
       groups.add(
@@ -115,6 +123,64 @@ public final class OfflinePartitions {
             && leader != decision.leader().orElse(-1)
             && Preconditions.notElectable(leader, decision.partition()).isPresent();
     return unavailable ? OfflineGroup.State.LEADER_UNAVAILABLE : OfflineGroup.State.OPEN;
+  }
+
+  private static boolean allReadable(Decision decision) {
+    return !decision.partition().offloaded() && !decision.partition().remembers();
+  }
+
+  /** Of electing the designated or recommended leaders of these groups, after a salvage. */
+  ElectionCost cost(List<OfflineGroup> some, Optional<SalvageLedger> ledger) {
+    ElectionCost sum = ElectionCost.NONE;
+    for (OfflineGroup group : some) {
+      if (allReadable(group.first()) || group.first().leader().isEmpty()) {
+        sum = sum.plus(ElectionCost.of(group.loss(), group.first().id().internal()));
+        continue;
+      }
+      for (Decision decision : group.decisions()) {
+        int leader = leader(decision);
+        boolean copied =
+            ledger.isPresent()
+                && decision.risksRemote()
+                && RemoteCopies.settled(ledger.get(), decision, leader);
+        sum =
+            sum.plus(
+                ElectionCost.of(decision.partition(), leader, loss(decision, choices), copied));
+      }
+    }
+    return sum;
+  }
+
+  /** Records of internal topics stay at risk when they are saved, since none is put back. */
+  RecordsAtRisk atRisk(Optional<SalvageLedger> ledger) {
+    ElectionCost cost = cost(groups, ledger);
+    long unsaved = cost.saved() + cost.lost();
+    long saved = 0;
+    for (TopicPartition id : ledger.map(SalvageLedger::partitions).orElse(Set.of())) {
+      Decision decision = decisions.get(id);
+      if (decision != null && decision.leader().isPresent() && !id.internal()) {
+        DataLoss loss = loss(decision, choices);
+        OptionalLong from =
+            Impact.of(decision.partition(), leader(decision), loss, Dependents.UNKNOWN)
+                .fromOffset();
+        if (from.isPresent()) {
+          long to = from.getAsLong() + loss.lost().orElse(0) - loss.older();
+          long offsets = ledger.orElseThrow().savedOffsets(id, from.getAsLong(), to);
+          unsaved -= offsets;
+          saved += Math.min(offsets, ledger.orElseThrow().savedRecords(id));
+        }
+      }
+    }
+    return new RecordsAtRisk(Math.max(0, unsaved), saved, cost.upperBound(), cost.unknown());
+  }
+
+  private int leader(Decision decision) {
+    return choices.leaders().getOrDefault(decision.id(), decision.leader().orElseThrow());
+  }
+
+  private static DataLoss loss(Decision decision, OperatorChoices chosen) {
+    Integer leader = chosen.leaders().get(decision.id());
+    return leader == null ? decision.loss() : decision.lossIfElected(leader, chosen.lost());
   }
 
   /** In the order of the snapshot. */

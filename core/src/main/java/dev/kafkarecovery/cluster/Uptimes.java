@@ -41,6 +41,11 @@ public final class Uptimes {
     return changes.isEmpty() ? Optional.empty() : Optional.of(changes.get(changes.size() - 1));
   }
 
+  /** When it was last seen. */
+  public boolean serving(int broker) {
+    return last(broker).filter(Change::serving).isPresent();
+  }
+
   public boolean allServing() {
     return brokers.keySet().stream().flatMap(id -> last(id).stream()).allMatch(Change::serving);
   }

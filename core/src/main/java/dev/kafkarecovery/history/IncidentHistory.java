@@ -519,7 +519,11 @@ public final class IncidentHistory {
       if (!own.isEmpty()) {
         topic.apply(id).outages().addAll(own);
       }
-      SalvageBalance balance = ledger.balance(own, tails.getOrDefault(id, List.of()));
+      SalvageBalance balance =
+          ledger.balance(
+              own,
+              tails.getOrDefault(id, List.of()),
+              tail -> unsaved.open().contains(tail) && !uptimes.serving(tail.broker()));
       boolean mayHaveSavedAbandoned =
           balance.untracked().isPresent()
               && own.stream()

@@ -15,11 +15,12 @@ import java.util.TreeSet;
 
 /**
  * What became of the records that some topics lost. Every total that is shown comes from here:
- * {@link #truncated} = {@link #restored} + {@link #leftOut} + {@link #missing} + {@link
- * #untracked}. What could not be counted is in none of them.
+ * {@link #truncated} = {@link #atRisk} + {@link #restorable} + {@link #restored} + {@link #leftOut}
+ * + {@link #lost} + {@link #untracked}. What could not be counted is in none of them.
  *
  * @param salvaged the saved records that were truncated, by what became of them
- * @param unsalvaged lost offsets that no salvage directory holds, without the remote ones
+ * @param unsalvaged lost offsets that no salvage directory holds, and that are nowhere else
+ * @param onDisks lost offsets that a stopped broker still has
  * @param abandoned truncated offsets of older histories that no salvage directory holds
  * @param remote lost offsets that were last seen in remote storage
  * @param unverified offsets that new leaders have only in remote storage, where Kafka may delete
@@ -33,7 +34,7 @@ import java.util.TreeSet;
  * @param interrupted whether a restore may have written more
  * @param upperBound whether some offsets that were not saved may have held no record, or some saved
  *     records may still be in their logs
- * @param missingFrom the topics that have {@link #missing} records
+ * @param lostFrom the topics that have {@link #lost} records
  * @param unwatched whether other partitions may have been offline while no broker answered
  * @param internalLoss whether Kafka's own topics, which are not in the sums, lost records
  * @param open whether some partitions have no leader yet, so that more may be truncated
@@ -43,6 +44,7 @@ import java.util.TreeSet;
 public record NetResult(
     Map<Fate, Long> salvaged,
     long unsalvaged,
+    long onDisks,
     long abandoned,
     long remote,
     long unverified,
@@ -54,7 +56,7 @@ public record NetResult(
     boolean uncounted,
     boolean interrupted,
     boolean upperBound,
-    List<String> missingFrom,
+    List<String> lostFrom,
     boolean unwatched,
     boolean internalLoss,
     boolean open,
@@ -71,7 +73,8 @@ public record NetResult(
     topics.forEach(sums::add);
     return new NetResult(
         sums.salvaged,
-        sums.unsalvaged,
+        sums.unsalvaged - sums.onDisks,
+        sums.onDisks,
         sums.abandoned,
         sums.remote,
         sums.unverified,
@@ -83,7 +86,7 @@ public record NetResult(
         sums.uncounted,
         sums.interrupted,
         sums.upperBound,
-        sums.missingFrom,
+        sums.lostFrom,
         unwatched,
         internalLoss,
         sums.open,
@@ -107,13 +110,25 @@ public record NetResult(
   public Map<Fate, Long> reasonsLeftOut() {
     Map<Fate, Long> reasons = new EnumMap<>(Fate.class);
     reasons.putAll(salvaged);
-    reasons.keySet().removeAll(Set.of(Fate.RESTORED, Fate.REMOVED_SINCE, Fate.PENDING));
+    reasons
+        .keySet()
+        .removeAll(Set.of(Fate.RESTORED, Fate.REMOVED_SINCE, Fate.PENDING, Fate.INTERNAL));
     return reasons;
   }
 
   /** Not in their topics, whether or not they were saved. */
   public long missing() {
-    return restorable() + unsalvaged + abandoned + remote;
+    return restorable() + atRisk() + lost();
+  }
+
+  /** Not saved, but still on a stopped broker's disk or in remote storage. */
+  public long atRisk() {
+    return onDisks + remote;
+  }
+
+  /** Records of Kafka's own topics are lost even if they are saved. */
+  public long lost() {
+    return unsalvaged + abandoned + saved(Fate.INTERNAL);
   }
 
   /** Those of the missing records that are saved. */
@@ -142,7 +157,12 @@ public record NetResult(
 
   /** Whether it is certain that no record is missing. */
   public boolean nothingMissing() {
-    return !alarming() && unreadLeaders.isEmpty() && !unwatched && unverified == 0;
+    return !alarming() && allSeen();
+  }
+
+  /** Whether no loss can have gone unnoticed. */
+  public boolean allSeen() {
+    return unreadLeaders.isEmpty() && !unwatched && unverified == 0;
   }
 
   /** Whether it is certain that no record was lost at any time. */
@@ -154,8 +174,9 @@ public record NetResult(
     final Map<Fate, Long> salvaged = new EnumMap<>(Fate.class);
     final Set<Integer> unread = new TreeSet<>();
     final Set<Integer> unreadLeaders = new TreeSet<>();
-    final List<String> missingFrom = new ArrayList<>();
+    final List<String> lostFrom = new ArrayList<>();
     long unsalvaged;
+    long onDisks;
     long abandoned;
     long remote;
     long unverified;
@@ -200,7 +221,7 @@ public record NetResult(
           }
         }
       }
-      long missingBefore = missing();
+      long lostBefore = lost();
       for (SalvageBalance balance : topic.balances()) {
         needsRemoteCopy |= !balance.remote().isEmpty();
         atRisk.computeIfPresent(
@@ -235,13 +256,13 @@ public record NetResult(
         abandoned += unsaved.getValue();
         upperBound |= unsaved.getValue() > 0 && sparse.contains(unsaved.getKey());
       }
-      if (missing() > missingBefore) {
-        missingFrom.add(topic.topic());
+      if (lost() > lostBefore) {
+        lostFrom.add(topic.topic());
       }
     }
 
-    private long missing() {
-      return salvaged.getOrDefault(Fate.PENDING, 0L) + unsalvaged + abandoned + remote;
+    private long lost() {
+      return salvaged.getOrDefault(Fate.INTERNAL, 0L) + unsalvaged - onDisks + abandoned;
     }
 
     /** Those that were restored since have another fate, and show as more than was counted. */
@@ -271,6 +292,7 @@ public record NetResult(
         long offsets = gone.offsets().orElse(0);
         unexplained -= offsets;
         remote += balance.remote(gone);
+        onDisks += balance.onStoppedDisks(gone);
         unsalvaged += offsets - balance.remote(gone);
         unread.addAll(gone.unreadBrokers());
         located &= gone.offsets().isPresent() || gone.fromOffset().isPresent();

@@ -24,6 +24,7 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntPredicate;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The salvage events of one partition, and what follows from them. */
@@ -314,7 +315,16 @@ final class PartitionLedger {
     return gone;
   }
 
-  SalvageBalance balance(List<Outage> outages, List<LogTail> unsaved) {
+  long savedInOutage(Offsets wanted) {
+    List<Offsets> covered = new ArrayList<>();
+    savedInOutage.forEach(event -> covered.addAll(covered(event)));
+    return wanted.within(covered);
+  }
+
+  /**
+   * @param savable whether a stopped broker may still have these unsaved records
+   */
+  SalvageBalance balance(List<Outage> outages, List<LogTail> unsaved, Predicate<LogTail> savable) {
     List<Gone> gone = new ArrayList<>();
     List<FateRange> fates = fates();
     int previousEpoch = Integer.MIN_VALUE;
@@ -353,7 +363,8 @@ final class PartitionLedger {
         last.flatMap(IncidentEvent.Accounted::stoppedBy),
         remote.open(leader),
         intact,
-        untracked());
+        untracked(),
+        unsaved.stream().filter(savable).map(tail -> new Offsets(tail.from(), tail.to())).toList());
   }
 
   /**

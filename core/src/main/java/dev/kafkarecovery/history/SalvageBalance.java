@@ -21,6 +21,7 @@ import java.util.OptionalLong;
  * @param remote what is still to be copied from remote storage
  * @param intactRemote offsets that the leader has only there, in segments within its own history
  * @param untracked set if a release that did not journal it may have saved and restored records
+ * @param onStoppedDisks unsaved offsets that were seen on brokers which have not served since
  */
 public record SalvageBalance(
     int partition,
@@ -30,7 +31,8 @@ public record SalvageBalance(
     Optional<String> stoppedBy,
     @JsonIgnore List<RemoteRange> remote,
     @JsonIgnore long intactRemote,
-    @JsonIgnore Optional<IncidentEvent.Untracked> untracked) {
+    @JsonIgnore Optional<IncidentEvent.Untracked> untracked,
+    @JsonIgnore List<Offsets> onStoppedDisks) {
   /**
    * Lost offsets that no salvage directory holds. What is unknown is empty.
    *
@@ -77,5 +79,14 @@ public record SalvageBalance(
       }
     }
     return offsets;
+  }
+
+  /** How many of the others can still be saved from a disk. */
+  public long onStoppedDisks(Gone lost) {
+    if (lost.fromOffset().isEmpty() || lost.toOffset().isEmpty()) {
+      return 0;
+    }
+    Offsets range = new Offsets(lost.fromOffset().getAsLong(), lost.toOffset().getAsLong());
+    return Math.min(range.within(onStoppedDisks), range.to() - range.from() - remote(lost));
   }
 }

@@ -6,6 +6,7 @@ import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.salvage.Unrestored;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -162,8 +163,18 @@ public final class SalvageLedger {
     return partitions.getOrDefault(id, new PartitionLedger(id));
   }
 
-  Set<TopicPartition> partitions() {
-    return partitions.keySet();
+  public Set<TopicPartition> partitions() {
+    return Collections.unmodifiableSet(partitions.keySet());
+  }
+
+  /** How many of these offsets were saved since the partition last went offline. */
+  public long savedOffsets(TopicPartition id, long from, long to) {
+    return of(id).savedInOutage(new Offsets(from, to));
+  }
+
+  /** Each once, however many replicas held it. */
+  public long savedRecords(TopicPartition id) {
+    return of(id).fates().stream().mapToLong(FateRange::records).sum();
   }
 
   /** What a report cannot cover because it was not journalled. */

@@ -39,6 +39,15 @@ public record SavedRange(
 
   /** The offsets from one up to, but not including, another. */
   public record Offsets(long from, long to) {
+    /** How many of these offsets the others cover. */
+    public long within(Collection<Offsets> others) {
+      long count = to - from;
+      for (Offsets hole : without(others)) {
+        count -= hole.to - hole.from;
+      }
+      return count;
+    }
+
     /** The parts that none of the others covers. */
     public List<Offsets> without(Collection<Offsets> others) {
       List<Offsets> left = new ArrayList<>();

@@ -115,8 +115,7 @@ public record Diagnosis(
           faults.set(onDisk, faults.get(onDisk).withLogLine(fault.logLine()));
         }
       } else if (repaired(evidence, cause, fault)) {
-        notes.add(
-            "Its disk no longer shows why its last start failed (%s).".formatted(fault.clause()));
+        notes.add("The fault of its last start is fixed (%s).".formatted(fault.clause()));
       } else {
         faults.add(fault);
         boolean unreadDirectory = cause.is(Cause.Trait.BLAMES_FILE) && !fault.path().isEmpty();

@@ -13,6 +13,7 @@ import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Divergence;
+import dev.kafkarecovery.plan.ElectionCost;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.LeaderChoice;
 import dev.kafkarecovery.plan.LeaderChoices;
@@ -96,6 +97,21 @@ public record Proposal(
         state(election), election.leader(), election.loss(), clients.orElse(Dependents.UNKNOWN));
   }
 
+  public ElectionCost cost() {
+    ElectionCost sum = ElectionCost.NONE;
+    for (PlannedElection election : plan.elections()) {
+      sum = sum.plus(cost(election));
+    }
+    return sum;
+  }
+
+  public ElectionCost cost(PlannedElection election) {
+    ElectionCost cost =
+        ElectionCost.of(
+            state(election), election.leader(), election.loss(), copied.contains(election.id()));
+    return salvageDirectory.isPresent() ? cost : cost.unsaved();
+  }
+
   /** How many offsets that the newest logs lose are only in tiered storage. */
   public long offloaded() {
     return plan.elections().stream()
@@ -112,12 +128,6 @@ public record Proposal(
     return plan.elections().stream()
         .mapToLong(one -> DataLoss.onlyLastSeen(state(one), one.leader()))
         .sum();
-  }
-
-  /** Whether records that only tiered storage has are endangered, and not copied yet. */
-  public boolean risksRemote() {
-    return decisions.values().stream()
-        .anyMatch(decision -> decision.risksRemote() && !copied.contains(decision.id()));
   }
 
   /** What to copy in remote storage first. */

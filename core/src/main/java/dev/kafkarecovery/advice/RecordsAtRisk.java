@@ -1,0 +1,10 @@
+package dev.kafkarecovery.advice;
+
+/**
+ * What electing a leader for every offline partition would truncate.
+ *
+ * @param saved the records that were saved ahead of that
+ * @param upperBound whether the unsaved offsets may hold fewer records
+ * @param unknown whether there may be more
+ */
+public record RecordsAtRisk(long unsaved, long saved, boolean upperBound, boolean unknown) {}
