@@ -1,6 +1,7 @@
 package dev.kafkarecovery.presenter;
 
 import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.advice.RecordsAtRisk;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.finding.Finding;
@@ -8,20 +9,18 @@ import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.history.NetResult;
-import dev.kafkarecovery.repair.RepairHistory;
-import dev.kafkarecovery.repair.RepairResult;
+import dev.kafkarecovery.history.WriteAccess;
 import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.FindingText;
-import dev.kafkarecovery.text.RepairText;
+import dev.kafkarecovery.text.NetText;
 import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.time.Deadline;
 import dev.kafkarecovery.time.Ticker;
 import dev.kafkarecovery.ui.Jobs;
-import dev.kafkarecovery.ui.TextScreen;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -46,16 +45,26 @@ public final class Checks {
   /**
    * What the incident has cost.
    *
-   * @param remarks what the sums do not cover, and since when applications can write
-   * @param finished whether no repair is left
+   * @param internal that of Kafka's own topics
+   * @param remarks what the sums do not cover
+   * @param writableAt since when every topic of the incident is known to accept writes
    */
-  public record Result(NetResult net, List<String> remarks, boolean finished) {}
+  public record Result(
+      NetResult net, NetResult internal, List<String> remarks, Optional<Instant> writableAt) {
+    /** Abandoned records are left out by default, although they may have been acknowledged. */
+    public boolean whole() {
+      return net.nothingMissing()
+          && !net.reasonsLeftOut().containsKey(Fate.ABANDONED)
+          && !net.reasonsLeftOut().containsKey(Fate.OUT_OF_ORDER);
+    }
+  }
 
   private record Checked(
       Findings findings,
       List<Step> steps,
       List<String> done,
       String verdict,
+      Optional<String> limit,
       Optional<Result> result) {
     long count(Kind<?> kind) {
       return findings.evidence(kind).size();
@@ -69,6 +78,8 @@ public final class Checks {
   private Optional<Checked> last = Optional.empty();
   private Optional<String> trouble = Optional.empty();
   private Deadline rest = Deadline.after(Duration.ZERO);
+  private List<String> earlier = List.of();
+  private boolean changed;
   private boolean checking;
 
   public Checks(Desk desk) {
@@ -106,6 +117,7 @@ public final class Checks {
   /** The check that follows an operation, for that operation's job. */
   Jobs.Task<Duration> afterChange() {
 
+    changed = true;
     return this::run;
   }
 
@@ -117,6 +129,9 @@ public final class Checks {
       desk.jobs()
           .post(
               () -> {
+                if (!changed) {
+                  earlier = checked.done();
+                }
                 last = Optional.of(checked);
                 trouble = Optional.empty();
                 desk.incident().evidenceChanged();
@@ -137,38 +152,44 @@ public final class Checks {
       String label = new StepText(finding.step(), findings).label();
       steps.add(new Step(finding, text.problem(), text.effect(), label, text.details()));
     }
+    Optional<IncidentReport> report = findings.report();
     return new Checked(
         findings,
         steps,
-        RepairText.totals(
-            findings.history().results().stream()
-                .map(RepairHistory.Entry::result)
-                .filter(RepairResult::success)
-                .toList()),
+        report.map(ReportText::changes).orElse(List.of()),
         FindingText.verdict(findings.summaries()),
-        resultOf(findings));
+        FindingText.limit(findings),
+        report.filter(known -> !known.topics().isEmpty()).map(Checks::resultOf));
   }
 
-  private static Optional<Result> resultOf(Findings findings) {
-    Optional<IncidentReport> report =
-        findings.has(ReplicaCheck.OFFLINE) ? Optional.empty() : findings.report();
-    if (report.isEmpty() || report.get().topics().isEmpty()) {
-      return Optional.empty();
-    }
-    ReportText text = new ReportText(report.get(), "");
-    NetResult net = report.get().net();
-    List<String> remarks = new ArrayList<>();
-
-    remarks.addAll(text.limits(net));
-    if (findings.applicationsWork()) {
-      text.writable().ifPresent(remarks::add);
-    }
-    return Optional.of(new Result(net, remarks, findings.finished()));
+  private static Result resultOf(IncidentReport report) {
+    NetResult net = report.net();
+    return new Result(
+        net,
+        NetResult.of(report.topics(/* internal= */ true)),
+        new ReportText(report, "").limits(net),
+        new WriteAccess(report).allWritableAt());
   }
 
-  /** Empty while partitions are offline, and without an incident. */
+  /** Empty without an incident. */
   public Optional<Result> result() {
     return last.flatMap(Checked::result);
+  }
+
+  /** The account of the records on one line; empty if there is nothing to count. */
+  public String sum(RecordsAtRisk offline) {
+    if (result().isEmpty() && desk.incident().decisions().isEmpty()) {
+      return "";
+    }
+    // Records that have just left the table are in no term until the next check.
+    if (desk.connection().live().isPresent()
+        && last.filter(one -> one.count(ReplicaCheck.OFFLINE) <= desk.incident().decisions().size())
+            .isEmpty()) {
+      return "counting ...";
+    }
+    NetResult none = NetResult.of(List.of());
+    return new NetText(result().map(Result::net).orElse(none))
+        .brief(result().map(Result::internal).orElse(none), offline);
   }
 
   /** Empty before the first check. */
@@ -180,9 +201,9 @@ public final class Checks {
     return last.map(Checked::steps).orElse(List.of());
   }
 
-  /** What was repaired in this incident. */
-  public List<String> done() {
-    return last.map(Checked::done).orElse(List.of());
+  /** What earlier runs had changed in this incident. */
+  public List<String> earlier() {
+    return earlier;
   }
 
   /** The last check in a few lines, for the terminal after the console has closed. */
@@ -207,8 +228,8 @@ public final class Checks {
         .filter(lines -> !lines.isEmpty());
   }
 
-  /** Those of {@link #notWritable} that are internal, and have a row of their own. */
-  public long internalNotWritable() {
+  /** Those of {@link #notWritable} that are internal. */
+  long internalNotWritable() {
     return last.map(one -> one.count(ReplicaCheck.INTERNAL_BELOW_MIN_ISR)).orElse(0L);
   }
 
@@ -220,54 +241,28 @@ public final class Checks {
         .orElse(0L);
   }
 
-  /**
-   * The line under the table once no partition is offline.
-   *
-   * @param busy whether any step is open or running
-   */
-  public TextScreen.Line verdict(boolean busy) {
-    Optional<Checked> recent =
-        last.filter(
-            one ->
-                one.count(ReplicaCheck.OFFLINE) == 0
-                    && one.findings()
-                        .health()
-                        .cluster()
-                        .takenAt()
-                        .plus(OLD)
-                        .isAfter(desk.app().clock().instant()));
-    if (trouble.isPresent() || recent.isEmpty()) {
-      return new TextScreen.Line(
-          trouble
-              .map(why -> "Applications could not be checked: " + why)
-              .orElse("Checking whether applications work ..."),
-          Role.WAITING);
+  /** Why the last check does not show that nothing is left to do; empty if it does. */
+  public Optional<String> doubt() {
+    if (trouble.isPresent()) {
+      return Optional.of("the check failed: " + trouble.get());
     }
-    boolean clear = recent.get().findings().finished();
-    if (clear && (busy || !desk.incident().advice().steps().isEmpty())) {
-      return new TextScreen.Line(FindingText.UNFINISHED, Role.WAITING);
+    Findings found = findings().orElse(null);
+    if (found == null
+        || found.has(ReplicaCheck.OFFLINE)
+        || !found.health().cluster().takenAt().plus(OLD).isAfter(desk.app().clock().instant())) {
+      return Optional.of("checking ...");
     }
-    Optional<String> unsearched = FindingText.unsearched(recent.get().findings());
-    if (!clear) {
-      return new TextScreen.Line(
-          recent.get().verdict() + unsearched.map(hint -> " " + hint).orElse(""), Role.WAITING);
+    if (!found.finished()) {
+      return last.map(Checked::verdict);
     }
-    List<String> sentences = new ArrayList<>(List.of(recent.get().verdict()));
-    FindingText.limit(recent.get().findings()).ifPresent(sentences::add);
-    Optional<NetResult> net = recent.get().result().map(Result::net);
-    if (net.isPresent() && !net.get().nothingLost()) {
-      sentences.add("l shows the report by topic.");
-    }
-    // Abandoned records are left out by default, although they may have been acknowledged.
-    boolean whole =
-        net.map(
-                sums ->
-                    sums.nothingMissing()
-                        && !sums.reasonsLeftOut().containsKey(Fate.ABANDONED)
-                        && !sums.reasonsLeftOut().containsKey(Fate.OUT_OF_ORDER))
-            .orElse(true);
-    boolean mayHideMore = unsearched.isPresent() && recent.get().findings().history().anyElection();
-    return new TextScreen.Line(
-        String.join(" ", sentences), whole && !mayHideMore ? Role.DONE : Role.TEXT);
+    return found.history().anyElection() ? FindingText.unsearched(found) : Optional.empty();
+  }
+
+  /** What was checked, and what was not. */
+  public List<String> coverage() {
+    List<String> lines = new ArrayList<>();
+    last.map(Checked::verdict).ifPresent(lines::add);
+    last.flatMap(Checked::limit).ifPresent(lines::add);
+    return lines;
   }
 }

@@ -8,7 +8,6 @@ import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.history.SalvageLedger;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.CollectText;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.Review;
@@ -52,7 +51,7 @@ public final class CollectStep {
       CollectProposal proposal,
       Map<Integer, Note> notes,
       List<String> verdicts,
-      boolean releasable) {}
+      String title) {}
 
   private record Note(CollectProposal.Volume volume, boolean saved) {}
 
@@ -149,18 +148,18 @@ public final class CollectStep {
     SalvageLedger ledger = comparison.context().log().history().salvage();
     Map<Integer, Note> notes = new HashMap<>();
     List<String> verdicts = new ArrayList<>();
-    boolean releasable = true;
+
     for (var disk : wanted.disks().entrySet()) {
       int broker = disk.getKey();
       CollectProposal.Volume volume = proposal.volume(broker, disk.getValue());
-      releasable &= volume == CollectProposal.Volume.RELEASABLE;
+
       notes.put(broker, new Note(volume, ledger.anySavedFrom(broker)));
       verdicts.add(CollectText.verdict(proposal, broker, disk.getValue()));
     }
     CollectText.afterElections(proposal).ifPresent(why -> verdicts.add(0, why));
     verdicts.addAll(CollectText.doubts(proposal));
 
-    return new Compared(wanted, proposal, notes, verdicts, releasable);
+    return new Compared(wanted, proposal, notes, verdicts, CollectText.title(proposal));
   }
 
   /** What a broker's row says about its disk. */
@@ -181,13 +180,12 @@ public final class CollectStep {
 
   /** Whether its row stands for the finding about unsaved records, as it can save them. */
   public boolean replaces(StepRow row) {
-    return row.key().equals(UnfinishedCheck.UNSAVED_RECORDS.code())
-        && diskRows().stream().anyMatch(own -> own.role() != Role.DIM);
+    return row.key().equals(UnfinishedCheck.UNSAVED_RECORDS.code()) && !diskRows().isEmpty();
   }
 
   /** Whether disks or remote segments may hold records that a restore should include. */
   public boolean open() {
-    return rows().stream().anyMatch(row -> row.role() != Role.DIM);
+    return !rows().isEmpty();
   }
 
   public List<StepRow> rows() {
@@ -201,59 +199,35 @@ public final class CollectStep {
     if (basis.isEmpty()) {
       return List.of();
     }
-    String subject = "disks of " + Words.brokers(basis.get().disks().keySet());
     Optional<Compared> known = current();
     if (known.isEmpty()) {
+      String title = "Look for unsaved records on " + Words.brokers(basis.get().disks().keySet());
       return List.of(
-          row(
-              subject,
-              "not compared yet",
-              "comparing ...",
-              Role.WAITING,
-              trouble,
-              Optional.empty()));
+          trouble.isEmpty()
+              ? StepRow.of(
+                  KEY,
+                  StepRow.State.OPEN,
+                  title,
+                  "comparing ...",
+                  List.of("Their disks are being compared with the leaders."))
+              : StepRow.of(KEY, StepRow.State.FAILED, title, "enter shows why", trouble));
     }
     Compared one = known.get();
     if (one.proposal().unsaved().isEmpty()) {
-      return List.of(
-          row(
-              subject,
-              one.releasable() ? "nothing more to save" : "still needed",
-              "enter: details",
-              Role.DIM,
-              one.verdicts(),
-              Optional.empty()));
+      return List.of();
     }
-    StepRow row = unsavedRow(one, () -> review(one));
-    return List.of(operations.withFailure(row, "incomplete: " + row.next()));
+    return List.of(operations.withFailure(unsavedRow(one, () -> review(one))));
+  }
+
+  /** Whether each stopped broker's volume is still needed. */
+  public List<String> volumes() {
+    return current().map(Compared::verdicts).orElse(List.of());
   }
 
   private static StepRow unsavedRow(Compared one, Runnable action) {
-    return row(
-        CollectText.unsaved(one.proposal()),
-        CollectText.effect(one.proposal()),
-        "collect records",
-        Role.WAITING,
-        one.verdicts(),
-        Optional.of(action));
-  }
-
-  private static StepRow row(
-      String problem,
-      String effect,
-      String next,
-      Role role,
-      List<String> details,
-      Optional<Runnable> review) {
-    return new StepRow(
-        role == Role.DIM ? "COLLECTED" : KEY,
-        problem,
-        effect,
-        next,
-        role,
-        OptionalDouble.empty(),
-        details,
-        review);
+    return StepRow.of(
+            KEY, StepRow.State.OPEN, one.title(), "a start may truncate them", one.verdicts())
+        .reviewedBy(action);
   }
 
   private void review(Compared one) {
@@ -280,11 +254,9 @@ public final class CollectStep {
     Run<CollectWorkflow.Progress> run =
         operations.startStep(
             KEY,
+            one.title(),
             workflow,
-            done ->
-                List.of(
-                    "Saved %s in %s."
-                        .formatted(Words.count(done.replicas(), "log"), Words.place(folder))),
+            done -> List.of("Saved in %s.".formatted(Words.place(folder))),
             done ->
                 Stream.concat(
                         CollectText.problems(done).stream(),
@@ -302,9 +274,10 @@ public final class CollectStep {
               CollectWorkflow.Progress progress =
                   run.progress().orElse(new CollectWorkflow.Progress(0, 0));
               return row.showing(
+                  StepRow.State.RUNNING,
                   Words.size(progress.bytes()),
                   OptionalDouble.of((double) progress.replicas() / one.proposal().unsaved().size()),
-                  List.of("c stops it."));
+                  List.of());
             });
   }
 }

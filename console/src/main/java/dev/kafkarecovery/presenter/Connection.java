@@ -55,7 +55,7 @@ public final class Connection {
     return context.map(RecoveryContext::readOnly).orElse(readOnly);
   }
 
-  Optional<RecoveryContext> live() {
+  public Optional<RecoveryContext> live() {
     return context;
   }
 

@@ -1,6 +1,5 @@
 package dev.kafkarecovery.presenter;
 
-import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
@@ -13,28 +12,29 @@ import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.review.ConsentScreen;
 import dev.kafkarecovery.review.ElectionPage;
 import dev.kafkarecovery.terminal.Key;
-import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.PlanFileText;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
-import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
-import dev.kafkarecovery.ui.Screen;
 import dev.kafkarecovery.ui.TextScreen;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.SalvageTarget;
 import dev.kafkarecovery.workflow.election.Applied;
 import dev.kafkarecovery.workflow.election.ElectionProgress;
 import dev.kafkarecovery.workflow.election.LeaderWorkflow;
 import dev.kafkarecovery.workflow.election.Proposal;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
@@ -46,33 +46,23 @@ public final class Elections {
   private final Operations operations;
   private final ReportKeeper reports;
   private final FilePrompts files;
-  private final BooleanSupplier stepsFollow;
+  private final List<Attempt> running = new ArrayList<>();
 
   /** The partitions whose last attempt from here did not succeed. */
   private final Set<TopicPartition> failed = new HashSet<>();
 
   private Optional<Attempt> last = Optional.empty();
   private int attempts;
+  private int failedRuns;
   private long elected;
 
-  /**
-   * Presents the elections of one console.
-   *
-   * @param stepsFollow whether the main screen shows steps after the elections
-   */
-  public Elections(
-      Desk desk,
-      Operations operations,
-      ReportKeeper reports,
-      FilePrompts files,
-      BooleanSupplier stepsFollow) {
+  public Elections(Desk desk, Operations operations, ReportKeeper reports, FilePrompts files) {
     this.desk = desk;
     app = desk.app();
     incident = desk.incident();
     this.operations = operations;
     this.reports = reports;
     this.files = files;
-    this.stepsFollow = stepsFollow;
   }
 
   /** Opens the review of these partitions' elections. */
@@ -90,6 +80,14 @@ public final class Elections {
     }
     PlanFileText.betterKnown(incident.choices().betterKnown(draft.proposal().plan().elections()))
         .ifPresent(notice -> notices.add(0, notice));
+    if (desk.connection()
+            .live()
+            .flatMap(RecoveryContext::salvage)
+            .filter(SalvageTarget::bestEffort)
+            .isPresent()
+        && draft.proposal().lossy() > 0) {
+      notices.add(0, RunText.BEST_EFFORT);
+    }
     review(draft, notices);
   }
 
@@ -209,7 +207,17 @@ public final class Elections {
     incident.electing(workflow.proposal().plan());
     Attempt attempt = new Attempt(workflow);
     last = Optional.of(attempt);
-    app.open(attempt.screen);
+    running.add(attempt);
+  }
+
+  /** The runs that are under way. */
+  public List<StepRow> rows() {
+    return running.stream().map(Attempt::row).toList();
+  }
+
+  /** How many runs have ended with a failed election. */
+  public int failedRuns() {
+    return failedRuns;
   }
 
   public boolean running() {
@@ -221,9 +229,9 @@ public final class Elections {
     return !failed.isEmpty();
   }
 
-  /** How the last elections ended, and the incident report as of the last change. */
+  /** The incident report as of the last change. */
   public List<String> report() {
-    return last.map(Attempt::report).orElse(reports.lines());
+    return reports.lines();
   }
 
   /** What all runs did, how the last one ended, and the result of the incident. */
@@ -242,27 +250,21 @@ public final class Elections {
     return lines;
   }
 
-  /** One run of elections, with the screen that shows it. */
+  /** One run of elections. */
   private final class Attempt implements Operations.Presenter<ElectionProgress, Applied> {
     private final LeaderWorkflow workflow;
     private final Set<TopicPartition> settled = new HashSet<>();
     private final Run<ElectionProgress> run;
-    private final Screen screen =
-        new TextScreen(app, this::title, this::lines) {
-          @Override
-          public List<Binding> bindings() {
-            List<Binding> bindings = new ArrayList<>(super.bindings());
-            next().ifPresent(binding -> bindings.add(1, binding));
-            return bindings;
-          }
-        };
+    private final String key = "ELECTION " + attempts++;
+    private final String title;
+    private final Map<ResultCode.Outcome, Integer> outcomes =
+        new EnumMap<>(ResultCode.Outcome.class);
     private ExecutionListener.Step step = ExecutionListener.Step.CHECKING;
-    private List<TopicPartition> rest = List.of();
-    private int restCounted = -1;
 
     Attempt(LeaderWorkflow workflow) {
       this.workflow = workflow;
-      run = operations.start("ELECTION " + attempts++, workflow, this);
+      title = new ProposalText(workflow.proposal(), incident.advice()).action();
+      run = operations.start(key, workflow, this);
     }
 
     @Override
@@ -271,7 +273,9 @@ public final class Elections {
         step = reached.step();
       } else if (progress instanceof ElectionProgress.Decided decided) {
         ElectionResult result = decided.result();
-        settled.add(result.id());
+        if (settled.add(result.id())) {
+          outcomes.merge(result.code().outcome(), 1, Integer::sum);
+        }
         elected += result.code() == ResultCode.ELECTED ? 1 : 0;
         incident.result(result, workflow.proposal());
         if (result.code().outcome().success()) {
@@ -309,75 +313,31 @@ public final class Elections {
     public void ended(Run.Ending ending) {
       incident.ended(
           workflow.proposal().partitions().stream().filter(id -> !settled.contains(id)).toList());
-      if (!app.isOpen(screen)) {
-        app.say(RunText.FINISHED);
-      }
+      running.remove(this);
+      List<String> details =
+          Stream.concat(ending.problems().stream(), ending.summary().stream()).toList();
+      details.forEach(desk::event);
+      ending.problems().stream().findFirst().ifPresent(app::say);
+      boolean anyFailed = !Collections.disjoint(failed, settled);
+      failedRuns += anyFailed ? 1 : 0;
+      operations.finish(
+          anyFailed || !ending.problems().isEmpty() ? StepRow.State.FAILED : StepRow.State.FINISHED,
+          title,
+          RunText.outcomes(outcomes),
+          details);
     }
 
-    List<String> report() {
-      return Stream.of(
-              run.ending().map(Run.Ending::summary).orElse(List.of()),
-              run.ending().map(Run.Ending::problems).orElse(List.of()),
-              List.of(""),
-              reports.lines())
-          .flatMap(List::stream)
-          .toList();
-    }
-
-    private String title() {
-      return run.running()
-          ? RunText.running(workflow.proposal())
-          : RunText.finished(incident.decisions().size());
-    }
-
-    private List<TextScreen.Line> lines(int width) {
-      if (!run.running()) {
-        return TextScreen.wrap(report(), width);
-      }
-      return List.of(
-          new TextScreen.Line(RunText.step(step), Role.WAITING),
-          TextScreen.Line.of(
-              RunText.progress(settled.size(), workflow.proposal().partitions().size())),
-          TextScreen.Line.of(""),
-          new TextScreen.Line(RunText.CONTINUES, Role.DIM));
-    }
-
-    private List<TopicPartition> rest() {
-      return electable(
-          incident.advice().steps().stream()
-              .takeWhile(next -> next.action() == Action.ELECT)
-              .flatMap(next -> next.groups().stream())
-              .flatMap(group -> group.decisions().stream()));
-    }
-
-    private Optional<Binding> next() {
-      if (run.running()) {
-        return Optional.empty();
-      }
-      if (incident.changes() != restCounted) {
-        restCounted = incident.changes();
-        rest = rest();
-      }
-      if (!rest.isEmpty()) {
-        return Optional.of(
-            instead(
-                    Key.of('c'),
-                    "elect the rest (%s)".formatted(Words.number(rest.size())),
-                    "review the offline partitions for which no better step is known",
-                    this::rest)
-                .changing());
-      }
-      if (!incident.decisions().isEmpty()) {
-        return Optional.of(
-            Binding.of('c', "continue", "go to the next step", () -> app.close(screen)));
-      }
-      return Optional.of(
-              Binding.of(
-                  'c',
-                  "continue with the repairs",
-                  "go to what still blocks applications",
-                  () -> app.close(screen)))
-          .filter(any -> stepsFollow.getAsBoolean());
+    StepRow row() {
+      String state =
+          run.ending().isPresent()
+              ? RunText.outcomes(outcomes) + "; checking ..."
+              : RunText.step(step);
+      return StepRow.of(
+          key,
+          StepRow.State.RUNNING,
+          title,
+          state,
+          List.of("So far: " + RunText.outcomes(outcomes) + "."));
     }
   }
 }

@@ -120,7 +120,7 @@ public final class FilePrompts {
             () ->
                 PlanFileText.offer(
                     offers.get(scope).scope(),
-                    offers.get(scope).plan().elections().size(),
+                    offers.get(scope).plan().elections(),
                     electable,
                     decisions.size(),
                     withReview),

@@ -101,8 +101,7 @@ public final class Incident {
         new OperatorChoices(
             Set.copyOf(lostBrokers()), choices.leaders(), new HashSet<>(electing.keySet()));
     advice = Advisor.advise(collector.evidence(), chosen, earlier);
-    if (!advice.partitions().unchangedSince(earlier.partitions())
-        || !advice.nextSituation().equals(earlier.nextSituation())) {
+    if (!advice.partitions().unchangedSince(earlier.partitions())) {
       outlooks = null;
       changes++;
     }

@@ -53,6 +53,8 @@ public final class Operations {
   /** The problems of the last run of each step, unless it was complete. */
   private final Map<String, List<String>> failures = new HashMap<>();
 
+  private final List<StepRow> finished = new ArrayList<>();
+  private int started;
   private boolean any;
   private volatile boolean stopped;
 
@@ -123,9 +125,10 @@ public final class Operations {
     return consent(review, operation, Optional::empty, List.of(), agreed);
   }
 
-  /** Runs the operation of a step, and tells how it ended in the events and above the footer. */
+  /** Runs the operation of a step, and tells how it ended in the events and the list of steps. */
   public <P, R extends Outcome> Run<P> startStep(
       String key,
+      String title,
       Operation<P, R> operation,
       Function<R, List<String>> summary,
       Function<R, List<String>> problems,
@@ -146,12 +149,18 @@ public final class Operations {
           public void ended(Ending ending) {
             Stream.concat(ending.problems().stream(), ending.summary().stream())
                 .forEach(desk::event);
-            desk.app()
-                .say(
-                    ending.complete()
-                        ? String.join(" ", ending.summary())
-                        : "Incomplete (l: details). "
-                            + ending.problems().stream().findFirst().orElse(""));
+            if (ending.complete()) {
+              finish(
+                  StepRow.State.FINISHED,
+                  title,
+                  String.join(" ", ending.summary()),
+                  ending.summary());
+            } else {
+              desk.app()
+                  .say(
+                      "Incomplete (l: details). "
+                          + ending.problems().stream().findFirst().orElse(""));
+            }
             afterwards.run();
           }
         });
@@ -164,6 +173,7 @@ public final class Operations {
       String key, Operation<P, R> operation, Presenter<P, R> presenter) {
     Run<P> run = new Run<>(operation);
     running.add(run);
+    started++;
     failures.remove(key);
 
     // A pod can be changed before any broker has answered.
@@ -229,6 +239,20 @@ public final class Operations {
     }
   }
 
+  /** Keeps a step that has ended in the list. */
+  public void finish(StepRow.State state, String title, String result, List<String> details) {
+    finished.add(StepRow.of("FINISHED " + finished.size(), state, title, result, details));
+  }
+
+  /** How many operations were begun. */
+  public int started() {
+    return started;
+  }
+
+  public List<StepRow> finished() {
+    return finished;
+  }
+
   void offerStop(Run<?> run) {
     desk.app()
         .open(
@@ -249,9 +273,15 @@ public final class Operations {
   }
 
   /** The row with the problems of its last run. */
-  StepRow withFailure(StepRow row, String state) {
+  StepRow withFailure(StepRow row) {
     return failure(row.key())
-        .map(problems -> row.showing(state, OptionalDouble.empty(), problems))
+        .map(
+            problems ->
+                row.showing(
+                    StepRow.State.FAILED,
+                    "incomplete: enter shows why",
+                    OptionalDouble.empty(),
+                    problems))
         .orElse(row);
   }
 

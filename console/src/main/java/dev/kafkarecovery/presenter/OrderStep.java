@@ -5,7 +5,6 @@ import dev.kafkarecovery.execute.OrderChange;
 import dev.kafkarecovery.execute.OrderResult;
 import dev.kafkarecovery.files.UnfinishedRun;
 import dev.kafkarecovery.finding.Stage;
-import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.OrderText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.RecoveryContext;
@@ -23,6 +22,7 @@ import java.util.stream.Collectors;
 /** The step that puts back the replica orders that a killed run left changed. */
 public final class OrderStep {
   static final String KEY = "ORDER";
+  private static final String TITLE = "Restore the replica order";
 
   private final Desk desk;
   private final Operations operations;
@@ -43,25 +43,21 @@ public final class OrderStep {
     List<StepRow> rows = new ArrayList<>();
     byJournal.forEach(
         (journal, runs) ->
-            rows.add(
-                operations.withFailure(
-                    row(journal, UnfinishedRun.merged(runs)), "incomplete: see below")));
+            rows.add(operations.withFailure(row(journal, UnfinishedRun.merged(runs)))));
     return rows;
   }
 
   private StepRow row(Path journal, Map<TopicPartition, OrderChange> changes) {
-    boolean running = operations.running(OrderRestoreWorkflow.class);
-    boolean offline =
-        changes.keySet().stream().allMatch(id -> desk.incident().decision(id).isPresent());
-    return new StepRow(
-        key(journal),
-        Words.count(changes.size(), "changed replica order"),
-        "preferred leaders differ",
-        running ? "working ..." : offline ? "restore, after electing" : "restore the order",
-        Role.WAITING,
-        OptionalDouble.empty(),
-        List.of(OrderText.origin(journal)),
-        running ? Optional.empty() : Optional.of(() -> review(journal, changes)));
+    StepRow row =
+        StepRow.of(
+            key(journal),
+            StepRow.State.OPEN,
+            TITLE,
+            "changed in " + Words.count(changes.size(), "partition"),
+            List.of(OrderText.origin(journal)));
+    return operations.running(OrderRestoreWorkflow.class)
+        ? row.showing(StepRow.State.RUNNING, "working ...", OptionalDouble.empty(), List.of())
+        : row.reviewedBy(() -> review(journal, changes));
   }
 
   private static String key(Path journal) {
@@ -101,6 +97,7 @@ public final class OrderStep {
     var unused =
         operations.startStep(
             key(journal),
+            TITLE,
             workflow,
             done ->
                 List.of(

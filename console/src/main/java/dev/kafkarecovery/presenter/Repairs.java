@@ -1,33 +1,31 @@
 package dev.kafkarecovery.presenter;
 
-import dev.kafkarecovery.check.controller.ControllerCheck;
+import dev.kafkarecovery.check.replicas.MoveWorkflow;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
-import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.unfinished.DismissWorkflow;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.finding.MoveProgress;
 import dev.kafkarecovery.finding.NextStep;
-import dev.kafkarecovery.finding.Severity;
-import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.repair.Unfinished;
-import dev.kafkarecovery.terminal.Role;
+import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.Families;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.ui.Binding;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
 
 /** Shows the findings of the last check as steps, and runs their repairs. */
 public final class Repairs {
-  private record Running(Kind<?> kind, String action, Run<MoveProgress> run) {}
+  /** The key of a running move, which stands for every finding that asks for one. */
+  static final String MOVE = "MOVE";
+
+  private record Running(String key, String action, Run<MoveProgress> run) {}
 
   private final Desk desk;
   private final Checks checks;
@@ -50,79 +48,61 @@ public final class Repairs {
         });
   }
 
+  /** Those that run come first. */
   public List<StepRow> rows() {
-    // Until something is elected, the screen belongs to the elections and to what blocks now.
-    boolean early =
-        !desk.incident().decisions().isEmpty()
-            && checks
-                .findings()
-                .filter(
-                    found -> found.history().anyElection() || found.has(TemporarySettings.IN_FORCE))
-                .isEmpty();
-    Map<Kind<?>, StepRow> rows = new LinkedHashMap<>();
-    for (Checks.Step step : checks.steps()) {
-      if (!step.kind().equals(ReplicaCheck.OFFLINE)
-          && !step.kind().equals(UnfinishedCheck.NOT_RESTORED)
-          && (!early
-              || (step.kind().stage().compareTo(Stage.ELECTIONS) < 0
-                  && !step.kind().equals(ControllerCheck.NO_CONTROLLER))
-              || step.kind().severity() == Severity.BLOCKING
-              || dismissible(step.kind()).isPresent())) {
-        rows.put(step.kind(), operations.withFailure(row(step), "incomplete: see below"));
-      }
-    }
+    List<StepRow> rows = new ArrayList<>();
     for (Running one : running) {
-      if (one.kind().equals(UnfinishedCheck.NOT_RESTORED)) {
-        continue;
-      }
-      Optional<MoveProgress> progress = one.run().progress();
-      StepRow row =
-          rows.getOrDefault(
-              one.kind(),
-              new StepRow(
-                  one.kind().code(),
-                  one.action(),
-                  "",
-                  "",
-                  Role.WAITING,
-                  OptionalDouble.empty(),
-                  List.of(),
-                  Optional.empty()));
-      rows.put(
-          one.kind(),
-          row.showing(
+      Optional<MoveProgress> progress =
+          one.run().ending().isPresent() ? Optional.empty() : one.run().progress();
+      rows.add(
+          new StepRow(
+              one.key(),
+              StepRow.State.RUNNING,
+              one.action(),
               progress.map(RepairText::timeLeft).orElse("working ..."),
-              progress
-                  .map(known -> OptionalDouble.of(known.fraction()))
-                  .orElse(OptionalDouble.empty()),
-              progress.map(RepairText::progress).stream().toList()));
+              progress.isPresent()
+                  ? OptionalDouble.of(progress.get().fraction())
+                  : OptionalDouble.empty(),
+              progress.map(RepairText::progress).stream().toList(),
+              Optional.empty()));
     }
-    return List.copyOf(rows.values());
+    for (Checks.Step step : checks.steps()) {
+      boolean runs = running.stream().anyMatch(one -> one.key().equals(step.kind().code()));
+      if (!runs && !step.kind().equals(UnfinishedCheck.NOT_RESTORED)) {
+        rows.add(operations.withFailure(row(step)));
+      }
+    }
+    return rows;
   }
 
   private StepRow row(Checks.Step step) {
-    Role role =
-        switch (step.kind().severity()) {
-          case BLOCKING -> Role.OFFLINE;
-          case UNKNOWN, PENDING -> Role.WAITING;
-          case NOTICE -> Role.DIM;
-        };
     NextStep next = step.finding().step();
-    return new StepRow(
-        step.kind().code(),
-        step.problem(),
-        step.effect(),
-        step.label(),
-        role,
-        OptionalDouble.empty(),
-        step.details(),
-        next.repair().map(request -> () -> reviews.begin(step.finding(), request)));
+    List<String> details =
+        new ArrayList<>(
+            List.of("%s: %s.".formatted(DecisionText.capital(step.problem()), step.effect())));
+    details.addAll(step.details());
+    // A move covers more partitions than any one finding counts.
+    String cost =
+        next.action() == ReplicaCheck.Step.MOVE ? step.effect() + " until then" : step.problem();
+    StepRow row =
+        StepRow.of(
+            step.kind().code(),
+            step.finding().optional() ? StepRow.State.OPTIONAL : StepRow.State.OPEN,
+            step.label(),
+            cost,
+            details);
+    return next.repair()
+        .map(request -> row.reviewedBy(() -> reviews.begin(step.finding(), request)))
+        .orElse(row);
   }
 
   public Binding lowerMinIsr(Optional<StepRow> cursor) {
     Kind<?> kind =
         cursor
-                .filter(row -> row.key().equals(ReplicaCheck.INTERNAL_BELOW_MIN_ISR.code()))
+                .filter(
+                    row ->
+                        row.key().equals(ReplicaCheck.INTERNAL_BELOW_MIN_ISR.code())
+                            || (row.key().equals(MOVE) && checks.internalNotWritable() > 0))
                 .isPresent()
             ? ReplicaCheck.INTERNAL_BELOW_MIN_ISR
             : ReplicaCheck.BELOW_MIN_ISR;
@@ -174,10 +154,11 @@ public final class Repairs {
   private void apply(Kind<?> kind, RepairReview review) {
     running.add(
         new Running(
-            kind,
+            review.repair() instanceof MoveWorkflow ? MOVE : kind.code(),
             review.action(),
             operations.startStep(
                 kind.code(),
+                review.action(),
                 review.repair(),
                 done -> RepairText.totals(done.results()),
                 done -> RepairText.problems(done.results()),

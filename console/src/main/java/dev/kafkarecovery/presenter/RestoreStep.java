@@ -5,6 +5,7 @@ import dev.kafkarecovery.applications.TopicKind;
 import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.salvage.Fate;
@@ -12,12 +13,12 @@ import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
-import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.ApplicationText;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
@@ -90,10 +91,9 @@ public final class RestoreStep {
           ? withheldRows(review)
           : List.of(
               row(
-                  leftOut,
-                  "left out as doubtful",
-                  "restore if wanted",
-                  Role.DIM,
+                  StepRow.State.OPTIONAL,
+                  "Decide on %s left out".formatted(Words.count(leftOut, "doubtful record")),
+                  "",
                   List.of(
                       "Decide on these with the topics' owners. Some may have been acknowledged, but restoring them could repeat records, or bring back ones that were dropped, deleted or never committed. They stay in the salvage directory, and the review shows them."),
                   review));
@@ -112,16 +112,19 @@ public final class RestoreStep {
                 "%s in %s"
                     .formatted(
                         Words.count(one.records(), "record"), Words.place(one.directory()))));
-    boolean collect = uncollected.getAsBoolean();
-    StepRow row =
-        row(
-            step.get().finding().summary().count(),
-            missing(topics),
-            collect ? "restore, after collecting" : step.get().label(),
-            Role.WAITING,
-            details,
-            review);
-    return List.of(operations.withFailure(row, "incomplete: " + row.next()));
+    Finding<?> finding = step.get().finding();
+    String cost =
+        finding.step().waits()
+            ? "after " + StepText.earlier(finding.step())
+            : "puts them back at new offsets";
+    return List.of(
+        operations.withFailure(
+            row(
+                StepRow.State.OPEN,
+                "Restore up to " + Words.count(finding.count(), "saved record"),
+                cost,
+                details,
+                review)));
   }
 
   /** The way back to the review, while an application may still need its records. */
@@ -139,10 +142,9 @@ public final class RestoreStep {
     }
     return List.of(
         row(
-            records,
-            "left out for applications",
-            "restore if advised",
-            Role.DIM,
+            StepRow.State.OPTIONAL,
+            "Restore applications' state if advised",
+            Words.count(records, "record") + " left out",
             List.of(
                 "They belong to applications' own topics, and stay in the salvage directory. In the review, ^w restores positions and state, and ^g corrects a wrong guess."),
             review));
@@ -207,22 +209,9 @@ public final class RestoreStep {
         () -> apply(workflow, proposal));
   }
 
-  private static String missing(Set<String> topics) {
-    return "missing from " + Words.count(topics.size(), "topic");
-  }
-
   private static StepRow row(
-      long records, String effect, String next, Role role, List<String> details, Runnable action) {
-
-    return new StepRow(
-        KEY,
-        Words.count(records, "salvaged record"),
-        effect,
-        next,
-        role,
-        OptionalDouble.empty(),
-        details,
-        Optional.of(action));
+      StepRow.State state, String title, String cost, List<String> details, Runnable action) {
+    return StepRow.of(KEY, state, title, cost, details).reviewedBy(action);
   }
 
   private List<Binding> choices(RestoreProposal proposal, Topics topics) {
@@ -342,23 +331,18 @@ public final class RestoreStep {
 
   private void apply(RestoreWorkflow workflow, RestoreProposal proposal) {
     long total = proposal.records();
+    String title = new RestoreReview(proposal).action();
     Clock clock = desk.app().clock();
     Instant begun = clock.instant();
     Run<RestoreProgress> run =
         operations.startStep(
             KEY,
+            title,
             workflow,
             done -> List.of(RestoreText.result(done.acknowledged(), total, done.complete())),
             done -> RestoreText.obstacles(done.obstacles(), RestoreReview::advice),
             () -> running = Optional.empty());
-    StepRow row =
-        row(
-            total,
-            missing(proposal.topics()),
-            "",
-            Role.WAITING,
-            List.of(),
-            () -> operations.offerStop(run));
+    StepRow row = row(StepRow.State.RUNNING, title, "", List.of(), () -> operations.offerStop(run));
     running =
         Optional.of(
             () -> {
@@ -372,10 +356,10 @@ public final class RestoreStep {
                               .multipliedBy(total - done)
                               .dividedBy(done));
               return row.showing(
+                  StepRow.State.RUNNING,
                   left,
                   OptionalDouble.of((double) done / Math.max(1, total)),
-                  List.of(
-                      "Restored %s. c stops it.".formatted(RestoreText.progress(progress, total))));
+                  List.of("Put back: %s.".formatted(RestoreText.progress(progress, total))));
             });
   }
 }

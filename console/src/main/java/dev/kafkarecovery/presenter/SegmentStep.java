@@ -7,7 +7,6 @@ import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.terminal.Key;
-import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.RunText;
@@ -17,6 +16,7 @@ import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.PromptScreen;
 import dev.kafkarecovery.ui.QuestionScreen;
+import dev.kafkarecovery.ui.TextScreen;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.election.LeaderWorkflow;
 import dev.kafkarecovery.workflow.salvage.RemoteComparison;
@@ -25,6 +25,7 @@ import dev.kafkarecovery.workflow.salvage.SegmentWorkflow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -79,12 +80,9 @@ final class SegmentStep {
             .filter(Decision::risksRemote)
             .map(Decision::id)
             .collect(Collectors.toSet());
-    boolean reminded =
-        desk.incident().advice().steps().stream()
-            .anyMatch(step -> step.action() == Action.COPY_SEGMENTS);
     boolean needed =
         offloaded
-            || reminded
+            || advised()
             || !offline.isEmpty()
             || compared.filter(one -> one.open() > 0).isPresent();
     basis =
@@ -126,6 +124,10 @@ final class SegmentStep {
     RemoteSurvey survey = survey(context, wanted, CopiedSegments.NONE);
     if (context.readOnly().isEmpty()) {
       survey.record(context.log(), dismiss);
+      if (dismiss) {
+        var unused = desk.incident().collector().readJournals(failure -> {});
+        desk.jobs().post(desk.incident()::evidenceChanged);
+      }
     }
     return new Compared(
         wanted,
@@ -143,52 +145,88 @@ final class SegmentStep {
   }
 
   List<StepRow> rows() {
-    if (compared.isEmpty() || compared.get().open() == 0) {
+    if (compared.isEmpty() || (compared.get().open() == 0 && !advised())) {
       return List.of();
     }
     Compared one = compared.get();
-    Runnable action = () -> running.ifPresentOrElse(operations::offerStop, () -> ask(one));
+    String cost =
+        one.survey().missing() == 0
+            ? "Kafka may delete them"
+            : "up to %s exist only there".formatted(Words.count(one.survey().missing(), "record"));
     StepRow row =
-        new StepRow(
-            KEY,
-            SegmentText.problem(one.open()),
-            one.survey().beforeElection() ? "at risk after elections" : "Kafka may delete them",
-            "copy, then collect",
-            Role.WAITING,
-            OptionalDouble.empty(),
-            Stream.concat(trouble.stream(), one.listing().stream()).toList(),
-            Optional.of(action));
+        StepRow.of(
+                KEY,
+                StepRow.State.OPEN,
+                SegmentText.STEP,
+                cost,
+                Stream.concat(trouble.stream(), one.listing().stream()).toList())
+            .reviewedBy(() -> running.ifPresentOrElse(operations::offerStop, () -> list(one)));
     if (running.isPresent()) {
       return List.of(
           row.showing(
+              StepRow.State.RUNNING,
               Words.size(running.get().progress().orElse(0L)),
-              OptionalDouble.of(0),
-              List.of("c stops it.")));
+              OptionalDouble.empty(),
+              List.of()));
     }
-    return List.of(operations.withFailure(row, "incomplete: " + row.next()));
+    return List.of(operations.withFailure(row));
+  }
+
+  private boolean advised() {
+    return desk.incident().advice().steps().stream()
+        .anyMatch(step -> step.action() == Action.COPY_SEGMENTS);
+  }
+
+  /** Names the segments before it asks for their copies. */
+  private void list(Compared one) {
+    App app = desk.app();
+    app.open(
+        new TextScreen(
+            app,
+            () -> "Copy these segments from remote storage into a folder",
+            width -> TextScreen.wrap(one.listing(), width)) {
+          @Override
+          public List<Binding> bindings() {
+            List<Binding> bindings = new ArrayList<>(super.bindings());
+            bindings.add(0, dismissal());
+            bindings.add(
+                0,
+                Binding.of(
+                    'c',
+                    "name the folder",
+                    "save the records of the copies",
+                    () -> {
+                      app.close(this);
+                      ask(one);
+                    }));
+            return bindings;
+          }
+        });
+  }
+
+  private Binding dismissal() {
+    App app = desk.app();
+    return Binding.of(
+            Key.ctrl('n'),
+            "cannot copy",
+            "go on without these segments",
+            () -> {
+              app.close(app.top());
+              app.open(
+                  new QuestionScreen(app, SegmentText.DISMISS, () -> compare(/* dismiss= */ true)));
+            })
+        .unless(desk.context()::readOnly);
   }
 
   private void ask(Compared one) {
     App app = desk.app();
-    Binding dismiss =
-        Binding.of(
-                Key.ctrl('n'),
-                "cannot copy",
-                "go on without these segments",
-                () -> {
-                  app.close(app.top());
-                  app.open(
-                      new QuestionScreen(
-                          app, SegmentText.DISMISS, () -> compare(/* dismiss= */ true)));
-                })
-            .unless(desk.context()::readOnly);
     app.open(
         PromptScreen.forFile(
             app,
             SegmentText.TITLE,
             () -> SegmentText.FOLDER,
             lastCopies,
-            List.of(dismiss),
+            List.of(dismissal()),
             copies -> {
               lastCopies = copies.toString();
               Path folder =
@@ -223,6 +261,7 @@ final class SegmentStep {
         Optional.of(
             operations.startStep(
                 KEY,
+                SegmentText.STEP,
                 workflow,
                 done -> List.of(SegmentText.saved(done.offsets(), folder)),
                 done ->

@@ -5,6 +5,7 @@ import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.Observed.Reason;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.plan.BrokerOutlook;
 import dev.kafkarecovery.plan.StartAdvice;
@@ -189,7 +190,12 @@ final class BrokersPane {
       }
     }
     for (BrokerRecovery one : known) {
-      if (!one.start().notes().isEmpty()) {
+      // Its disk shows that it is down, so nothing depends on a log that was not found.
+      boolean needsNoLog =
+          one.timeLeft().isUnknown(Reason.NOT_REQUESTED)
+              && one.start().diskChecked()
+              && !one.start().running();
+      if (one.start().notes().size() > (needsNoLog && !one.detail().isEmpty() ? 1 : 0)) {
         String note = one.start().notes().get(0);
         return Optional.of(shorten(one.broker() + ": " + note, room) + " (f: details)");
       }

@@ -23,9 +23,6 @@ import java.util.TreeMap;
 
 /** Says why nothing can be elected, and shows the controllers while one is in trouble. */
 final class DiagnosisPane {
-  /** With offline partitions below it, the pane keeps to this many rows. */
-  private static final int BANNER_ROWS = 6;
-
   private DiagnosisPane() {}
 
   /** Draws at the top of the canvas, and returns how many rows it took. */
@@ -35,15 +32,12 @@ final class DiagnosisPane {
     }
     List<String> sentences = GapText.sentences(snapshot);
     List<TextScreen.Line> lines = TextScreen.wrap(sentences, canvas.width() - 4);
+    int cause = sentences.isEmpty() ? 0 : Text.wrap(sentences.get(0), canvas.width() - 4).size();
     int rows =
-        snapshot.partitions().isEmpty()
-            ? canvas.height()
-            : Math.min(
-                Math.min(canvas.height(), lines.size() + 2),
-                Math.max(BANNER_ROWS, canvas.height() / 3));
+        2 + Math.min(lines.size(), Math.max(cause, canvas.height() < 36 ? 3 : canvas.height() / 3));
     Canvas box = canvas.part(0, 0, canvas.width(), rows);
     Canvas inside = Frame.draw(box, Role.BORDER_ACTIVE, "Diagnosis", "d: details");
-    int cause = sentences.isEmpty() ? 0 : Text.wrap(sentences.get(0), inside.width()).size();
+
     for (int y = 0; y < Math.min(lines.size(), inside.height()); y++) {
       inside.put(0, y, lines.get(y).text(), y < cause ? Role.OFFLINE : Role.TEXT);
     }

@@ -173,6 +173,7 @@ record DownBrokersPane(App app, Session session) {
       }
     }
     lines.addAll(text.all());
+    session.collect().volumes().forEach(volume -> lines.add(AdviceLine.of(volume)));
     lines.addAll(PodText.resume(advice().paused()));
     return lines.isEmpty()
         ? List.of(AdviceLine.of("Nothing is known about a broker that is down."))
@@ -180,13 +181,15 @@ record DownBrokersPane(App app, Session session) {
   }
 
   /** The main screen before any broker has answered. */
-  void drawWithoutCluster(Canvas canvas) {
+  void drawWithoutCluster(Canvas canvas, StepsPane steps) {
     StoppedCluster stopped = session.progress().stopped();
     OutageText outage = new OutageText(advice());
     int width = canvas.width() - 2;
     List<TextScreen.Line> above = connection(width);
-    NextLine.withoutCluster(advice(), width)
-        .ifPresent(line -> add(above, line, Role.STRONG, width));
+    if (session.connecting()) {
+      var unused = put(canvas, 2, above);
+      return;
+    }
     List<TextScreen.Line> below = new ArrayList<>();
     List<String> problems = stopped.problems();
     if (!problems.isEmpty()) {
@@ -195,9 +198,7 @@ record DownBrokersPane(App app, Session session) {
       add(below, problems.size() == 1 ? first : first + more, Role.WAITING, width);
     }
     outage.summary().forEach(sentence -> add(below, sentence, Role.TEXT, width));
-    if (!stopped.brokers().isEmpty()) {
-      add(below, "f shows each broker's verdict and its reasons.", Role.NOTICE, width);
-    } else if (problems.isEmpty() && session.trouble().isPresent()) {
+    if (stopped.brokers().isEmpty() && problems.isEmpty() && session.trouble().isPresent()) {
       add(below, session.progress().hint(), Role.NOTICE, width);
     }
     BrokersPane brokers =
@@ -206,12 +207,14 @@ record DownBrokersPane(App app, Session session) {
             session.progress().brokers(),
             session.progress()::needsSource,
             outage::note);
-    int y = put(canvas, 2, above) + 1;
-    int rows = brokers.height(Math.max(3, canvas.height() - y - below.size() - 2));
+    int y = put(canvas, 1, above);
+    int rows = brokers.height(Math.max(3, canvas.height() - y - below.size() - 7));
     if (rows > 0) {
-      brokers.draw(canvas.part(0, y, canvas.width(), rows), /* withCursor= */ true);
+      brokers.draw(canvas.part(0, y, canvas.width(), rows), /* withCursor= */ false);
     }
-    var unused = put(canvas, y + rows, below);
+    y += rows;
+    y += steps.draw(canvas.part(0, y, canvas.width(), canvas.height() - y), 2, /* focused= */ true);
+    var unused = put(canvas, y, below);
   }
 
   private List<TextScreen.Line> connection(int width) {

@@ -19,7 +19,6 @@ import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.App;
 import dev.kafkarecovery.ui.Binding;
 import dev.kafkarecovery.ui.Frame;
-import dev.kafkarecovery.ui.PromptScreen;
 import dev.kafkarecovery.ui.Screen;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -108,28 +107,7 @@ final class LeaderScreen extends Screen {
     }
     incident.choices().choose(possible, broker);
     app.close(this);
-    List<TopicPartition> overridden =
-        possible.stream()
-            .filter(one -> incident.override(one).isPresent())
-            .map(Decision::id)
-            .toList();
-    if (!overridden.isEmpty()) {
-      app.open(
-          new PromptScreen(
-              app,
-              "Why broker %d?".formatted(broker),
-              "Optional. It is written to the plan, the journal and the report.",
-              "",
-              reason -> {
-                if (!reason.isEmpty()) {
-                  incident.choices().note(overridden, reason);
-                }
-                return Optional.empty();
-              }));
-    }
-    if (possible.size() < decisions.size()) {
-      app.say(OverrideText.partlyChosen(broker, possible.size(), decisions.size()));
-    }
+    app.say(OverrideText.chosenFor(broker, possible.size(), decisions.size()));
   }
 
   @Override
@@ -141,7 +119,7 @@ final class LeaderScreen extends Screen {
             : "New leader of " + Words.count(decisions.size(), "partition");
     Canvas inside = Frame.dialog(canvas, WIDTH, brokers.size() + 6, title);
     inside.put(2, 0, "BROKER", Role.COLUMN_HEAD);
-    inside.put(11, 0, "DATA LOSS", Role.COLUMN_HEAD);
+    inside.put(11, 0, "TRUNCATED", Role.COLUMN_HEAD);
     int height = inside.height() - 4;
     first = Frame.firstRow(first, cursor, brokers.size(), height);
     for (int i = 0; i < height && first + i < brokers.size(); i++) {

@@ -1,18 +1,16 @@
 package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.advice.Action;
-import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.presenter.ReviewKey;
+import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Canvas;
-import dev.kafkarecovery.terminal.Ground;
 import dev.kafkarecovery.terminal.Key;
-import dev.kafkarecovery.terminal.Role;
-import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.Words;
@@ -24,18 +22,16 @@ import dev.kafkarecovery.ui.LineInput;
 import dev.kafkarecovery.ui.PromptScreen;
 import dev.kafkarecovery.ui.Screen;
 import dev.kafkarecovery.ui.TextScreen;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 
-/** What is wrong, what to do now, and what it costs: one line for each cause. */
+/** The brokers that do not serve, the steps to take, and the offline partitions. */
 final class MainScreen extends Screen {
-  /** A snapshot that is older is said to be. */
-  private static final Duration OLD = Duration.ofSeconds(15);
+  private static final String TAKE_STEP =
+      "review the current step, the one under the cursor, or the election of the selected partitions";
 
   private final App app;
   private final Session session;
@@ -43,9 +39,10 @@ final class MainScreen extends Screen {
   private final PartitionTable table;
   private Optional<LineInput> filter = Optional.empty();
   private int changesDrawn;
-  private final RecoveryTable whole;
+  private final TablePane partitions;
+  private final StepsPane steps;
   private final DownBrokersPane down;
-  private boolean onBrokers;
+  private final Cursor cursor;
 
   MainScreen(App app, Session session) {
     this.app = app;
@@ -53,7 +50,9 @@ final class MainScreen extends Screen {
     this.incident = session.incident();
     this.table = new PartitionTable(incident);
     this.down = new DownBrokersPane(app, session);
-    this.whole = new RecoveryTable(session, table);
+    this.partitions = new TablePane(incident, table);
+    this.steps = new StepsPane(session);
+    this.cursor = new Cursor(session, steps, table);
   }
 
   @Override
@@ -70,22 +69,23 @@ final class MainScreen extends Screen {
           Binding.move(Key.Kind.DOWN, () -> table.move(1)),
           Binding.move(Key.Kind.UP, () -> table.move(-1)));
     }
+    refresh();
+    Optional<StepRow> step = Optional.of(steps.cursor().row());
     List<Binding> bindings = partitionKeys();
-    whole.step().ifPresent(step -> whole.bindStep(app, step, bindings));
-    if (onBrokers || (incident.snapshot().isEmpty() && !incident.recovery().isEmpty())) {
-      bindings.removeIf(one -> one.keys().contains(Key.of(Key.Kind.ENTER)));
-      bindings.add(0, down.enter(onBrokers));
-    }
-    bindings.add(session.repairs().lowerMinIsr(whole.step()));
-    bindings.add(session.repairs().dismiss(whole.step()));
+    bindings.add(0, table.selection().count() > 0 ? electSelected() : takeStep(steps.cursor()));
+    bindings.add(1, enter());
+    bindings.add(session.repairs().lowerMinIsr(step).ifRoom());
+    bindings.add(session.repairs().dismiss(step));
     bindings.add(
-        Binding.of('l', "report", "show events, warnings and the incident report", this::events)
+        Binding.of(
+                'l',
+                incident.decisions().isEmpty() ? "report" : "",
+                "show the incident report, warnings and events",
+                this::report)
             .ifRoom());
-    Copying.bindings(app, "the row, or the step's command,", this::copied)
-        .forEach(
-            one ->
-                bindings.add(
-                    one.unless(() -> whole.step().isPresent() ? Optional.empty() : noRow())));
+    for (Binding copy : Copying.bindings(app, "the row, or the step's command,", this::copied)) {
+      bindings.add(copy.labelled("").unless(this::noRow));
+    }
     bindings.add(
         Binding.of(
                 's',
@@ -101,75 +101,72 @@ final class MainScreen extends Screen {
     bindings.add(
         Binding.of(
             '?',
-            "all keys",
+            "keys",
             "this help",
             () -> app.open(HelpScreen.of(app, this, ReviewKey.byReview()))));
     bindings.add(Binding.of('q', "quit", "quit", session::quit));
     bindings.add(
         Binding.of(Key.Kind.ESCAPE, "", "clear the filter and the selection", this::clear));
+    bindings.add(Binding.move(Key.Kind.DOWN, cursor::down).or(Key.of('j')));
+    bindings.add(Binding.move(Key.Kind.UP, cursor::up).or(Key.of('k')));
+    bindings.add(Binding.move(Key.Kind.PAGE_DOWN, () -> cursor.jump(10)));
+    bindings.add(Binding.move(Key.Kind.PAGE_UP, () -> cursor.jump(-10)));
     bindings.add(
-        Binding.of(Key.Kind.TAB, "", "put the cursor on the next step", this::goToNextStep)
-            .unless(this::noOtherStep));
-    bindings.add(Binding.move(Key.Kind.DOWN, this::down).or(Key.of('j')));
-    bindings.add(Binding.move(Key.Kind.UP, this::up).or(Key.of('k')));
-    bindings.add(Binding.move(Key.Kind.PAGE_DOWN, () -> whole.move(10)));
-    bindings.add(Binding.move(Key.Kind.PAGE_UP, () -> whole.move(-10)));
-    bindings.add(Binding.move(Key.Kind.HOME, whole::home).or(Key.of('g')));
-    bindings.add(Binding.move(Key.Kind.END, whole::end).or(Key.of('G')));
+        Binding.move(Key.Kind.HOME, () -> cursor.jump(-table.rows().size())).or(Key.of('g')));
+    bindings.add(
+        Binding.move(Key.Kind.END, () -> cursor.jump(table.rows().size())).or(Key.of('G')));
     bindings.replaceAll(one -> one.disabled().get().isPresent() ? one.labelled("") : one);
     return bindings;
   }
 
   /** In the order in which the footer keeps them. */
   private List<Binding> partitionKeys() {
-    boolean needsBroker = table.count(one -> !one.cause().actOn().isEmpty()) > 0;
-    boolean anyDown = incident.snapshot().filter(seen -> seen.down().isEmpty()).isEmpty();
-    boolean aboutBrokers = needsBroker || (anyDown && incident.decisions().isEmpty());
-    Binding lost =
-        Binding.of(
-            'b',
-            needsBroker ? "broker lost" : "",
-            "declare that a broker will not return with its data",
-            this::lostBrokers);
-    Binding export =
-        Binding.of(
-            'e',
-            "export",
-            "export a plan of the advised and the selected elections",
-            () ->
-                session.files().exportPlan(table.selection().count() == 0 ? List.of() : targets()));
+    boolean offline = !incident.decisions().isEmpty();
+    boolean aboutBrokers = !onTable() && !incident.advice().nodesTo(Action.DECLARE_LOST).isEmpty();
     return new ArrayList<>(
         List.of(
-            Binding.of('c', electLabel(), "review the selected elections, then elect", this::review)
-                .unless(this::notElectable),
-            down.binding().labelled(aboutBrokers ? "down brokers" : ""),
             Binding.of(
-                    Key.Kind.ENTER,
-                    table.cursor().flatMap(TableRows.Row::partition).isPresent()
-                        ? "details"
-                        : "open",
-                    "open or close the group, or show the partition's details",
-                    this::enter)
-                .unless(this::noRow)
+                    Key.Kind.TAB,
+                    !offline ? "" : onTable() || !steps.following() ? "steps" : "table",
+                    "go to the current step, and from there to the partitions",
+                    cursor::tab)
                 .ifRoom(),
-            lost.unless(this::noSnapshot).ifRoom(),
+            Binding.of(
+                    ' ',
+                    onTable() ? "select" : "",
+                    "select the partition, or those of the group or the step",
+                    this::select)
+                .unless(this::nothingHere)
+                .ifRoom(),
+            Binding.of(
+                    'b',
+                    aboutBrokers ? "lost" : "",
+                    "declare that a broker will not return with its data",
+                    this::lostBrokers)
+                .unless(this::noSnapshot)
+                .ifRoom(),
             Binding.of(
                     'o',
-                    "other leader",
+                    onTable() ? "other leader" : "",
                     "choose another leader",
                     () -> app.open(new LeaderScreen(app, incident, targets())))
                 .unless(this::nothingHere)
                 .ifRoom(),
-            export.unless(this::noneOffline).ifRoom(),
             Binding.of(
-                    '/',
-                    incident.decisions().isEmpty() ? "" : "filter",
-                    "filter the partitions",
-                    () -> filter = Optional.of(new LineInput(table.filter())))
+                    'e',
+                    "export",
+                    "export a plan of the advised and the selected elections",
+                    () ->
+                        session
+                            .files()
+                            .exportPlan(table.selection().count() == 0 ? List.of() : targets()))
+                .unless(this::noneOffline)
                 .ifRoom(),
-            Binding.of(' ', "select", "select the partition, or the whole group", this::select)
-                .unless(this::nothingHere)
+            Binding.of('/', onTable() ? "filter" : "", "filter the partitions", this::beginFilter)
                 .ifRoom(),
+            down.binding()
+                .labelled(
+                    offline || incident.advice().shownNodes().isEmpty() ? "" : "down brokers"),
             Binding.of(
                     'a',
                     "",
@@ -177,7 +174,10 @@ final class MainScreen extends Screen {
                     table::toggleAll)
                 .unless(this::noneOffline),
             Binding.of(
-                    'n', "", "add a note to the election, for the plan and the journal", this::note)
+                    'n',
+                    "",
+                    "add a note or a reason to the election, for the plan and the journal",
+                    this::note)
                 .unless(this::nothingHere),
             Binding.of(
                     'i',
@@ -189,24 +189,91 @@ final class MainScreen extends Screen {
                 .unless(this::noneOffline),
             Binding.of('t', "", "sort by name, loss or size", table::nextOrder)
                 .unless(this::noneOffline),
-            session.disks().binding('r').labelled(needsBroker ? "read disk" : "").ifRoom()));
+            session.disks().binding('r').labelled("")));
   }
 
   private boolean onTable() {
-    return whole.step().isEmpty() && !onBrokers;
+    return cursor.on(Cursor.Pane.PARTITIONS);
   }
 
-  private Optional<String> noOtherStep() {
-    boolean repairing = whole.nextRepair().isPresent();
-    if (repairing ? whole.atNextRepair() : table.atNextStep() && onTable()) {
-      return Optional.of("The cursor is on the next step.");
+  private void beginFilter() {
+    cursor.toPartitions();
+    filter = Optional.of(new LineInput(table.filter()));
+  }
+
+  private Binding takeStep(StepList.Item item) {
+    StepRow row = item.row();
+    if (row.state() == StepRow.State.RUNNING) {
+      return row.review().isPresent()
+          ? Binding.of('c', "stop", TAKE_STEP, row.review().get())
+          : Binding.of(
+              'c', "", TAKE_STEP, () -> app.say("This step is under way: wait for its result."));
     }
-    return repairing ? Optional.empty() : noneOffline();
+    if (steps.done() && steps.following()) {
+      return Binding.of('c', "", TAKE_STEP, () -> app.say("No step is left. l shows the report."));
+    }
+    return Binding.of(
+            'c',
+            steps.following() ? "next step" : "this step",
+            TAKE_STEP,
+            row.review().orElse(() -> take(item)))
+        .unless(this::connecting);
   }
 
-  private void goToNextStep() {
-    onBrokers = false;
-    whole.goToNextStep();
+  private void take(StepList.Item item) {
+    Step step = item.step().orElse(null);
+    if (step != null && step.action() == Action.ELECT) {
+      session.elections().review(step.partitions());
+    } else if (step != null && step.action() == Action.RECREATE) {
+      session.elections().reviewEmptyReplicas(step.partitions());
+    } else {
+      Optional<Key> key = item.step().flatMap(StepKeys::of).map(Key::of);
+      // The keys for partitions then act on those of the step.
+      if (!cursor.on(Cursor.Pane.STEPS)) {
+        cursor.toCurrentStep();
+      }
+      for (Binding binding : bindings()) {
+        if (key.isPresent()
+            && binding.keys().contains(key.get())
+            && app.disabled(binding).isEmpty()) {
+          binding.action().run();
+          return;
+        }
+      }
+      showStep();
+    }
+  }
+
+  private void showStep() {
+    app.open(TextScreen.of(app, steps.cursor().row().title(), inFull(steps.cursor())));
+  }
+
+  private static List<String> inFull(StepList.Item item) {
+    StepRow row = item.row();
+    List<String> lines = new ArrayList<>();
+    lines.add(row.title() + (row.cost().isEmpty() ? "" : ": " + row.cost()));
+    lines.add(item.caveat());
+    lines.addAll(row.details());
+    return lines;
+  }
+
+  private Binding enter() {
+    boolean onBrokers = cursor.on(Cursor.Pane.BROKERS);
+    if (onBrokers || (incident.snapshot().isEmpty() && !incident.recovery().isEmpty())) {
+      return down.enter(onBrokers);
+    }
+    boolean onGroup = onTable() && table.cursor().flatMap(TableRows.Row::partition).isEmpty();
+    return Binding.of(
+            Key.Kind.ENTER,
+            onGroup ? "open" : "details",
+            "show the details of the step or the partition, or open or close the group",
+            onTable() ? this::openRow : this::showStep)
+        .unless(this::noRow)
+        .ifRoom();
+  }
+
+  private Binding electSelected() {
+    return Binding.of('c', electLabel(), TAKE_STEP, this::review).unless(this::notElectable);
   }
 
   /** {@code elect (82 of 84)}, where some of the partitions have nobody to elect. */
@@ -230,19 +297,22 @@ final class MainScreen extends Screen {
     return table.count(one -> one.cause().step() == Situation.Step.RECREATE) > 0;
   }
 
+  /** The selected partitions, else those of the row or the step under the cursor. */
   private List<TopicPartition> targets() {
-    return table.targets().map(Decision::id).toList();
+    if (onTable() || table.selection().count() > 0) {
+      return table.targets().map(Decision::id).toList();
+    }
+    return steps.cursor().step().map(Step::partitions).orElse(List.of());
   }
 
   private List<Copying.Paragraph> copied() {
-    if (whole.step().isEmpty()) {
+    if (onTable()) {
       return prose(new TableCells(incident, table).text(table.cursor().orElseThrow()));
     }
-    var step = whole.step().get();
-    Optional<List<String>> advice = session.checks().command(step.key(), session.options());
+    Optional<List<String>> advice =
+        session.checks().command(steps.cursor().row().key(), session.options());
     if (advice.isEmpty()) {
-      String summary = "%s: %s; %s".formatted(step.problem(), step.effect(), step.next());
-      return prose(Stream.concat(Stream.of(summary), step.details().stream()).toList());
+      return prose(inFull(steps.cursor()));
     }
     // A step without a command is one sentence; a command comes below its comment.
     boolean hasCommand = advice.get().size() > 1;
@@ -254,13 +324,17 @@ final class MainScreen extends Screen {
   }
 
   private void select() {
+    if (!onTable()) {
+      table.select(table.selection().count() > 0 ? List.of() : targets());
+      return;
+    }
     table.toggleSelected();
     if (table.cursor().flatMap(TableRows.Row::partition).isPresent()) {
       table.move(1);
     }
   }
 
-  private void enter() {
+  private void openRow() {
     table
         .cursor()
         .flatMap(TableRows.Row::partition)
@@ -282,13 +356,21 @@ final class MainScreen extends Screen {
   }
 
   private Optional<String> noRow() {
-    return table.cursor().isPresent() ? Optional.empty() : Optional.of("There is nothing to open.");
+    return onTable() && table.cursor().isEmpty()
+        ? Optional.of("There is nothing to open.")
+        : connecting();
+  }
+
+  private Optional<String> connecting() {
+    return session.connecting() ? Optional.of(StatusText.NO_METADATA) : Optional.empty();
   }
 
   private Optional<String> nothingHere() {
-    return whole.step().isEmpty() && table.hasTargets()
-        ? Optional.empty()
-        : Optional.of("No offline partition is selected.");
+    boolean any =
+        onTable() || table.selection().count() > 0
+            ? table.hasTargets()
+            : steps.cursor().step().filter(step -> !step.groups().isEmpty()).isPresent();
+    return any ? Optional.empty() : Optional.of("No offline partition is selected.");
   }
 
   private Optional<String> noneOffline() {
@@ -323,12 +405,15 @@ final class MainScreen extends Screen {
   }
 
   private void lostBrokers() {
-    List<Integer> awaited =
-        table.underCursor().stream()
-            .findFirst()
-            .flatMap(entry -> incident.decision(entry.decision.id()))
-            .map(Decision::brokers)
-            .orElse(List.of());
+    List<Integer> awaited = steps.cursor().step().map(Step::nodes).orElse(List.of());
+    if (onTable() || awaited.isEmpty()) {
+      awaited =
+          targets().stream()
+              .findFirst()
+              .flatMap(incident::decision)
+              .map(Decision::brokers)
+              .orElse(List.of());
+    }
     app.open(new LostBrokersScreen(app, session, awaited));
   }
 
@@ -348,20 +433,20 @@ final class MainScreen extends Screen {
             }));
   }
 
-  private void events() {
-    List<String> lines = new ArrayList<>();
-    session.trouble().ifPresent(lines::add);
-    incident.snapshot().map(GapText::sentences).ifPresent(lines::addAll);
-    lines.addAll(incident.events());
-    if (!lines.isEmpty() && !session.elections().report().isEmpty()) {
-      lines.add("");
-    }
-    lines.addAll(session.elections().report());
+  private void report() {
+    List<String> events = new ArrayList<>();
+    session.trouble().ifPresent(events::add);
+    incident.snapshot().map(GapText::sentences).ifPresent(events::addAll);
+    events.addAll(incident.events());
+    List<String> lines = new ArrayList<>(session.elections().report());
     if (lines.isEmpty()) {
-      lines.add(
-          noSnapshot().orElse("No events since the console started, and all brokers responded."));
+      lines.add(noSnapshot().orElse("No incident is in this user's journals."));
     }
-    app.open(TextScreen.of(app, "Events", lines));
+    if (!events.isEmpty()) {
+      lines.addAll(List.of("", "## Warnings and events, the newest first"));
+      lines.addAll(events);
+    }
+    app.open(TextScreen.of(app, "Report", lines));
   }
 
   @Override
@@ -382,126 +467,65 @@ final class MainScreen extends Screen {
         });
   }
 
-  @Override
-  public void draw(Canvas canvas) {
-    // Nothing moves under an open dialog.
-    if (changesDrawn != incident.changes() && app.top() == this) {
+  /** Nothing moves under an open dialog. */
+  private void refresh() {
+    if (app.top() != this) {
+      return;
+    }
+    if (changesDrawn != incident.changes()) {
       changesDrawn = incident.changes();
       table.update();
     }
-    if (app.top() == this) {
-      whole.update();
-    }
-    onBrokers &=
-        whole.atTop()
-            && incident.recovery().values().stream().anyMatch(BrokerRecovery::willNotStart);
-    drawTitle(canvas);
+    steps.update();
+    cursor.update();
+  }
+
+  @Override
+  public void draw(Canvas canvas) {
+    refresh();
+    TitleBar.draw(canvas, session);
     Optional<ClusterSnapshot> snapshot = incident.snapshot();
+    int stepLines = canvas.height() < 27 ? 2 : canvas.height() < 42 ? 4 : canvas.height() / 6;
     if (snapshot.isEmpty()) {
-      down.drawWithoutCluster(canvas);
+      down.drawWithoutCluster(canvas, steps);
       return;
     }
     BrokersPane brokers =
         new BrokersPane(
             incident, snapshot.get(), session.progress()::needsSource, session.collect()::note);
-    int above = brokers.height(canvas.height() >= 27 ? 5 : 3);
-    if (above > 0) {
-      brokers.draw(canvas.part(0, 1, canvas.width(), above), onBrokers);
+    int y = 1 + brokers.height(canvas.height() >= 27 ? 5 : 3);
+    if (y > 1) {
+      brokers.draw(canvas.part(0, 1, canvas.width(), y - 1), cursor.on(Cursor.Pane.BROKERS));
     }
-    int diagnosis =
-        DiagnosisPane.draw(
-            canvas.part(0, 1 + above, canvas.width(), canvas.height() - 1 - above), snapshot.get());
-    above += diagnosis;
-    boolean live = session.live(app.clock().instant(), OLD);
-    above +=
-        ResultPane.draw(
-            canvas.part(0, 1 + above, canvas.width(), canvas.height() - 1 - above), session);
-    // Advice from a state that may have passed is not shown.
-    if (live || session.saved()) {
-      above +=
-          new NextLine(incident.advice(), table, whole, onTable())
-              .draw(canvas.part(0, 1 + above, canvas.width(), canvas.height()));
-    }
-    if (1 + above >= canvas.height()) {
+    y += DiagnosisPane.draw(below(canvas, y), snapshot.get());
+    y +=
+        steps.draw(
+            below(canvas, y),
+            incident.decisions().isEmpty() ? Math.max(4, stepLines) : stepLines,
+            cursor.on(Cursor.Pane.STEPS));
+    int reserved = DetailsPane.reserve(canvas.height());
+    int room = canvas.height() - y - reserved;
+    if (room < 2) {
       return;
     }
-    Canvas rest = canvas.part(0, 1 + above, canvas.width(), canvas.height());
-    DetailsPane details = new DetailsPane(incident, table, app.clock().instant());
-    int most = DetailsPane.reserve(canvas.height() - diagnosis);
-    int pane = most == 0 ? 0 : details.height(rest.width(), most, whole.step());
-    int used =
-        whole.draw(rest.part(0, 0, rest.width(), rest.height() - pane), most - pane, filter, live);
-    if (pane > 0) {
-      var unused =
-          details.draw(
-              rest.part(0, Math.min(used, rest.height() - pane), rest.width(), rest.height()),
-              whole.step());
-    }
-  }
-
-  private void drawTitle(Canvas canvas) {
-    canvas.ground(0, Ground.TITLE_BAR);
-    String state = session.state(app.clock().instant(), OLD);
-    Optional<ClusterSnapshot> snapshot = incident.snapshot();
-    int offline = incident.decisions().size();
-    // None of them is good news only where all are seen.
-    boolean unsure =
-        offline == 0 && snapshot.filter(ClusterSnapshot::mayHidePartitions).isPresent();
-    String count =
-        snapshot.isEmpty() ? "" : Words.number(offline) + (unsure ? " SEEN OFFLINE" : " OFFLINE");
-    long blocked = session.checks().notWritable();
-    if (offline == 0 && blocked > 0) {
-      long internal = session.checks().internalNotWritable();
-      count =
-          Words.number(blocked)
-              + " NOT WRITABLE"
-              + (internal == 0 || internal == blocked
-                  ? ""
-                  : " (%s internal)".formatted(Words.number(internal)));
-    }
-    int x = canvas.put(1, 0, "KAFKA RECOVERY", Role.TITLE) + 2;
-    int room = canvas.width() - x - Text.width(count) - Text.width(state) - 6;
-    String name = Text.cutMiddle(session.clusterName(), Math.max(6, Math.min(30, room)));
-    x = canvas.put(x, 0, name, Role.STRONG) + 3;
-    x =
-        canvas.put(
-            x,
-            0,
-            count,
-            offline > 0 || blocked > 0 ? Role.OFFLINE : unsure ? Role.WAITING : Role.DONE);
-    if (snapshot.isPresent()) {
-      String all = " of " + Words.count(snapshot.get().totalPartitions(), "partition");
-      if (x + Text.width(all) + 3 < canvas.width() - Text.width(state)) {
-        canvas.put(x, 0, all, Role.DIM);
+    y +=
+        Math.min(
+            room,
+            partitions.draw(
+                canvas.part(0, y, canvas.width(), room), filter, session.live(), onTable()));
+    if (reserved > 0) {
+      DetailsPane details = new DetailsPane(incident, session.now());
+      Optional<Decision> partition =
+          table.cursor().flatMap(TableRows.Row::partition).flatMap(incident::shown);
+      if (onTable() && partition.isPresent()) {
+        details.draw(below(canvas, y), partition.get());
+      } else {
+        details.draw(below(canvas, y), steps.cursor().row());
       }
     }
-    String resumed =
-        session
-            .memory()
-            .resumedFrom()
-            .map(since -> "resumed from " + Words.time(since, app.clock().instant()))
-            .orElse("");
-    if (canvas.width() - x - Text.width(state) > Text.width(resumed) + 28) {
-      canvas.putRight(canvas.width() - Text.width(state) - 4, 0, resumed, Role.NOTICE);
-    }
-    state = Text.cut(state, canvas.width() - x - 2);
-    canvas.putRight(
-        canvas.width() - 1,
-        0,
-        state,
-        session.whole(app.clock().instant(), OLD) ? Role.DONE : Role.WAITING);
   }
 
-  /** Above the table's first row are the brokers. */
-  private void up() {
-    onBrokers =
-        whole.atTop()
-            && incident.recovery().values().stream().anyMatch(BrokerRecovery::willNotStart);
-    whole.move(-1);
-  }
-
-  private void down() {
-    whole.move(onBrokers ? 0 : 1);
-    onBrokers = false;
+  private static Canvas below(Canvas canvas, int y) {
+    return canvas.part(0, y, canvas.width(), canvas.height() - y);
   }
 }

@@ -12,9 +12,25 @@ import org.jspecify.annotations.Nullable;
 
 /** Partitions that are shown together, and their totals. */
 final class PartitionGroup {
-  /** What the partitions of a group have in common: a cause, a topic, or nothing. */
-  record Key(Optional<Situation> cause, Optional<String> topic) {
+  /** What the partitions of a group have in common: a cause, a topic, a failure, or nothing. */
+  record Key(Optional<Situation> cause, Optional<String> title) {
+    static final Key FAILED = new Key(Optional.empty(), Optional.of("Not recovered"));
     static final Key ALL = new Key(Optional.empty(), Optional.empty());
+
+    /** By cause, with failures and unexpected leaders in groups of their own. */
+    static Key of(PartitionIndex.Profile profile) {
+      if (profile.failure() == PartitionIndex.Failure.PRESENT) {
+        return FAILED;
+      }
+      return new Key(
+          Optional.of(profile.cause()),
+          profile.alarm() ? Optional.of("Back online, to check") : Optional.empty());
+    }
+
+    /** Whether the group shows all its rows unless it is closed. */
+    boolean alarming() {
+      return equals(FAILED) || (online() && title.isPresent());
+    }
 
     boolean online() {
       return cause.filter(one -> one.kind() == Decision.Kind.HAS_LEADER).isPresent();

@@ -2,6 +2,7 @@ package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
@@ -186,6 +187,26 @@ final class PartitionIndex {
               : size;
     }
     return size;
+  }
+
+  /** The longest name, the most replicas beside a new leader, and the highest ID and offset. */
+  record Extent(int name, int others, int broker, long logEnd) {}
+
+  Extent extent() {
+    int name = 0;
+    int others = 0;
+    int broker = 0;
+    long logEnd = 0;
+    for (Entry entry : byName) {
+      List<Replica> replicas = entry.decision.partition().replicas();
+      name = Math.max(name, prefixes[entry.topic].length() + entry.number.length());
+      others = Math.max(others, replicas.size() - (entry.decision.leader().isPresent() ? 1 : 0));
+      for (Replica replica : replicas) {
+        broker = Math.max(broker, replica.broker());
+        logEnd = Math.max(logEnd, replica.latestLog().map(ReplicaLog::endOffset).orElse(0L));
+      }
+    }
+    return new Extent(name, others, broker, logEnd);
   }
 
   List<Profile> profiles() {

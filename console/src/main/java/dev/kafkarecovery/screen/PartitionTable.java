@@ -46,52 +46,50 @@ final class PartitionTable {
   private Optional<TableRows.Row> cursor = Optional.empty();
   private int position;
   private int lines;
-  private int spare;
 
-  /** The cursor stays on the next step until the operator moves it. */
-  private boolean following = true;
-
-  private int version;
+  /** Kept while partitions stay offline, so that the columns stay where they are. */
+  private PartitionIndex.Extent extent;
 
   PartitionTable(Incident incident) {
     this.incident = incident;
     index = new PartitionIndex(incident);
     selection = new Selection(index);
+    extent = index.extent();
   }
 
   /** Takes in what changed in the incident. */
   void update() {
+    boolean newOutage = index.profiles().stream().noneMatch(PartitionIndex.Profile::offline);
     index = new PartitionIndex(incident);
     selection.moveTo(index);
-    version++;
+    if (newOutage) {
+      extent = index.extent();
+    }
     regroup();
   }
 
-  private Optional<PartitionGroup.Key> nextStep() {
-    return incident
-        .advice()
-        .nextSituation()
-        .map(cause -> new PartitionGroup.Key(Optional.of(cause), Optional.empty()));
-  }
-
-  /** Whether the cursor stands for all partitions of the next step. */
-  boolean atNextStep() {
-    return filter.isEmpty()
-        && cursor.filter(TableRows.Row::heading).map(row -> row.group().key()).equals(nextStep());
-  }
-
-  /** Shows all partitions by cause, with the cursor on the next step. */
-  void goToNextStep() {
+  /** Unfolds the failed rows, with the cursor on the first; false if there is none. */
+  boolean showFailures() {
     view = View.CAUSE;
     order = PartitionIndex.Order.NAME;
     filter = "";
-    following = true;
+    opened.keySet().removeIf(PartitionGroup.Key::alarming);
     restart();
+    for (int i = 0; i < groups.size(); i++) {
+      if (groups.get(i).key().alarming()) {
+        moveTo(rows.indexOf(i, 0));
+        return true;
+      }
+    }
+    return false;
   }
 
-  /** Changes whenever the columns have to be measured anew. */
-  int version() {
-    return version;
+  PartitionIndex.Extent extent() {
+    return extent;
+  }
+
+  List<Column> columns() {
+    return TableColumns.of(order, extent);
   }
 
   View view() {
@@ -125,7 +123,7 @@ final class PartitionTable {
   private void restart() {
     cursor = Optional.empty();
     position = 0;
-    version++;
+
     regroup();
   }
 
@@ -162,7 +160,7 @@ final class PartitionTable {
             shared.computeIfAbsent(
                 view == View.NONE && profile.offline()
                     ? PartitionGroup.Key.ALL
-                    : new PartitionGroup.Key(Optional.of(profile.cause()), Optional.empty()),
+                    : PartitionGroup.Key.of(profile),
                 key -> new PartitionGroup(key, profiles));
       }
     }
@@ -192,7 +190,10 @@ final class PartitionTable {
 
   private static int byUrgency(PartitionGroup one, PartitionGroup other) {
     Function<PartitionGroup, Decision> first = group -> group.entries().get(0).decision;
-    return Comparator.comparing((PartitionGroup group) -> group.key().online())
+    return Comparator.comparing(
+            (PartitionGroup group) -> !group.key().equals(PartitionGroup.Key.FAILED))
+        .thenComparing(group -> group.key().online())
+        .thenComparing(group -> !group.key().alarming())
         .thenComparing(group -> Situation.of(first.apply(group)).step())
         .thenComparing(
             group -> first.apply(group).timeLeft().asOptional().orElse(Duration.ofDays(1)))
@@ -201,15 +202,10 @@ final class PartitionTable {
         .compare(one, other);
   }
 
-  /**
-   * Lets the groups share so many lines.
-   *
-   * @param extra further lines, which come and go as the cursor moves
-   */
-  void fit(int available, int extra) {
-    if (available != lines || extra != spare) {
+  /** Lets the groups share so many lines. */
+  void fit(int available) {
+    if (available != lines) {
       lines = available;
-      spare = extra;
       arrange();
     }
   }
@@ -217,13 +213,9 @@ final class PartitionTable {
   private void arrange() {
     int at = cursor.map(this::groupOf).orElse(-1);
     int place = at < 0 ? -1 : place(cursor.orElseThrow(), groups.get(at));
-    if (following && filter.isEmpty() && order == PartitionIndex.Order.NAME) {
-      at = nextStep().map(this::groupWith).orElse(-1);
-      place = -1;
-    }
     Previews previews = new Previews(groups, this::state);
     previews.share(lines, view != View.NONE);
-    previews.fill(lines + spare, at, place >= 0);
+    previews.fill(lines, at, place >= 0);
     int[] shown = previews.shown();
     rows = new TableRows(groups.size());
     for (int i = 0; i < shown.length; i++) {
@@ -282,6 +274,9 @@ final class PartitionTable {
     if (group.key().equals(PartitionGroup.Key.ALL) || (!filter.isEmpty() && groups.size() == 1)) {
       return Optional.of(true);
     }
+    if (chosen == null && group.key().alarming()) {
+      return Optional.of(true);
+    }
     return chosen == null && group.key().online()
         ? Optional.of(false)
         : Optional.ofNullable(chosen);
@@ -319,7 +314,7 @@ final class PartitionTable {
   }
 
   void move(int by) {
-    following = false;
+
     moveTo(position + by);
   }
 

@@ -109,6 +109,7 @@ public final class ReaderStep {
     var unused =
         operations.startStep(
             KEY,
+            "Add readers",
             workflow,
             done -> sentences(workflow, done, /* failed= */ false),
             done -> sentences(workflow, done, /* failed= */ true),

@@ -73,11 +73,11 @@ record ReplicaCells(TableCells.Cell broker, TableCells.Cell end, TableCells.Cell
     if (replica.latestLog().isEmpty()) {
       Optional<Long> loaded = recovery.map(one -> one.start().loadedEnds().get(id));
       return loaded.isPresent()
-          ? of(broker + " provisional", Words.number(loaded.get()), "", Role.NOTICE)
+          ? of(broker + " log", Words.number(loaded.get()), "", Role.NOTICE)
           : of(broker, source.isEmpty() ? "unknown" : source, "", Role.NOTICE);
     }
     ReplicaLog log = replica.latestLog().get();
-    String end = ReplicaText.endOffset(replica);
+    String end = Words.number(log.endOffset());
     Role role = leads ? Role.STRONG : Role.TEXT;
     if (!leads && elected.isPresent()) {
       boolean ahead = ahead(replica, elected);
@@ -88,10 +88,13 @@ record ReplicaCells(TableCells.Cell broker, TableCells.Cell end, TableCells.Cell
       }
       if (ahead) {
         end = "▲ " + end;
-        role = Role.LOSS;
+        role = Role.STRONG;
       } else if (log.endsBefore(elected.get().lastEpoch(), elected.get().endOffset())) {
         role = Role.DIM;
       }
+    }
+    if (replica.lastSeen().isPresent()) {
+      source = "was";
     }
     return of((broker + " " + source).strip(), end, ReplicaText.epoch(replica), role);
   }

@@ -1,6 +1,7 @@
 package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.execute.ElectionResult;
@@ -45,6 +46,9 @@ final class Session {
   /** Brokers that are silent for less than this are taken to be slow. */
   private static final Duration PATIENCE = Duration.ofMinutes(2);
 
+  /** A snapshot that is older is said to be. */
+  private static final Duration OLD = Duration.ofSeconds(15);
+
   private final App app;
   private final ConsoleProgram.Setup setup;
   private final Incident incident;
@@ -66,7 +70,7 @@ final class Session {
   private final ReaderStep readers;
   private Optional<ClusterException> trouble = Optional.empty();
   private Optional<Instant> unansweredSince = Optional.empty();
-  private boolean connecting;
+  private boolean mayBeSlow;
   private Optional<Screen> leaving = Optional.empty();
 
   /**
@@ -92,7 +96,7 @@ final class Session {
     disks = new DiskPrompt(desk, setup.disks(), memory);
     operations = new Operations(desk, checks, reports);
     files = new FilePrompts(desk, setup.settings().snapshotFolder());
-    elections = new Elections(desk, operations, reports, files, () -> !steps().isEmpty());
+    elections = new Elections(desk, operations, reports, files);
     repairs = new Repairs(desk, checks, operations, files, setup.disks());
     collect = new CollectStep(desk, checks, operations, setup.disks());
     restore = new RestoreStep(desk, checks, operations, collect::open);
@@ -126,6 +130,10 @@ final class Session {
       var unused = incident.collector().readJournals(failure -> {});
     }
     return context;
+  }
+
+  Instant now() {
+    return app.clock().instant();
   }
 
   Jobs jobs() {
@@ -170,9 +178,10 @@ final class Session {
     return repairs;
   }
 
-  /** The steps that follow the elections. */
+  /** The steps that have a review here, or that run. */
   List<StepRow> steps() {
-    return Stream.of(collect.rows(), repairs.rows(), restore.rows(), orders.rows())
+    return Stream.of(
+            elections.rows(), collect.rows(), repairs.rows(), restore.rows(), orders.rows())
         .flatMap(List::stream)
         .filter(row -> !collect.replaces(row))
         .toList();
@@ -188,6 +197,15 @@ final class Session {
 
   /** Takes in a look at the cluster, and tells of the first leader that came back with a loss. */
   void see(Watcher.Look look) {
+    for (Broker broker : incident.snapshot().map(ClusterSnapshot::brokers).orElse(List.of())) {
+      if (!broker.live() && look.snapshot().broker(broker.id()).filter(Broker::live).isPresent()) {
+        operations.finish(
+            StepRow.State.FINISHED,
+            "Broker %d came back".formatted(broker.id()),
+            "",
+            List.of("Seen at %s.".formatted(Words.moment(look.snapshot().takenAt()))));
+      }
+    }
     List<ElectionResult> returned = incident.see(look.snapshot(), look.led());
     List<String> surprises =
         returned.stream()
@@ -224,7 +242,12 @@ final class Session {
 
   /** What keeps the cluster from being seen; empty if it is seen, or may only be slow. */
   Optional<String> trouble() {
-    return connecting ? Optional.empty() : trouble.map(ConnectionText::summary);
+    return mayBeSlow ? Optional.empty() : trouble.map(ConnectionText::summary);
+  }
+
+  /** Whether it is too early for any advice. */
+  boolean connecting() {
+    return setup.cluster().isPresent() && incident.snapshot().isEmpty() && trouble().isEmpty();
   }
 
   /** Why the last look failed. */
@@ -239,7 +262,7 @@ final class Session {
     trouble = failure;
     unansweredSince = failure.isPresent() ? Optional.of(since) : Optional.empty();
     boolean silent = failure.isPresent() && failure.get().onlySilence();
-    connecting = silent && !wasTold && now.isBefore(since.plus(PATIENCE));
+    mayBeSlow = silent && !wasTold && now.isBefore(since.plus(PATIENCE));
     if (trouble().isEmpty()) {
       if (wasTold) {
         app.say("");
@@ -256,29 +279,35 @@ final class Session {
     }
   }
 
+  /** Whether an election from here saves what it truncates. */
+  boolean salvages() {
+    return connection.live().flatMap(RecoveryContext::salvage).isPresent();
+  }
+
   /** Whether a saved snapshot is shown instead of a cluster. */
   boolean saved() {
     return setup.cluster().isEmpty();
   }
 
   /** Whether what is shown is true now. */
-  boolean live(Instant now, Duration old) {
+  boolean live() {
+    Instant now = app.clock().instant();
     return setup.cluster().isPresent()
         && trouble.isEmpty()
         && incident
             .snapshot()
-            .filter(seen -> Duration.between(seen.takenAt(), now).compareTo(old) <= 0)
+            .filter(seen -> Duration.between(seen.takenAt(), now).compareTo(OLD) <= 0)
             .isPresent();
   }
 
   /** Whether what is shown is true now, and all there is. */
-  boolean whole(Instant now, Duration old) {
-    return live(now, old)
-        && incident.snapshot().filter(ClusterSnapshot::mayHidePartitions).isEmpty();
+  boolean whole() {
+    return live() && incident.snapshot().filter(ClusterSnapshot::mayHidePartitions).isEmpty();
   }
 
   /** The same in words, for the title. */
-  String state(Instant now, Duration old) {
+  String state() {
+    Instant now = app.clock().instant();
     boolean saved = saved();
     String mode = !saved && connection.readOnly().isPresent() ? "read-only  " : "";
     if (incident.snapshot().isEmpty()) {
@@ -286,9 +315,8 @@ final class Session {
     }
     ClusterSnapshot seen = incident.snapshot().get();
     String unseen = GapText.unseenPartitions(seen);
-    if (live(now, old)) {
-      return mode
-          + (whole(now, old) ? "● live  %sZ".formatted(Words.time(now, now)) : "▲ " + unseen);
+    if (live()) {
+      return mode + (whole() ? "● live  %sZ".formatted(Words.time(now, now)) : "▲ " + unseen);
     }
     String when =
         saved

@@ -1,159 +1,227 @@
 package dev.kafkarecovery.screen;
 
-import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.presenter.Checks;
 import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.ui.Frame;
+import dev.kafkarecovery.ui.TextScreen;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
-/** The part of the main screen's table that follows the elections. */
+/** Draws the list of steps around its cursor, with the account of the records. */
 final class StepsPane {
-  private static final int LEFT = 4;
-  private static final int GAUGE = 8;
+  private static final int LEFT = 7;
+  private static final int GAUGE = 10;
 
-  private final Supplier<List<StepRow>> source;
-  private List<StepRow> rows = List.of();
+  /** A title can name many partitions. Its details have them all. */
+  private static final int LONGEST_TITLE = 120;
 
-  /** Empty until the operator moves; the cursor is on the first row then. */
+  private final Session session;
+  private final StepList list;
+
+  /** Empty while the cursor follows the current step. */
   private Optional<String> chosen = Optional.empty();
 
-  StepsPane(Supplier<List<StepRow>> source) {
-    this.source = source;
+  StepsPane(Session session) {
+    this.session = session;
+    list = new StepList(session);
   }
 
-  /** The rows follow the advisor's steps. Those that are no step come last, unless they run. */
-  void update(List<Step> steps) {
-    List<StepRow> others = new ArrayList<>(source.get());
-    rows = new ArrayList<>();
-    for (Step step : steps) {
-      others.stream().filter(row -> row.takes(step)).forEach(rows::add);
-      others.removeIf(row -> row.takes(step));
+  void update() {
+    list.update();
+    if (position() == list.current()) {
+      follow();
     }
-    others.sort(Comparator.comparing(row -> row.role() == Role.DIM));
-    for (StepRow row : others) {
-      rows.add(row.progress().isPresent() ? 0 : rows.size(), row);
-    }
-    chosen = chosen.filter(key -> rows.stream().anyMatch(row -> row.key().equals(key)));
   }
 
-  boolean isEmpty() {
-    return rows.isEmpty();
+  void follow() {
+    chosen = Optional.empty();
   }
 
-  Optional<StepRow> cursor() {
-    return rows.isEmpty() ? Optional.empty() : Optional.of(rows.get(position()));
+  boolean following() {
+    return chosen.isEmpty();
   }
 
-  int position() {
-    for (int i = 0; i < rows.size(); i++) {
-      if (chosen.equals(Optional.of(rows.get(i).key()))) {
+  boolean done() {
+    return list.done();
+  }
+
+  StepList.Item cursor() {
+    return list.items().get(position());
+  }
+
+  private int position() {
+    for (int i = 0; i < list.items().size(); i++) {
+      if (chosen.equals(Optional.of(list.items().get(i).row().key()))) {
         return i;
       }
     }
-    return 0;
+    return list.current();
   }
 
-  Optional<StepRow> rowOf(Step step) {
-    return rows.stream().filter(row -> row.takes(step)).findFirst();
+  /** False if the cursor is at that end already. */
+  boolean move(int by) {
+    int from = position();
+    int to = Math.max(0, Math.min(list.items().size() - 1, from + by));
+    chosen = Optional.of(list.items().get(to).row().key());
+    return to != from;
   }
 
-  void goTo(StepRow row) {
-    chosen = Optional.of(row.key());
-  }
-
-  void moveTo(int position) {
-    chosen = Optional.of(rows.get(Math.max(0, Math.min(rows.size() - 1, position))).key());
-  }
-
-  /** Lines that it needs, with its head. */
-  int height(int width) {
-    return rows.isEmpty() ? 0 : 1 + height(0, rows.size(), widths(width));
-  }
-
-  private int height(int from, int to, int[] widths) {
-    return rows.subList(from, to).stream()
-        .mapToInt(row -> cells(row, widths).stream().mapToInt(List::size).max().orElse(1))
-        .sum();
-  }
-
-  /** Cells wrap where the window is narrow, so that no number is cut off. */
-  private int[] widths(int width) {
-    int[] widths = {
-      Text.widest(rows, StepRow::problem),
-      Math.max(6, Text.widest(rows, StepRow::effect)),
-      Math.max(GAUGE + 12, Text.widest(rows, StepRow::next))
-    };
-    while (LEFT + widths[0] + widths[1] + widths[2] + 4 > width) {
-      widths[
-          widths[0] >= widths[1] + 6 && widths[0] >= widths[2]
-              ? 0
-              : widths[1] >= widths[2] - 4 ? 1 : 2]--;
+  /**
+   * Gives the lines that it used.
+   *
+   * @param lines for the rows. Only the row under the cursor can make the pane higher
+   */
+  int draw(Canvas canvas, int lines, boolean focused) {
+    int width = canvas.width() - 4;
+    int cursor = position();
+    List<TextScreen.Line> result =
+        list.done()
+            ? session.checks().result().map(known -> ResultLines.of(known, width)).orElse(List.of())
+            : List.of();
+    List<String> sum =
+        list.done() || list.sum().isEmpty()
+            ? List.of()
+            : Text.wrap("Records: " + list.sum(), width - 2);
+    int beside = result.size() + Math.max(0, sum.size() - 1);
+    int own = 1 + below(list.items().get(cursor), width).size();
+    int wanted = list.done() ? Math.min(lines, list.items().size()) : lines;
+    int height = Math.max(own, Math.min(wanted, canvas.height() - 2 - beside));
+    int count = height - own + 1;
+    // What is optional waits for "Done", unless there is room to spare or the cursor is on it.
+    int known =
+        list.done() || cursor >= list.last() || count > list.last()
+            ? list.items().size()
+            : list.last() + 1;
+    int first =
+        Math.max(0, Math.min(cursor - (showsPrevious(cursor, count) ? 1 : 0), known - count));
+    int end = Math.min(known, first + count);
+    Canvas box = canvas.part(0, 0, canvas.width(), height + beside + 2);
+    boolean whole = list.done() && session.checks().result().map(Checks.Result::whole).orElse(true);
+    Canvas inside =
+        Frame.draw(
+            box,
+            whole ? Role.DONE : focused ? Role.BORDER_ACTIVE : Role.BORDER,
+            title(),
+            more(end));
+    int y = 0;
+    for (TextScreen.Line line : result) {
+      inside.put(0, y++, line.text(), line.role());
     }
-    widths[2] = width - LEFT - widths[0] - widths[1] - 4;
-    return widths;
+    int column =
+        LEFT
+            + 2
+            + Math.min(
+                width / 2,
+                Text.widest(list.items().subList(first, end), item -> item.row().title()));
+    for (int i = first; i < end && y < inside.height(); i++) {
+      Canvas row = inside.part(0, y, width, i == cursor ? own : 1);
+      draw(row, i, column, i == cursor);
+      if (i == cursor && focused) {
+        IntStream.range(0, row.height()).forEach(row::select);
+        row.put(0, 0, "▶", Role.STRONG);
+      }
+      y += row.height();
+    }
+    for (int i = 0; i < sum.size(); i++) {
+      box.put(2, box.height() - sum.size() + i, " " + sum.get(i) + " ", Role.STRONG);
+    }
+    return box.height();
   }
 
-  private static List<List<String>> cells(StepRow row, int[] widths) {
-    return List.of(
-        Text.wrap(row.problem(), widths[0]),
-        Text.wrap(row.effect(), widths[1]),
-        row.progress().isPresent()
-            ? Text.wrap(
-                "%d %% %s".formatted((int) (row.progress().getAsDouble() * 100), row.next()),
-                widths[2] - GAUGE - 1)
-            : Text.wrap(row.next(), widths[2]));
+  private boolean showsPrevious(int cursor, int count) {
+    boolean failed =
+        cursor > 0 && list.items().get(cursor - 1).row().state() == StepRow.State.FAILED;
+    return !list.done() && count > (failed ? 1 : 2);
   }
 
-  void draw(Canvas canvas, boolean focused) {
-    int[] widths = widths(canvas.width());
-    int effect = LEFT + widths[0] + 2;
-    int next = effect + widths[1] + 2;
-    canvas.put(2, 0, "PROBLEM", Role.COLUMN_HEAD);
-    canvas.put(effect, 0, "EFFECT", Role.COLUMN_HEAD);
-    canvas.put(next, 0, "NEXT STEP", Role.COLUMN_HEAD);
-    int cursor = focused ? position() : -1;
-    int top = 0;
-    while (top < cursor && height(top, cursor + 1, widths) >= canvas.height()) {
-      top++;
+  private String title() {
+    if (!list.done()) {
+      return "Steps";
+    }
+    return session
+        .checks()
+        .result()
+        .flatMap(Checks.Result::writableAt)
+        .map(
+            since ->
+                "Done. Applications can read and write since %sZ"
+                    .formatted(Words.time(since, session.now())))
+        .orElse("Done. No blocking problem was found");
+  }
+
+  private String more(int end) {
+    if (end <= list.last()) {
+      return (end == list.last() ? "" : (list.last() - end) + " more, ") + "then Done";
+    }
+    return end == list.items().size() ? "" : (list.items().size() - end) + " optional ↓";
+  }
+
+  private static String cost(StepRow row) {
+    return row.progress().isEmpty()
+        ? row.cost()
+        : " ".repeat(GAUGE)
+            + " %d %% %s".formatted((int) (row.progress().getAsDouble() * 100), row.cost());
+  }
+
+  private static boolean costFits(StepRow row, int width) {
+    return LEFT + Text.width(row.title()) + 2 + Text.width(cost(row)) <= width;
+  }
+
+  private static List<String> titleLines(StepRow row, int width) {
+    return Text.wrap(Text.cutWords(row.title(), LONGEST_TITLE), width - LEFT);
+  }
+
+  /** The further lines of the row under the cursor. */
+  private static List<String> below(StepList.Item item, int width) {
+    List<String> lines = new ArrayList<>(titleLines(item.row(), width));
+    lines.remove(0);
+    String cost = costFits(item.row(), width) ? "" : cost(item.row()).strip();
+    String rest = cost + (cost.isEmpty() || item.caveat().isEmpty() ? "" : ". ") + item.caveat();
+    if (!rest.isEmpty()) {
+      lines.addAll(Text.wrap(rest, width - LEFT));
+    }
+    return lines;
+  }
+
+  private void draw(Canvas canvas, int index, int column, boolean inFull) {
+    StepList.Item item = list.items().get(index);
+    StepRow row = item.row();
+    int width = canvas.width();
+    Role role =
+        index == list.current() ? Role.STRONG : index < list.current() ? Role.DIM : Role.TEXT;
+    switch (row.state()) {
+      case FINISHED -> canvas.put(1, 0, "✔", Role.DONE);
+      case FAILED -> canvas.put(1, 0, "✖", Role.LOSS);
+      case OPEN, RUNNING, OPTIONAL -> {}
+    }
+    canvas.putRight(LEFT - 2, 0, index > list.last() ? "•" : String.valueOf(index + 1), role);
+    int end =
+        canvas.put(
+            LEFT,
+            0,
+            inFull ? titleLines(row, width).get(0) : Text.cutWords(row.title(), width - LEFT),
+            role);
+    // Half of a cost could say the opposite of the whole.
+    if (costFits(row, width)) {
+      int x = Math.max(end + 2, Math.min(column, width - Text.width(cost(row))));
+      canvas.put(
+          x,
+          0,
+          cost(row),
+          row.state() == StepRow.State.FAILED
+              ? Role.LOSS
+              : row.state() == StepRow.State.RUNNING ? Role.WAITING : role);
+      row.progress().ifPresent(part -> BrokersPane.gauge(canvas.part(x, 0, GAUGE, 1), part));
     }
     int y = 1;
-    int i = top;
-    for (; i < rows.size() && (i == top || y + height(i, i + 1, widths) <= canvas.height()); i++) {
-      StepRow row = rows.get(i);
-      int end = Math.min(canvas.height(), y + height(i, i + 1, widths));
-      if (i == cursor) {
-        IntStream.range(y, end).forEach(canvas::select);
-        canvas.put(0, y, "▶", Role.STRONG);
-      }
-      canvas.put(2, y, "▸", Role.KEY);
-      List<List<String>> cells = cells(row, widths);
-      put(canvas, LEFT, y, cells.get(0), Role.TEXT);
-      put(canvas, effect, y, cells.get(1), row.role());
-      if (row.progress().isPresent() && y < end) {
-        BrokersPane.gauge(canvas.part(next, y, GAUGE, 1), row.progress().getAsDouble());
-      }
-      put(
-          canvas,
-          row.progress().isPresent() ? next + GAUGE + 1 : next,
-          y,
-          cells.get(2),
-          i == 0 && row.role() != Role.DIM ? Role.STRONG : Role.TEXT);
-      y = end;
-    }
-    if (i - top < rows.size()) {
-      canvas.putRight(canvas.width(), 0, (rows.size() - i + top) + " more", Role.NOTICE);
-    }
-  }
-
-  private static void put(Canvas canvas, int x, int y, List<String> lines, Role role) {
-    for (int line = 0; line < lines.size(); line++) {
-      canvas.put(x, y + line, lines.get(line), role);
+    for (String line : inFull ? below(item, width) : List.<String>of()) {
+      canvas.put(LEFT, y++, line, Role.TEXT);
     }
   }
 }

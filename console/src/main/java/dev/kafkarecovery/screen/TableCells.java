@@ -19,10 +19,8 @@ import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.TextTable;
 import dev.kafkarecovery.text.Words;
 import java.util.ArrayList;
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
 import java.util.stream.Collectors;
@@ -30,6 +28,8 @@ import java.util.stream.Collectors;
 /** The content of the main table's rows, before it is fitted into columns. */
 final class TableCells {
   private static final Cell ALL_RECORDS = new Cell("all", Role.LOSS);
+
+  private static final Cell FAILED = new Cell("✖", Role.LOSS);
 
   record Cell(String text, Role role) {
     static final Cell EMPTY = new Cell("", Role.TEXT);
@@ -55,7 +55,7 @@ final class TableCells {
       List<ReplicaCells> others,
       Cell size,
       Cell loss,
-      Cell step) {
+      Cell remark) {
     static Cells across(TableRows.Row row, Cell name, List<Cell> phrases, Cell size, Cell loss) {
       return new Cells(
           row, Cell.EMPTY, name, phrases, ReplicaCells.NONE, List.of(), size, loss, Cell.EMPTY);
@@ -75,7 +75,7 @@ final class TableCells {
     }
   }
 
-  private static final int WIDEST_STEP = 36;
+  private static final int WIDEST_NOTE = 36;
 
   private final Incident incident;
   private final PartitionTable table;
@@ -101,12 +101,13 @@ final class TableCells {
     } else {
       Cells heading = group(new TableRows.Row(row.group(), Optional.empty(), 0));
       String loss = heading.loss().text();
-      lines.add(heading.phraseText() + (loss.isEmpty() ? "" : ". Data loss if elected: " + loss));
+      lines.add(heading.phraseText() + (loss.isEmpty() ? "" : ". Truncated if elected: " + loss));
       for (PartitionIndex.Entry entry : row.group().entries()) {
         rows.add(of(new TableRows.Row(row.group(), Optional.of(entry), 0)));
       }
     }
-    List<Column> columns = new ArrayList<>(TableColumns.of(table.order()));
+    List<Column> columns = new ArrayList<>(table.columns());
+    columns.add(Column.left("", Cells::remark, Column.NEVER));
     columns.add(Column.left("", cells -> new Cell(cells.phraseText(), Role.TEXT), Column.NEVER));
     columns.removeIf(
         column -> rows.stream().allMatch(cells -> column.cell().apply(cells).width() == 0));
@@ -123,17 +124,6 @@ final class TableCells {
     return lines;
   }
 
-  /**
-   * The first partition of a part of a group, with its latest time left. If it has left the group
-   * since the last update, it is taken as it was: what is said of it must hold for the others.
-   */
-  Decision example(PartitionGroup.Part part) {
-    return incident
-        .shown(part.example().id())
-        .filter(latest -> Situation.of(latest).equals(part.profile().cause()))
-        .orElse(part.example());
-  }
-
   private Cells group(TableRows.Row row) {
     PartitionGroup group = row.group();
     String name =
@@ -141,22 +131,16 @@ final class TableCells {
             .formatted(
                 group
                     .key()
-                    .topic()
+                    .title()
                     .or(() -> group.key().cause().map(SituationText::cause))
                     .orElse("All"),
                 Words.number(group.entries().size()));
     if (group.key().online()) {
-      List<Cell> phrases = new ArrayList<>(List.of(new Cell(name, Role.STRONG)));
-      int alarms = group.count(PartitionIndex.Profile::alarm);
-      if (alarms > 0) {
-        phrases.add(new Cell("▲ " + StatusText.toCheck(alarms), Role.LOSS));
-      }
+      List<Cell> phrases = List.of(new Cell(name, Role.STRONG));
       return Cells.across(row, Cell.EMPTY, phrases, Cell.EMPTY, Cell.EMPTY);
     }
     DataLoss loss = group.loss();
-    List<Cell> phrases =
-        new ArrayList<>(
-            List.of(new Cell(name + ":", Role.STRONG), steps(group, loss), failures(group)));
+    List<Cell> phrases = new ArrayList<>(List.of(new Cell(name, Role.STRONG), failures(group)));
     phrases.remove(Cell.EMPTY);
     return Cells.across(
         row,
@@ -178,46 +162,6 @@ final class TableCells {
         : new Cell(
             (stuck + failed > 0 ? "✖ " : "") + StatusText.failures(failed, stuck, past),
             stuck + failed > 0 ? Role.LOSS : Role.DIM);
-  }
-
-  /** The next step; for a topic with several, each with its number of partitions. */
-  private Cell steps(PartitionGroup group, DataLoss loss) {
-    Map<Situation, List<PartitionGroup.Part>> causes = new LinkedHashMap<>();
-    group
-        .parts()
-        .forEach(
-            part ->
-                causes.computeIfAbsent(part.profile().cause(), any -> new ArrayList<>()).add(part));
-    if (causes.keySet().stream()
-            .allMatch(cause -> cause.step() == Situation.Step.ELECT_WITHOUT_LOSS)
-        && !loss.none()) {
-      return new Cell(OverrideText.CHECK, Role.LOSS);
-    }
-    Map<Cell, Integer> steps = new LinkedHashMap<>();
-    causes.forEach(
-        (cause, parts) ->
-            steps.merge(
-                step(cause),
-                parts.stream().mapToInt(PartitionGroup.Part::count).sum(),
-                Integer::sum));
-    return steps.size() == 1
-        ? steps.keySet().iterator().next()
-        : new Cell(
-            steps.entrySet().stream()
-                .map(one -> one.getKey().text() + " (" + Words.number(one.getValue()) + ")")
-                .collect(Collectors.joining("; ")),
-            Role.TEXT);
-  }
-
-  private Cell step(Situation cause) {
-    Role role =
-        switch (cause.step()) {
-          case ELECT_WITHOUT_LOSS, START -> Role.DONE;
-          case WAIT, WAIT_FOR_MORE -> Role.WAITING;
-          case STOP_FIRST, INSPECT, RECREATE -> Role.OFFLINE;
-          default -> Role.TEXT;
-        };
-    return new Cell(SituationText.nextStep(cause, incident.recovery()), role);
   }
 
   private static Cell size(long bytes) {
@@ -256,34 +200,27 @@ final class TableCells {
     Optional<LeaderChoice.Named> named = incident.override(decision);
     Optional<ElectionResult> failure = incident.failure(decision.id());
     boolean past = failure.filter(one -> incident.isPast(one, decision)).isPresent();
-    boolean electing = incident.isBeingElected(decision.id());
-    Cell remark =
-        incident
-            .obstacle(decision)
-            .map(why -> OverrideText.stuckRow(named.orElseThrow(), why))
-            .or(() -> failure.filter(any -> !past && !electing).map(ResultText::failure))
-            .map(words -> new Cell(words, Role.LOSS))
-            .orElse(Cell.EMPTY);
-    Cell mark =
-        !remark.text().isEmpty()
-            ? new Cell("✖", Role.LOSS)
-            : named.isPresent() ? new Cell("✎", Role.OVERRIDE) : Cell.EMPTY;
+    Optional<ElectionResult> obstacle = incident.obstacle(decision);
+    Cell mark = named.isPresent() ? new Cell("✎", Role.OVERRIDE) : Cell.EMPTY;
+    List<Cell> phrases = new ArrayList<>();
+    if (incident.isBeingElected(decision.id())) {
+      phrases.add(new Cell(RunText.BEING_ELECTED, Role.WAITING));
+    } else if (failure.isPresent() && !past) {
+      mark = FAILED;
+      phrases.add(new Cell(ResultText.failure(failure.get()), Role.LOSS));
+    } else if (obstacle.isPresent()) {
+      mark = FAILED;
+      phrases.add(new Cell(OverrideText.stuckRow(named.orElseThrow(), obstacle.get()), Role.LOSS));
+    }
     String note = incident.note(decision.id());
-    Cell step;
-    if (electing) {
-      step = new Cell(RunText.BEING_ELECTED, Role.WAITING);
-    } else if (past) {
-      step = new Cell(RunText.FAILED_EARLIER, Role.DIM);
+    Cell remark = Cell.EMPTY;
+    if (past) {
+      remark = new Cell(RunText.FAILED_EARLIER, Role.DIM);
     } else if (named.isPresent() || !note.isEmpty()) {
-      step =
-          new Cell(
-              Text.cutWords(
-                  named.map(OverrideText::origin).orElse("note")
-                      + (note.isEmpty() ? "" : ": " + note),
-                  WIDEST_STEP),
-              named.isPresent() ? Role.OVERRIDE : Role.DIM);
-    } else {
-      step = table.view() == PartitionTable.View.CAUSE ? Cell.EMPTY : step(Situation.of(decision));
+      String words =
+          named.map(OverrideText::origin).orElse("note") + (note.isEmpty() ? "" : ": " + note);
+      remark =
+          new Cell(Text.cutWords(words, WIDEST_NOTE), named.isPresent() ? Role.OVERRIDE : Role.DIM);
     }
     DataLoss loss = incident.loss(decision);
     int leader = chosen.orElse(-1);
@@ -295,7 +232,7 @@ final class TableCells {
         row,
         mark,
         name,
-        remark.text().isEmpty() ? List.of() : List.of(remark),
+        phrases,
         decision
             .partition()
             .replica(leader)
@@ -304,7 +241,7 @@ final class TableCells {
         others,
         size(PartitionIndex.size(decision.partition())),
         decision.allLost() ? ALL_RECORDS : loss(chosen.isEmpty(), loss),
-        remark.text().isEmpty() ? step : Cell.EMPTY);
+        remark);
   }
 
   private ReplicaCells replica(Decision decision, Replica replica, int leader) {

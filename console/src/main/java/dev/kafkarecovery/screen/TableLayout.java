@@ -15,6 +15,10 @@ final class TableLayout {
   static final int MARGIN = 4;
 
   private static final int DIVIDER = 3;
+
+  /** The last column gets this much more room before the gaps do. */
+  private static final int SPARE = 12;
+
   private static final int LEAST_NAME = 12;
   private static final int WIDEST_NAME = 54;
 
@@ -28,41 +32,24 @@ final class TableLayout {
 
   private final List<Column> columns;
 
-  /** The widest cells so far. They only grow, so that scrolling seldom moves the columns. */
+  /** The widest cells so far. A column grows only for a cell that would be cut. */
   private final IdentityHashMap<Column, Integer> widest = new IdentityHashMap<>();
-
-  /** The columns in which a group's heading has a total. */
-  private final IdentityHashMap<Column, Boolean> totalled = new IdentityHashMap<>();
-
-  private int widestHeading;
 
   TableLayout(List<Column> columns) {
     this.columns = columns;
   }
 
-  /** Takes in the cells of a row. */
+  /** Takes in the cells of a row. The last column wraps, and so never grows. */
   void measure(TableCells.Cells row) {
-    for (Column column : columns) {
-      measure(column, row);
+    for (Column column : columns.subList(0, columns.size() - 1)) {
+      widest.merge(column, column.cell().apply(row).width(), Math::max);
     }
-    if (row.row().heading()) {
-      widestHeading = Math.max(widestHeading, Text.width(row.phraseText()));
-    }
-  }
-
-  private void measure(Column column, TableCells.Cells row) {
-    int width = column.cell().apply(row).width();
-    widest.merge(column, width, Math::max);
-    if (width > 0 && row.row().heading()) {
-      totalled.put(column, true);
-    }
-    column.standIn().ifPresent(narrower -> measure(narrower, row));
   }
 
   List<Placed> place(int width) {
     List<Column> shown = new ArrayList<>(columns);
     Column name = shown.remove(0);
-    shown.removeIf(this::empty);
+
     int wholeName = Math.min(WIDEST_NAME, width(name));
     int drop = nextDrop(shown);
     while (drop != Column.NEVER) {
@@ -73,50 +60,33 @@ final class TableLayout {
       shown = without(shown, drop);
       drop = nextDrop(shown);
     }
-    int gap = MARGIN + wholeName + total(shown, 2) <= width ? 2 : 1;
+    int gap = MARGIN + wholeName + total(shown, 2) + SPARE <= width ? 2 : 1;
     int room = Math.max(Math.min(wholeName, LEAST_NAME), width - MARGIN - total(shown, gap));
-    // What is left over keeps the headings of groups on one line.
-    int forHeadings = widestHeading - total(beforeTotals(shown), gap);
-    int nameWidth = Math.min(room, Math.max(wholeName, forHeadings));
+    int nameWidth = Math.min(room, wholeName);
     List<Placed> placed = new ArrayList<>(List.of(new Placed(name, MARGIN, nameWidth)));
     placed.addAll(lineUp(shown, MARGIN + nameWidth, gap));
     return placed;
-  }
-
-  /** The columns that a heading can run across, since a group has no total in them. */
-  private List<Column> beforeTotals(List<Column> shown) {
-    List<Column> free = new ArrayList<>();
-    for (Column column : shown) {
-      if (totalled.containsKey(column)) {
-        break;
-      }
-      free.add(column);
-    }
-    return free;
   }
 
   private static int nextDrop(List<Column> shown) {
     return shown.stream().mapToInt(Column::dropOrder).min().orElse(Column.NEVER);
   }
 
-  private List<Column> without(List<Column> shown, int drop) {
+  private static List<Column> without(List<Column> shown, int drop) {
     List<Column> kept = new ArrayList<>();
     for (Column column : shown) {
       if (column.dropOrder() > drop) {
         kept.add(column);
       } else {
-        column.standIn().filter(narrower -> !empty(narrower)).ifPresent(kept::add);
+        column.standIn().ifPresent(kept::add);
       }
     }
     return kept;
   }
 
-  private boolean empty(Column column) {
-    return widest.getOrDefault(column, 0) == 0;
-  }
-
   private int width(Column column) {
-    return Math.max(Text.width(column.title()), widest.getOrDefault(column, 0));
+    return Math.max(
+        Math.max(Text.width(column.title()), column.least()), widest.getOrDefault(column, 0));
   }
 
   private int total(List<Column> shown, int gap) {

@@ -51,8 +51,10 @@ record TableLines(List<TableLayout.Placed> columns, int width) {
     for (TableLayout.Placed column : columns) {
       TableCells.Cell total = column.column().cell().apply(cells);
       if (total.width() > 0) {
-        limit = Math.min(limit, column.start(total.text()) - 2);
-        blocks.add(new Block(column.start(total.text()), 0, total.text(), total.role()));
+        int start = Math.min(column.start(total.text()), width - total.width());
+        boolean first = limit == width;
+        limit = Math.min(limit, start - 2);
+        var unused = wrap(total, first ? start : column.x(), width, 0, blocks);
       }
     }
     int x = MARGIN;
@@ -82,7 +84,7 @@ record TableLines(List<TableLayout.Placed> columns, int width) {
     blocks.add(
         new Block(MARGIN, 0, Text.cutMiddle(cells.name().text(), nameWidth), cells.name().role()));
     if (!cells.phrases().isEmpty()) {
-      // They take the place of the replicas, which the pane below the table has too.
+      // They take the place of the replicas, which the partition's details have too.
       int x = MARGIN + nameWidth + 3;
       int line = 0;
       for (TableCells.Cell phrase : cells.phrases()) {
@@ -95,7 +97,11 @@ record TableLines(List<TableLayout.Placed> columns, int width) {
         blocks.add(new Block(column.x() - 2, 0, "│", Role.BORDER));
       }
       TableCells.Cell cell = column.column().cell().apply(cells);
-      blocks.add(new Block(column.start(cell.text()), 0, cell.text(), cell.role()));
+      var unused = wrap(cell, column.start(cell.text()), width, 0, blocks);
+    }
+    int after = columns.get(columns.size() - 1).x() + cells.loss().width() + 2;
+    if (after + cells.remark().width() <= width) {
+      blocks.add(new Block(after, 0, cells.remark().text(), cells.remark().role()));
     }
   }
 }

@@ -13,20 +13,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
 
-/**
- * Draws the table of the main screen: each partition's replicas, who would lead, the loss and the
- * next step.
- */
+/** Draws the table of the main screen: each partition's replicas, who would lead, and the loss. */
 final class TablePane {
 
   private final Incident incident;
   private final PartitionTable table;
   private TableLayout columns = new TableLayout(List.of());
-  private List<Integer> measured = List.of();
+  private List<Object> measured = List.of();
 
   /** The lines that wrapped headings take from the groups' previews. */
   private int wrapped;
 
+  private int changesDrawn;
   private int firstRow;
 
   TablePane(Incident incident, PartitionTable table) {
@@ -37,28 +35,31 @@ final class TablePane {
   /**
    * Draws the rows around the cursor.
    *
-   * @param extra how many of the lines come and go as the cursor moves
    * @param filter what is being typed to filter the rows
    * @param live whether what is shown is true now
    * @param focused whether the cursor is here
    * @return the lines that it used
    */
-  int draw(Canvas canvas, int extra, Optional<LineInput> filter, boolean live, boolean focused) {
-    List<Integer> state = List.of(table.version(), canvas.width());
+  int draw(Canvas canvas, Optional<LineInput> filter, boolean live, boolean focused) {
+    List<Object> state = List.of(table.order(), table.extent(), canvas.width());
     if (!state.equals(measured)) {
       measured = state;
-      columns = new TableLayout(TableColumns.of(table.order()));
+      columns = new TableLayout(table.columns());
+    }
+    if (changesDrawn != incident.changes()) {
+      changesDrawn = incident.changes();
       wrapped = 0;
     }
     int head = incident.decisions().isEmpty() ? 1 : 2;
     int height = Math.max(0, canvas.height() - head);
-    Layout layout = layout(canvas.width(), height, extra);
+    Layout layout = layout(canvas.width(), height);
     int taken = layout.rows().stream().mapToInt(row -> TableLines.height(row) - 1).sum();
     if (taken > wrapped) {
       wrapped = taken;
-      layout = layout(canvas.width(), height, extra);
+      layout = layout(canvas.width(), height);
     }
-    drawHead(canvas.part(0, 0, canvas.width(), head), filter, layout.columns());
+    drawHead(
+        canvas.part(0, 0, canvas.width(), head), filter, head == 1 ? List.of() : layout.columns());
     List<List<TableLines.Block>> rows = layout.rows();
     int cursor = Math.min(table.position() - firstRow, rows.size() - 1);
     // Wrapped rows above the cursor must not push it out of the window.
@@ -84,8 +85,8 @@ final class TablePane {
 
   private record Layout(List<List<TableLines.Block>> rows, List<TableLayout.Placed> columns) {}
 
-  private Layout layout(int width, int height, int extra) {
-    table.fit(height - wrapped - extra, extra);
+  private Layout layout(int width, int height) {
+    table.fit(height - wrapped);
     firstRow = Frame.firstRow(firstRow, table.position(), table.rows().size(), height);
     int end = Math.min(table.rows().size(), firstRow + height);
     TableCells content = new TableCells(incident, table);

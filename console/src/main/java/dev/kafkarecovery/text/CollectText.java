@@ -123,18 +123,16 @@ public final class CollectText {
                 .formatted(Words.few(older)));
   }
 
-  /** How many replicas are not saved yet, and on which disks. */
-  public static String unsaved(CollectProposal proposal) {
-    return "%s on %s"
+  /** For the step and for its review. */
+  public static String title(CollectProposal proposal) {
+    if (proposal.unsaved().isEmpty()) {
+      return "Collect from " + Words.brokers(proposal.brokers());
+    }
+    return "Save up to %s from %s"
         .formatted(
-            Words.count(proposal.unsaved().size(), "unsaved log"),
+            Words.count(proposal.unsavedOffsets(), "record"),
             Words.brokers(
                 proposal.unsaved().stream().map(CollectProposal.Tail::broker).distinct().toList()));
-  }
-
-  /** When the unsaved logs are truncated. */
-  public static String effect(CollectProposal proposal) {
-    return afterElections(proposal).isPresent() ? "may be truncated" : "truncated at startup";
   }
 
   /** Why a start would truncate fewer logs now; empty if it would not. */
@@ -159,7 +157,7 @@ public final class CollectText {
     }
     boolean any = !proposal.unsaved().isEmpty();
     return new Review(
-        any ? "Collect " + unsaved(proposal) : "Collect from " + Words.brokers(proposal.brokers()),
+        title(proposal),
         List.of(),
         remarks,
         doubts(proposal),

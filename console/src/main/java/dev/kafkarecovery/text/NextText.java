@@ -4,6 +4,7 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
@@ -37,7 +38,7 @@ public record NextText(Advice advice, Step step) {
   public static List<String> lines(Advice advice, String connection, boolean hasPlan) {
     List<String> lines = new ArrayList<>();
     for (Step step : advice.upcoming()) {
-      lines.add((lines.isEmpty() ? "Next: " : "Then: ") + new NextText(advice, step).sentence(""));
+      lines.add((lines.isEmpty() ? "Next: " : "Then: ") + new NextText(advice, step).sentence());
       if (hasPlan && step.action() == Action.ELECT) {
         continue;
       }
@@ -74,7 +75,7 @@ public record NextText(Advice advice, Step step) {
     List<Notice> notices = new ArrayList<>();
     for (Step step : earlier) {
       NextText text = new NextText(advice, step);
-      List<String> sentences = new ArrayList<>(List.of("Before this change, " + text.sentence("")));
+      List<String> sentences = new ArrayList<>(List.of("Before this change, " + text.sentence()));
       if (step.action() == Action.HOLD_POD) {
         sentences.addAll(new StepCommands(advice, step, "").lines());
       }
@@ -92,25 +93,42 @@ public record NextText(Advice advice, Step step) {
     return Notice.sentences(notices(advice, earlier));
   }
 
-  /**
-   * What to do, and why.
-   *
-   * @param keys that take the step in the console; may be empty
-   */
-  public String sentence(String keys) {
+  /** What to do, and why. */
+  public String sentence() {
     String why = why();
-    if (advice.overtakesRewind(step)) {
-      why +=
-          (why.isEmpty() ? "" : "; ")
-              + "first stop the groups that need a rewind, or they skip records once producers resume";
-    }
     return what()
-        + (keys.isEmpty() ? "" : " (" + keys + ")")
         + (why.isEmpty() ? "" : ": " + why)
-        + ".";
+        + "."
+        + (caveat().isEmpty() ? "" : " " + caveat());
   }
 
-  private String what() {
+  /** What to know before taking the step, in sentences; may be empty. */
+  public String caveat() {
+    List<String> sentences = new ArrayList<>();
+    if (advice.overtakesRewind(step)) {
+      sentences.add(
+          "First stop the groups that need a rewind, or they skip records once producers resume.");
+    }
+    Set<Integer> unread = advice.unreadPeers(step);
+    if (!unread.isEmpty() && (step.action().starts() || step.action() == Action.FIX)) {
+      sentences.add("If you can, first add the disk of %s.".formatted(Words.brokers(unread)));
+    }
+    if (step.action() == Action.SAVE && step.returnWhole() > 0 && !advice.onlyJournalled(step)) {
+      sentences.add(
+          "Afterwards a start may bring back %s."
+              .formatted(Words.count(step.returnWhole(), "partition")));
+    }
+    boolean truncates =
+        step.action() == Action.RECREATE || (step.action() == Action.ELECT && !step.loss().none());
+    if (truncates && !advice.couldReturn(step).isEmpty()) {
+      sentences.add(
+          "If %s can run after all, a start is better."
+              .formatted(Words.brokers(advice.couldReturn(step))));
+    }
+    return String.join(" ", sentences);
+  }
+
+  public String what() {
     String brokers = Words.brokers(step.nodes());
     String partitions = Words.count(step.partitionCount(), "partition");
     return switch (step.action()) {
@@ -139,7 +157,7 @@ public record NextText(Advice advice, Step step) {
       case WAIT -> SituationText.waitFor(step.nodes(), advice.recovery()) + " for " + brokers;
       case AWAIT_ANSWER -> "wait a minute for " + brokers + " to answer";
       case INSPECT -> "inspect " + partitions + " before electing";
-      case COPY_SEGMENTS -> "copy and collect the remote segments";
+      case COPY_SEGMENTS -> SegmentText.STEP;
       case ELECT -> election(partitions);
       case KEEP_DOWN -> "keep %s down, and do what %s verdict asks for".formatted(brokers, its());
       case DECLARE_LOST ->
@@ -157,7 +175,8 @@ public record NextText(Advice advice, Step step) {
     };
   }
 
-  private String why() {
+  /** Its reason or its cost, as a clause; may be empty. */
+  public String why() {
     return switch (step.action()) {
       case HOLD_POD -> "Kubernetes starts a pod as soon as it can, and that start may lose records";
       case STOP_STARTING -> "this start would lose records";
@@ -174,11 +193,7 @@ public record NextText(Advice advice, Step step) {
       case SAVE ->
           advice.onlyJournalled(step)
               ? "an earlier run saw some that the disk may no longer have. Dismiss those if no disk has them"
-              : "a start may truncate unsaved records"
-                  + (step.returnWhole() == 0
-                      ? ""
-                      : ". Afterwards a start may bring back "
-                          + Words.count(step.returnWhole(), "partition"));
+              : "a start may truncate unsaved records";
       case SAVE_LATER ->
           "%s on it are not saved. If it has to start first, copy its disk".formatted(unsaved());
       case START,
@@ -198,9 +213,9 @@ public record NextText(Advice advice, Step step) {
               .formatted(CONTROLLERS);
       case INSPECT -> SituationText.cause(step.situation().orElseThrow());
       case COPY_SEGMENTS -> "Kafka may delete them after an election";
-      case ELECT -> cost(step.loss()) + (step.loss().none() ? "" : ifNotLost());
+      case ELECT -> cost(step.loss());
       case KEEP_DOWN -> "a start would lose records, or harm the quorum";
-      case RECREATE -> "their records are lost, unless they are saved from a disk" + ifNotLost();
+      case RECREATE -> "their records are lost, unless they are saved from a disk";
       case AWAIT_LEADER -> "they cannot lead now";
       case FINDING -> FindingText.problem(step.finding().orElseThrow());
       case RESTORE_ORDER -> "an earlier run has changed it. Wait if that run is still going on";
@@ -217,7 +232,10 @@ public record NextText(Advice advice, Step step) {
     return mayReturn
         ? "only if %s will not come back, %s"
             .formatted(ReplicaFindingText.down(advice.findings().orElseThrow()), label)
-        : label;
+        : label
+            + (next.action() == ReplicaCheck.Step.MOVE
+                ? " off " + ReplicaFindingText.down(advice.findings().orElseThrow())
+                : "");
   }
 
   /** What the return of its nodes brings. */
@@ -247,10 +265,6 @@ public record NextText(Advice advice, Step step) {
           "%s may still lack records"
               .formatted(Words.count(others, whole > 0 ? "other partition" : "partition")));
     }
-    Set<Integer> unread = advice.unreadPeers(step);
-    if (!unread.isEmpty()) {
-      gains.add("if you can, first add the disk of " + Words.brokers(unread));
-    }
     boolean onlyReduces = gains.size() == 1 && others > 0 && step.stage() == Stage.OTHER_LOGS;
     return onlyReduces
         ? "that may reduce the loss in " + Words.count(others, "partition")
@@ -270,13 +284,6 @@ public record NextText(Advice advice, Step step) {
       case REPAIR -> "if %s cannot be repaired, elect %s".formatted(brokers, partitions);
       default -> "elect " + partitions;
     };
-  }
-
-  private String ifNotLost() {
-    Set<Integer> brokers = advice.couldReturn(step);
-    return brokers.isEmpty()
-        ? ""
-        : ". If %s can run after all, a start is better".formatted(Words.brokers(brokers));
   }
 
   private String cost(DataLoss loss) {

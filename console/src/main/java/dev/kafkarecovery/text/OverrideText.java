@@ -6,7 +6,6 @@ import dev.kafkarecovery.plan.LeaderChoice;
 
 /** Messages about choosing another leader than the recommended one. */
 public final class OverrideText {
-  public static final String CHECK = "check your overrides";
   public static final String NOT_ELECTABLE = "not electable for any of these now";
 
   private OverrideText() {}
@@ -17,7 +16,7 @@ public final class OverrideText {
   }
 
   public static String chosen(LeaderChoice.Named named, DataLoss loss) {
-    return "%s broker %d. Data loss: %s."
+    return "%s broker %d. Truncated: %s."
         .formatted(
             named.source() == LeaderChoice.Source.OVERRIDE
                 ? "You chose"
@@ -50,8 +49,8 @@ public final class OverrideText {
     return "Broker %d cannot lead any of these now.".formatted(broker);
   }
 
-  public static String partlyChosen(int broker, int chosen, int total) {
-    return "Broker %d is chosen for %s of %s. Nothing is elected yet."
+  public static String chosenFor(int broker, int chosen, int total) {
+    return "Broker %d is chosen for %s of %s. Nothing is elected yet. n adds a reason."
         .formatted(broker, Words.number(chosen), Words.count(total, "partition"));
   }
 
@@ -69,7 +68,7 @@ public final class OverrideText {
             .formatted(
                 DecisionText.records(loss, loss.lost().getAsLong(), "current record"),
                 Words.number(loss.revived()))
-        : "Lost: %s that another replica has."
+        : "Truncated: %s that another replica has."
             .formatted(DecisionText.records(loss, loss.lost().getAsLong(), "current record"));
   }
 }

@@ -41,7 +41,13 @@ public final class PlanFileText {
 
   /** What the console is about to write. */
   public static String offer(
-      Scope scope, int partitions, int electable, int offline, boolean withReview) {
+      Scope scope,
+      List<PlannedElection> elections,
+      int electable,
+      int offline,
+      boolean withReview) {
+    int partitions = elections.size();
+    String names = Words.few(ComputedList.of(elections, election -> election.id().toString()), 8);
     String which =
         switch (scope) {
           case ADVISED ->
@@ -51,10 +57,11 @@ public final class PlanFileText {
           case REVIEWED -> ": those of this review";
           case ALL -> partitions < offline ? ": all that have a leader to elect" : "";
         };
-    return "%s of %s%s.%s Nothing is overwritten."
+    return "The plan holds %s of %s%s%s.%s Nothing is overwritten."
         .formatted(
             Words.number(partitions),
             Words.count(offline, "offline partition"),
+            names.isEmpty() ? "" : " (" + names + ")",
             which,
             withReview ? " Its review goes in a .md file of the same name." : "");
   }

@@ -11,6 +11,8 @@ import dev.kafkarecovery.history.WriteAccess;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.repair.RepairChange;
+import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.Rewind;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -65,6 +67,23 @@ public record ReportText(IncidentReport report, String cluster) {
   /** Nobody was watching when others elected. */
   private String foundLater() {
     return report.latest().stream().anyMatch(one -> one.foreign().isPresent()) ? " or earlier" : "";
+  }
+
+  /** What was changed, a sentence for each kind. */
+  public static List<String> changes(IncidentReport report) {
+    List<String> changes = new ArrayList<>();
+    long elected =
+        report.latest().stream().filter(outage -> outage.state() == Outage.State.ELECTED).count();
+    if (elected > 0) {
+      changes.add("Elections: %s done.".formatted(Words.number(elected)));
+    }
+    changes.addAll(
+        RepairText.totals(
+            report.repairs().stream()
+                .map(RepairHistory.Entry::result)
+                .filter(RepairResult::success)
+                .toList()));
+    return changes;
   }
 
   private String title() {

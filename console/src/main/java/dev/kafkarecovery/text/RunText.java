@@ -6,13 +6,17 @@ import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.execute.ExecutionListener.Step;
 import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.workflow.NotStartedException;
 import dev.kafkarecovery.workflow.election.Proposal;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 
 /** The progress and outcome of a run, in the tools and the console. */
 public final class RunText {
@@ -21,9 +25,11 @@ public final class RunText {
   public static final String RESULT_UNKNOWN = "the command ended before this was known";
   public static final String NOT_CONFIRMED = "Not confirmed; nothing was sent.";
   public static final String NOTHING_TO_SEND = "Nothing can be sent";
-  public static final String FINISHED = "The run has finished: l shows the report.";
-  public static final String CONTINUES =
-      "The run continues if you go back. Press l there for the report.";
+  public static final Notice BEST_EFFORT =
+      new Notice(
+          "Records that cannot be saved are lost too",
+          "With --elect-without-salvage, a failed salvage does not stop an election.",
+          List.of());
   public static final String VERIFYING = "has a leader; being verified";
   public static final String NOT_VERIFIED = "elected, but the leader did not respond in time";
   public static final String INTERRUPTED = "The run was interrupted. Check these partitions again.";
@@ -77,7 +83,7 @@ public final class RunText {
   public static Notice withoutCandidate(List<TopicPartition> ids) {
     return new Notice(
         "%s left out: no replica can be elected".formatted(Words.number(ids.size())),
-        "No replica of these partitions is live and readable, or they are being elected already. Their rows show the next step.",
+        "No replica of these partitions is live and readable, or they are being elected already. The list of steps says what to do.",
         ids);
   }
 
@@ -89,31 +95,32 @@ public final class RunText {
         : "Last election: %s.".formatted(ResultText.clause(failure));
   }
 
-  public static String running(Proposal proposal) {
-    int count = proposal.plan().elections().size();
-    return proposal.newReplicas().isEmpty()
-        ? "Electing " + Words.count(count, "leader")
-        : "Recreating " + Words.count(count, "partition");
-  }
-
-  public static String finished(int offline) {
-    return offline == 0
-        ? "Run finished"
-        : "Run finished; %s still offline".formatted(Words.count(offline, "partition"));
-  }
-
   public static String step(Step step) {
     return switch (step) {
       case CHECKING -> "Rechecking the partitions ...";
-      case SAVING_RECORDS -> "Salvaging the records that will be truncated ...";
+      case SAVING_RECORDS -> "Saving records ...";
       case WAITING -> "Waiting for brokers that are starting ...";
       case ELECTING -> "Electing ...";
       case VERIFYING -> "Waiting for the new leaders to respond ...";
     };
   }
 
-  public static String progress(int done, int total) {
-    return "Done: %s of %s.".formatted(Words.number(done), Words.number(total));
+  /** {@code 12 elected, 4 failed}. */
+  public static String outcomes(Map<ResultCode.Outcome, Integer> counts) {
+    Map<String, Integer> named = new LinkedHashMap<>(Map.of("elected", 0));
+    for (var count : counts.entrySet()) {
+      String name =
+          switch (count.getKey()) {
+            case ELECTED -> "elected";
+            case NOT_NEEDED -> "had a leader";
+            case UNKNOWN -> "unverified";
+            default -> "failed";
+          };
+      named.merge(name, count.getValue(), Integer::sum);
+    }
+    List<String> parts = new ArrayList<>();
+    named.forEach((name, count) -> parts.add(Words.number(count) + " " + name));
+    return String.join(", ", parts);
   }
 
   public static String totals(RecoveryReport report, Proposal proposal) {

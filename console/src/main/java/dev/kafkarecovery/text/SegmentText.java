@@ -17,7 +17,8 @@ public final class SegmentText {
   public static final String NAMES =
       "Object names depend on the plugin: search the store for the segment ID. Aiven's plugin uses TOPIC-TOPIC_ID/PARTITION/FIRST_OFFSET-SEGMENT_ID.log, after its prefix. Keep the names; indexes are not needed.";
   public static final String FOLDER =
-      "The folder that holds the copies, in any layout. It is not modified. To list the segments to copy, press esc, then enter.";
+      "The folder that holds the copies, in any layout. It is not modified.";
+  public static final String STEP = "copy and save the remote segments";
   public static final String TITLE = "Copied remote segments";
   public static final String DISMISS =
       "Stop asking for these segments? Their records stay missing. Copies can still be collected with kafka-salvage collect.";
@@ -27,10 +28,6 @@ public final class SegmentText {
   private static final int REFUSED_NAMED = 20;
 
   private SegmentText() {}
-
-  public static String problem(int partitions) {
-    return "remote segments of " + Words.count(partitions, "partition");
-  }
 
   /** What is left to copy, with all that limits the answer. */
   public static List<String> listing(RemoteSurvey survey) {
@@ -168,10 +165,16 @@ public final class SegmentText {
     RemoteSurvey after = survey.joined(Set.of());
     List<String> remarks = new ArrayList<>();
     remarks.add(
-        "Saves %s from the copied segments in %s. The cluster and the copies are not changed. Afterwards:"
+        "Saves %s from the copied segments in %s. The cluster and the copies are not changed."
             .formatted(
                 Words.count(survey.missing() - after.missing(), "offset"), Words.place(directory)));
-    remarks.addAll(listing(after));
+    if (after.open().isEmpty() && after.unread().isEmpty() && after.uncompared().isEmpty()) {
+      remarks.add("No other segment is needed.");
+      remarks.addAll(listing(after).stream().skip(1).toList());
+    } else {
+      remarks.add("Afterwards:");
+      remarks.addAll(listing(after));
+    }
     return new Review(TITLE, List.of(), remarks, refused(after), Review.Layout.TABLE, List.of());
   }
 

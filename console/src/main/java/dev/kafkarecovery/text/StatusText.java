@@ -49,10 +49,6 @@ public final class StatusText {
         : "Every partition has a leader.";
   }
 
-  public static String toCheck(int partitions) {
-    return Words.number(partitions) + " to check";
-  }
-
   /** The counts on a group's row, such as {@code 2 failed, 23 cannot lead}. */
   public static String failures(int failed, int stuck, int past) {
     return Stream.of(

@@ -22,7 +22,7 @@ public final class StepText {
   }
 
   /** What a step that has to wait is waiting for. */
-  static String earlier(NextStep step) {
+  public static String earlier(NextStep step) {
     return switch (step.after().get(0)) {
       case ELECTIONS -> "the elections";
       case COORDINATORS -> "all groups are checked";

@@ -211,7 +211,7 @@ final class NetResultTest {
     rig.recover();
     rig.cluster.put(partition("other", 0).alive(1, "0:10").leader(1).isr(1));
     console.settled();
-    assertThat(console.verdict()).isEqualTo(Role.TEXT);
+    assertThat(console.verdict()).isEqualTo(Role.BORDER_ACTIVE);
   }
 
   @Test
@@ -337,7 +337,7 @@ final class NetResultTest {
     assertThat(console.inWindow(120, 35))
         .contains("No loss was seen; broker 3")
         .doesNotContain("▲", "all records");
-    assertThat(console.verdict()).isEqualTo(Role.TEXT);
+    assertThat(console.verdict()).isEqualTo(Role.BORDER_ACTIVE);
     assertThat(incident.report()).doesNotContain("No record was lost", "Missing");
     JsonNode impact = repair("report", "--output", "json").tree().at("/topics/0/outages/0/impact");
     assertThat(impact.at("/loss/lost").asText()).isEqualTo("unknown");
@@ -402,7 +402,7 @@ final class NetResultTest {
             .isr(1, 3, 4));
     HeadlessConsole console = rig.console();
     console.settled();
-    assertThat(console.verdict()).isEqualTo(Role.TEXT);
+    assertThat(console.verdict()).isEqualTo(Role.BORDER_ACTIVE);
   }
 
   @Test

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.presenter.Incident;
+import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.time.Backoff;
 import dev.kafkarecovery.time.Deadline;
@@ -64,9 +65,12 @@ public final class HeadlessConsole {
         Optional.of(new ClusterException(ClusterException.Kind.CONNECTION, "no answer")));
   }
 
-  /** The colour of the line under the steps. */
+  /** The colour of the frame that says "Done". */
   public Role verdict() {
-    return rig.session.checks().verdict(/* busy= */ false).role();
+    Canvas canvas = rig.canvas();
+    String title = rig.row("╭─ Done");
+    assertThat(title).as(rig.text()).isNotEmpty();
+    return canvas.roleAt(0, canvas.lines().indexOf(title));
   }
 
   public int status() {

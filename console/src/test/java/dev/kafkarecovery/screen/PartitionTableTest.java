@@ -103,14 +103,14 @@ final class PartitionTableTest {
   @Test
   void groups_share_the_lines_and_small_ones_leave_theirs_to_the_others() {
     table.nextView();
-    table.fit(20, 0);
+    table.fit(20);
     assertThat(
             table.rows().stream()
                 .map(row -> row.heading() ? "h" : row.more() > 0 ? "+" + row.more() : "p")
                 .collect(Collectors.joining()))
         .isEqualTo("hppp+22".repeat(4));
     table.filter("1");
-    table.fit(70, 0);
+    table.fit(70);
     assertThat(table.rows()).hasSize(70);
     assertThat(table.rows().stream().filter(row -> row.more() > 0)).hasSize(3);
   }

@@ -13,7 +13,6 @@ import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.history.SalvageLedger;
 import dev.kafkarecovery.plan.ElectionCost;
-import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import dev.kafkarecovery.startup.StoppedCluster;
@@ -88,11 +87,6 @@ public final class Advice {
     return steps;
   }
 
-  /** That of the first step for offline partitions. */
-  public Optional<Situation> nextSituation() {
-    return steps.stream().flatMap(step -> step.situation().stream()).findFirst();
-  }
-
   /** The nodes of all steps with one of these actions, in the order of the steps. */
   public List<Integer> nodesTo(Action... actions) {
     List<Action> wanted = List.of(actions);
@@ -103,11 +97,40 @@ public final class Advice {
         .toList();
   }
 
-  /**
-   * The next step, and those that it must not hide. A step that gives partitions a leader can
-   * change every verdict, so no start is listed after one.
-   */
+  /** The next step, and those that it must not hide. */
   public List<Step> upcoming() {
+    List<Step> upcoming = new ArrayList<>();
+    for (Step step : foreseeable()) {
+      upcoming.add(step);
+      if (!step.mayNeverEnd()) {
+        break;
+      }
+    }
+    return upcoming;
+  }
+
+  /** The whole way as far as it is known, without the steps that an earlier one includes. */
+  public List<Step> outline() {
+    List<Step> outline = new ArrayList<>();
+    boolean moves = false;
+    boolean elects = false;
+    for (Step step : foreseeable()) {
+      boolean included =
+          (moves && step.movesReplicas()) || (elects && step.action() == Action.SAVE);
+      if (!included) {
+        outline.add(step);
+      }
+      moves |= step.movesReplicas();
+      elects |= step.stage() == Stage.ELECTIONS;
+    }
+    return outline;
+  }
+
+  /**
+   * A step that gives partitions a leader can change every verdict, so no start is listed after
+   * one.
+   */
+  private List<Step> foreseeable() {
     List<Step> upcoming = new ArrayList<>();
     boolean verdictsHold = true;
     for (Step step : steps) {
@@ -133,9 +156,6 @@ public final class Advice {
       boolean givesLeaders =
           !step.groups().isEmpty() && (step.action().starts() || step.action() == Action.ELECT);
       verdictsHold &= !givesLeaders && step.action() != Action.START_UNCOMPARED;
-      if (!step.mayNeverEnd()) {
-        break;
-      }
     }
     return upcoming;
   }

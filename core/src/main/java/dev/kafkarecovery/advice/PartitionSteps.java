@@ -124,7 +124,7 @@ final class PartitionSteps {
     Optional<SalvageLedger> saved = evidence.salvage();
     for (Decision decision : group.decisions()) {
       if (saved.isEmpty()
-          || !RemoteCopies.settled(saved.get(), decision, decision.leader().orElseThrow())) {
+          || RemoteCopies.due(saved.get(), decision, decision.leader().orElseThrow())) {
         return true;
       }
     }

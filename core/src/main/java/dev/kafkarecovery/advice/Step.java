@@ -1,5 +1,6 @@
 package dev.kafkarecovery.advice;
 
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.NextStep;
@@ -80,6 +81,11 @@ public record Step(
   /** Of electing leaders for its partitions now. */
   public DataLoss loss() {
     return DataLoss.sum(groups.stream().map(OfflineGroup::loss).toList());
+  }
+
+  public boolean movesReplicas() {
+    NextStep.Action repair = finding.map(found -> found.step().action()).orElse(null);
+    return repair == ReplicaCheck.Step.MOVE || repair == ReplicaCheck.Step.CONTINUE_MOVE;
   }
 
   /** False while it has to wait for a step of a later stage, or for time to pass. */

@@ -284,6 +284,14 @@ public final class SalvageLedger {
     return of(range.id()).remote().unsaved(range, OptionalInt.of(leader)).isEmpty();
   }
 
+  /** Whether they still need one, and the operator has not given them up. */
+  public boolean toCopy(RemoteRange range, int leader) {
+    List<Offsets> givenUp =
+        segments(range.id()).map(IncidentEvent.Segments::dismissed).orElse(List.of());
+    return of(range.id()).remote().unsaved(range, OptionalInt.of(leader)).stream()
+        .anyMatch(left -> !left.without(givenUp).isEmpty());
+  }
+
   /** Whether every offset that is known to be lost under this leader is saved or dismissed. */
   public boolean nothingToCopy(TopicPartition id, int leader) {
     return of(id).remote().open(OptionalInt.of(leader)).stream().noneMatch(RemoteRange::lost);

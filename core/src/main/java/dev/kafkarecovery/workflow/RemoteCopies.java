@@ -42,4 +42,11 @@ public final class RemoteCopies {
         && RemoteRange.of(decision.partition(), leader).stream()
             .allMatch(range -> ledger.settles(range, leader));
   }
+
+  /** Whether any of its segments is neither settled nor dismissed. */
+  public static boolean due(SalvageLedger ledger, Decision decision, int leader) {
+    return !ledger.nothingToCopy(decision.id(), leader)
+        || RemoteRange.of(decision.partition(), leader).stream()
+            .anyMatch(range -> ledger.toCopy(range, leader));
+  }
 }

@@ -4,8 +4,10 @@ import dev.kafkarecovery.cluster.Broker;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.DiskContents;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.RecordSaver.Removal;
 import dev.kafkarecovery.plan.Truncation;
@@ -13,6 +15,8 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -192,5 +196,31 @@ public record CollectProposal(
                     .isPresent())
         .map(PartitionState::id)
         .toList();
+  }
+
+  /** Copies on several disks count once. A log counts whole if its truncation offset is unknown. */
+  public long unsavedOffsets() {
+    Map<TopicPartition, PartitionState> partitions = new HashMap<>();
+    snapshot().partitions().forEach(partition -> partitions.put(partition.id(), partition));
+    List<LogTail> tails = new ArrayList<>();
+    for (Tail tail : unsaved()) {
+      Optional<ReplicaLog> log =
+          Optional.ofNullable(partitions.get(tail.id()))
+              .flatMap(partition -> partition.log(tail.broker()));
+      long start =
+          log.map(known -> known.localStartOffset().orElse(known.startOffset())).orElse(0L);
+      OptionalInt epoch =
+          log.isPresent() ? OptionalInt.of(log.get().lastEpoch()) : OptionalInt.empty();
+      tails.add(
+          new LogTail(
+              tail.id(),
+              "",
+              tail.broker(),
+              Math.max(start, tail.from().orElse(0)),
+              tail.to(),
+              epoch,
+              OptionalLong.empty()));
+    }
+    return LogTail.offsets(tails);
   }
 }
