@@ -1,6 +1,8 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
 import dev.kafkarecovery.check.groups.Uncertain;
@@ -17,6 +19,7 @@ import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.RateText;
 import dev.kafkarecovery.text.RepairReview;
@@ -32,9 +35,9 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -49,7 +52,13 @@ record RepairReviews(
     Operations operations,
     FilePrompts files,
     BrokerDisks disks,
-    BiConsumer<Kind<?>, RepairReview> agreed) {
+    Agreed agreed) {
+
+  /** Takes what to apply now, and what follows it. */
+  interface Agreed {
+    void accept(Kind<?> kind, RepairReview review, Optional<FollowUp> rest);
+  }
+
   /** What {@code c} does on a step. The brokers that a command would name are declared first. */
   void begin(Finding<?> finding, RepairRequest request) {
     Kind<?> kind = finding.kind();
@@ -65,9 +74,10 @@ record RepairReviews(
         () ->
             open(
                 kind,
-                move.withLost(
-                    Stream.concat(incident.lostBrokers().stream(), failedDisks.stream())
-                        .collect(Collectors.toSet())),
+                whole(move)
+                    .withLost(
+                        Stream.concat(incident.lostBrokers().stream(), failedDisks.stream())
+                            .collect(Collectors.toSet())),
                 "");
     if (operations.running(MoveWorkflow.class)) {
       desk.app()
@@ -92,39 +102,73 @@ record RepairReviews(
     }
   }
 
+  /** One review covers every finding that asks for a move. */
+  private MoveRequest whole(MoveRequest move) {
+    boolean lowers = move.lowerReplicationFactor();
+    for (Finding<?> finding : checks.findings().orElseThrow().all()) {
+      lowers |=
+          finding.step().repair().orElse(null) instanceof MoveRequest other
+              && other.lowerReplicationFactor();
+    }
+    return move.ofAllTopics().lowering(lowers);
+  }
+
+  /** Checks the cluster first. Blocks. */
+  Repair propose(Kind<?> kind, RepairRequest request, String only) throws InterruptedException {
+    Collector collector = desk.incident().collector();
+    Findings found = request.narrowed(collector.check(Collector.Scope.of(request)), kind, only);
+    return collector.propose(found, request, disks.partitions());
+  }
+
   /**
    * The review covers the commits or transactions of this finding alone.
    *
    * @param only a group or a transactional ID; empty for all
    */
   void open(Kind<?> kind, RepairRequest request, String only) {
-    String cluster = desk.connection().name();
-    Collector collector = desk.incident().collector();
-    operations.review(
-        "Reading the cluster ...",
-        stop ->
-            () -> {
-              Findings found =
-                  request.narrowed(collector.check(Collector.Scope.of(request)), kind, only);
-              Repair repair = collector.propose(found, request, disks.partitions());
-              RepairReview review = RepairReview.of(repair);
-              Review shown = review.on(cluster);
-              Optional<String> nothing =
-                  repair.planned() == 0
-                      ? Optional.of("Nothing can be changed now.")
-                      : Optional.empty();
-              return () ->
-                  operations.consent(
-                      shown.warning(desk.incident().warnings(advice -> advice.before(request))),
-                      repair,
-                      () ->
-                          operations.running(repair.getClass())
-                              ? Optional.of(
-                                  "A repair of this kind is still running: wait for its result.")
-                              : nothing,
-                      options(kind, request, only, repair),
-                      () -> agreed.accept(kind, review));
-            });
+    operations.review("Reading the cluster ...", stop -> () -> prepare(kind, request, only));
+  }
+
+  private Supplier<Screen> prepare(Kind<?> kind, RepairRequest request, String only)
+      throws InterruptedException {
+    Repair repair = propose(kind, request, only);
+    RepairReview review;
+    Function<Advice, List<Step>> earlier;
+    Runnable apply;
+    if (repair instanceof MoveWorkflow move
+        && kind.equals(ReplicaCheck.INTERNAL_BELOW_MIN_ISR)
+        && move.internalPart().isPresent()) {
+      MoveWorkflow internal = move.internalPart().orElseThrow();
+      review = RepairReview.inTwoParts(move, internal);
+      earlier = advice -> advice.before(Stage.INTERNAL_TOPICS);
+      String action =
+          "Move replicas of the first %s of %s"
+              .formatted(
+                  Words.number(internal.planned()), Words.count(move.planned(), "partition"));
+      apply =
+          () ->
+              agreed.accept(
+                  kind,
+                  new RepairReview(internal, action, List.of(), List.of()),
+                  Optional.of(FollowUp.restOf(move)));
+    } else {
+      review = RepairReview.of(repair);
+      earlier = advice -> advice.before(request);
+      apply = () -> agreed.accept(kind, review, Optional.empty());
+    }
+    Review shown = review.on(desk.connection().name());
+    Optional<String> nothing =
+        repair.planned() == 0 ? Optional.of("Nothing can be changed now.") : Optional.empty();
+    return () ->
+        operations.consent(
+            shown.warning(desk.incident().warnings(earlier)),
+            repair,
+            () ->
+                operations.running(repair.getClass())
+                    ? Optional.of("A repair of this kind is still running: wait for its result.")
+                    : nothing,
+            options(kind, request, only, repair),
+            apply);
   }
 
   /**

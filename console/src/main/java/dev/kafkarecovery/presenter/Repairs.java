@@ -1,5 +1,6 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.MoveWorkflow;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.unfinished.DismissWorkflow;
@@ -8,11 +9,13 @@ import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.finding.MoveProgress;
 import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.Families;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
+import dev.kafkarecovery.text.RunText;
 import dev.kafkarecovery.ui.Binding;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +35,8 @@ public final class Repairs {
   private final Operations operations;
   private final RepairReviews reviews;
   private final List<Running> running = new ArrayList<>();
+  private Optional<FollowUp> waiting = Optional.empty();
+  private Optional<FollowUp> proposing = Optional.empty();
 
   public Repairs(
       Desk desk, Checks checks, Operations operations, FilePrompts files, BrokerDisks disks) {
@@ -45,6 +50,7 @@ public final class Repairs {
           checks.steps().forEach(step -> gone.remove(step.kind()));
           gone.remove(UnfinishedCheck.NOT_RESTORED);
           gone.forEach(kind -> operations.resolved(kind.code()));
+          goOn();
         });
   }
 
@@ -66,6 +72,15 @@ public final class Repairs {
               progress.map(RepairText::progress).stream().toList(),
               Optional.empty()));
     }
+    proposing.ifPresent(
+        next ->
+            rows.add(
+                StepRow.of(
+                    next.request() instanceof MoveRequest ? MOVE : "FOLLOW_UP",
+                    StepRow.State.RUNNING,
+                    "Go on with the confirmed change",
+                    "checking ...",
+                    List.of())));
     for (Checks.Step step : checks.steps()) {
       boolean runs = running.stream().anyMatch(one -> one.key().equals(step.kind().code()));
       if (!runs && !step.kind().equals(UnfinishedCheck.NOT_RESTORED)) {
@@ -84,6 +99,9 @@ public final class Repairs {
     // A move covers more partitions than any one finding counts.
     String cost =
         next.action() == ReplicaCheck.Step.MOVE ? step.effect() + " until then" : step.problem();
+    if (waiting.isPresent() && next.action() == ReplicaCheck.Step.MOVE) {
+      cost = "confirmed; follows by itself";
+    }
     StepRow row =
         StepRow.of(
             step.kind().code(),
@@ -151,7 +169,59 @@ public final class Repairs {
             () -> kind.isPresent() ? Optional.empty() : Optional.of("This cannot be dismissed."));
   }
 
-  private void apply(Kind<?> kind, RepairReview review) {
+  /** Takes the second part of a confirmed change. */
+  void followUp(FollowUp next) {
+    waiting = Optional.of(next);
+    goOn();
+  }
+
+  private void goOn() {
+    FollowUp next = waiting.orElse(null);
+    if (next == null || proposing.isPresent()) {
+      return;
+    }
+    if (!next.due().test(desk.incident().advice())) {
+      // A consent does not outlast the need for it.
+      if (checks.findings().filter(found -> found.has(ReplicaCheck.REPLICAS_OFFLINE)).isEmpty()) {
+        waiting = Optional.empty();
+      }
+      return;
+    }
+    proposing = waiting;
+    waiting = Optional.empty();
+    desk.jobs()
+        .start(
+            () -> RepairReview.of(reviews.propose(next.kind(), next.request(), "")),
+            review -> proposed(next, review),
+            failure -> {
+              proposing = Optional.empty();
+              desk.app().say(RunText.nothingSent(failure));
+            });
+  }
+
+  private void proposed(FollowUp next, RepairReview review) {
+    proposing = Optional.empty();
+    desk.incident().evidenceChanged();
+    Repair repair = review.repair();
+    if (!next.due().test(desk.incident().advice())) {
+      waiting = Optional.of(next);
+    } else if (repair.planned() > 0
+        && next.covered().test(repair)
+        && !operations.running(repair.getClass())) {
+      apply(next.kind(), review, Optional.empty());
+    } else {
+      desk.app()
+          .say(
+              repair instanceof MoveWorkflow
+                  ? "The rest of the move differs from its review, and was not sent. Review it again."
+                  : "No group could be moved past the restored records.");
+    }
+  }
+
+  private void apply(Kind<?> kind, RepairReview review, Optional<FollowUp> rest) {
+    if (review.repair() instanceof MoveWorkflow) {
+      waiting = Optional.empty();
+    }
     running.add(
         new Running(
             review.repair() instanceof MoveWorkflow ? MOVE : kind.code(),
@@ -162,6 +232,11 @@ public final class Repairs {
                 review.repair(),
                 done -> RepairText.totals(done.results()),
                 done -> RepairText.problems(done.results()),
-                () -> running.removeIf(one -> !one.run().running()))));
+                () -> {
+                  running.removeIf(one -> !one.run().running());
+                  if (operations.failure(kind.code()).isEmpty()) {
+                    rest.ifPresent(this::followUp);
+                  }
+                })));
   }
 }

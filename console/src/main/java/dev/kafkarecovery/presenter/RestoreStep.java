@@ -56,7 +56,12 @@ public final class RestoreStep {
   private final Desk desk;
   private final Checks checks;
   private final Operations operations;
+  private final Repairs repairs;
   private final BooleanSupplier uncollected;
+
+  /** Whether the open review also moves groups past the records that they had read. */
+  private boolean movesGroups;
+
   private Optional<Supplier<StepRow>> running = Optional.empty();
 
   /**
@@ -64,7 +69,13 @@ public final class RestoreStep {
    *
    * @param uncollected whether disks may hold more records
    */
-  public RestoreStep(Desk desk, Checks checks, Operations operations, BooleanSupplier uncollected) {
+  public RestoreStep(
+      Desk desk,
+      Checks checks,
+      Operations operations,
+      Repairs repairs,
+      BooleanSupplier uncollected) {
+    this.repairs = repairs;
     this.desk = desk;
     this.checks = checks;
     this.operations = operations;
@@ -82,8 +93,10 @@ public final class RestoreStep {
       return List.of(running.get().get());
     }
     Runnable review =
-        () ->
-            review(RestoreOptions.intoSource(Set.of(), RestoreOptions.Timestamps.CHECK), Set.of());
+        () -> {
+          movesGroups = false;
+          review(RestoreOptions.intoSource(Set.of(), RestoreOptions.Timestamps.CHECK), Set.of());
+        };
     Optional<Checks.Step> step = step();
     if (step.isEmpty()) {
       long leftOut = checks.findings().map(Findings::optionalRecords).orElse(0L);
@@ -200,12 +213,24 @@ public final class RestoreStep {
 
   private Screen screen(
       RestoreWorkflow workflow, RestoreProposal proposal, List<String> warnings, Topics topics) {
-    Review review = new RestoreReview(proposal).withKeys(desk.app().clock().instant());
+    Review review = new RestoreReview(proposal).withKeys(desk.app().clock().instant(), movesGroups);
+    List<Binding> choices = choices(proposal, topics);
+    if (!proposal.repeatingGroups().isEmpty()) {
+      choices.add(
+          0,
+          ReviewKey.MOVE_GROUPS.bind(
+              movesGroups ? "leave groups" : "move groups",
+              () -> {
+                movesGroups = !movesGroups;
+                desk.app().close(desk.app().top());
+                desk.app().open(screen(workflow, proposal, warnings, topics));
+              }));
+    }
     return operations.consent(
         review.on(desk.connection().name()).warning(warnings),
         workflow,
         Optional::empty,
-        choices(proposal, topics),
+        choices,
         () -> apply(workflow, proposal));
   }
 
@@ -331,6 +356,7 @@ public final class RestoreStep {
 
   private void apply(RestoreWorkflow workflow, RestoreProposal proposal) {
     long total = proposal.records();
+    Set<String> toMove = movesGroups ? proposal.repeatingGroups() : Set.of();
     String title = new RestoreReview(proposal).action();
     Clock clock = desk.app().clock();
     Instant begun = clock.instant();
@@ -341,7 +367,12 @@ public final class RestoreStep {
             workflow,
             done -> List.of(RestoreText.result(done.acknowledged(), total, done.complete())),
             done -> RestoreText.obstacles(done.obstacles(), RestoreReview::advice),
-            () -> running = Optional.empty());
+            () -> {
+              running = Optional.empty();
+              if (!toMove.isEmpty() && operations.failure(KEY).isEmpty()) {
+                repairs.followUp(FollowUp.skip(toMove));
+              }
+            });
     StepRow row = row(StepRow.State.RUNNING, title, "", List.of(), () -> operations.offerStop(run));
     running =
         Optional.of(

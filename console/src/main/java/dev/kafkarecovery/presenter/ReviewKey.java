@@ -32,6 +32,9 @@ public record ReviewKey(char letter, String help) {
   static final ReviewKey ONLY_ID = new ReviewKey('o', "review only one transactional ID");
   static final ReviewKey TIMESTAMPS =
       new ReviewKey('t', "switch between original and new timestamps");
+  static final ReviewKey MOVE_GROUPS =
+      new ReviewKey(
+          'k', "move stopped groups past the restored records that they had read, or leave them");
   static final ReviewKey TOPICS = new ReviewKey('p', "choose the topics to restore");
   static final ReviewKey WITHHELD =
       new ReviewKey('w', "choose the applications' positions and state to restore too");
@@ -48,7 +51,7 @@ public record ReviewKey(char letter, String help) {
   public static Map<String, Map<Key, String>> byReview() {
     List<ReviewKey> restore = new ArrayList<>();
     RestoreReview.KEYS.keySet().forEach(fate -> restore.add(of(fate)));
-    restore.addAll(List.of(TIMESTAMPS, TOPICS, WITHHELD, GUESS));
+    restore.addAll(List.of(MOVE_GROUPS, TIMESTAMPS, TOPICS, WITHHELD, GUESS));
     Map<String, Map<Key, String>> keys = new LinkedHashMap<>();
     keys.put("Election review", helpOf(List.of(LOSSLESS, OFFSETS_FIRST, EXPORT)));
     keys.put("Move review", helpOf(List.of(LOWER_FACTOR, THROTTLE, SAVE_MOVE)));

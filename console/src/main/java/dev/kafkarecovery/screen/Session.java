@@ -99,7 +99,7 @@ final class Session {
     elections = new Elections(desk, operations, reports, files);
     repairs = new Repairs(desk, checks, operations, files, setup.disks());
     collect = new CollectStep(desk, checks, operations, setup.disks());
-    restore = new RestoreStep(desk, checks, operations, collect::open);
+    restore = new RestoreStep(desk, checks, operations, repairs, collect::open);
     orders = new OrderStep(desk, operations);
     progress = new ProgressMonitor(app, incident, setup.progress(), jobs);
     quorum = new QuorumSteps(app, this, setup.quorum());

@@ -84,7 +84,7 @@ public final class ApplicationText {
     }
     if (!proposal.repeatingGroups().isEmpty()) {
       lines.add(
-          "Groups that had read truncated records, or may have, and would receive them twice: %s. So may any group that ran through the election. If the named ones stay stopped, the next check offers to move them past those records, where that skips no others."
+          "Groups that had read truncated records, or may have, and would receive them twice: %s. So may any group that ran through the election."
               .formatted(Words.few(proposal.repeatingGroups(), 20)));
     }
     return lines;

@@ -2,7 +2,6 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.MoveWorkflow;
-import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.cluster.SettingKey;
@@ -25,14 +24,26 @@ final class MoveReview {
   private final List<String> warnings = new ArrayList<>();
   private final List<String> remarks = new ArrayList<>();
 
-  private MoveReview(MoveWorkflow move) {
+  /** Whether producers may resume before the groups are rewound. */
+  private final boolean overtakesRewinds;
+
+  private MoveReview(MoveWorkflow move, boolean overtakesRewinds) {
+    this.overtakesRewinds = overtakesRewinds;
     this.move = move;
     moves = move.plan().moves();
     findings = move.findings();
   }
 
   static RepairReview of(MoveWorkflow move) {
-    return new MoveReview(move).review();
+    return new MoveReview(move, !move.request().internalOnly()).review();
+  }
+
+  static RepairReview inTwoParts(MoveWorkflow move, MoveWorkflow internal) {
+    MoveReview review = new MoveReview(move, /* overtakesRewinds= */ false);
+    review.remarks.add(
+        "Internal topics move first (%s). The others follow without another question, once no group needs a rewind."
+            .formatted(Words.count(internal.planned(), "partition")));
+    return review.review();
   }
 
   private RepairReview review() {
@@ -109,12 +120,12 @@ final class MoveReview {
   private void warnOfClients() {
     List<String> groups =
         GroupCheck.rewinds(findings).stream().map(Rewind::group).distinct().toList();
-    if (!move.request().internalOnly() && !groups.isEmpty()) {
+    if (overtakesRewinds && !groups.isEmpty()) {
       warnings.add(
           "Keep these groups stopped until they are rewound, or they skip new records: %s."
               .formatted(Words.few(groups)));
     }
-    if (!move.request().internalOnly()) {
+    if (overtakesRewinds) {
       GroupFindingText.unreadGroups(findings).ifPresent(warnings::add);
     }
     if (findings.has(TransactionCheck.HANGING)) {
@@ -151,15 +162,6 @@ final class MoveReview {
   }
 
   private void describeCopy() {
-    int blocked =
-        findings.subjects(ReplicaCheck.INTERNAL_BELOW_MIN_ISR).size()
-            + (move.request().internalOnly()
-                ? 0
-                : findings.subjects(ReplicaCheck.BELOW_MIN_ISR).size());
-    if (blocked > 0 && blocked < moves.size()) {
-      remarks.add("This covers partitions that only lack replicas, besides those below min ISR.");
-    }
-
     if (move.request().throttle().isPresent()) {
       warnings.add(
           "Keep the throttle above the producers' rate. A lower one can stall the copy, and delay acks=all writes to these partitions.");

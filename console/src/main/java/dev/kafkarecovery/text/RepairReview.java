@@ -16,6 +16,11 @@ public record RepairReview(
     return Families.review(repair);
   }
 
+  /** For a move whose other topics wait for the rewinds. */
+  public static RepairReview inTwoParts(MoveWorkflow move, MoveWorkflow internal) {
+    return MoveReview.inTwoParts(move, internal);
+  }
+
   /** As both front ends show it. */
   public Review on(String cluster) {
     List<String> problems = RepairText.problems(repair.changes());

@@ -56,13 +56,24 @@ public record RestoreReview(RestoreProposal proposal) {
   public Review withOptions(Function<Cause, String> advice) {
     List<String> remarks =
         remarks(INCLUDING, EXCLUDING, "--topic", "--treat-as TOPIC=ordinary, or another kind");
+    if (!proposal.repeatingGroups().isEmpty()) {
+      remarks.add(
+          "If the named ones stay stopped, the next check offers to move them past those records, where that is known to skip no others.");
+    }
     return review(remarks, advice, List.of());
   }
 
-  public Review withKeys(Instant now) {
+  public Review withKeys(Instant now, boolean movesGroups) {
     Map<Fate, String> keys = new EnumMap<>(Fate.class);
     KEYS.forEach((fate, letter) -> keys.put(fate, "^" + letter));
-    return review(remarks(keys, keys, "^w", "^g"), RestoreReview::advice, preview(now));
+    List<String> remarks = remarks(keys, keys, "^w", "^g");
+    if (!proposal.repeatingGroups().isEmpty()) {
+      remarks.add(
+          movesGroups
+              ? "THE NAMED GROUPS ARE THEN MOVED past the restored records that they had read, if they stay stopped and that is known to skip no others. What they wrote from those records is not written again. ^k leaves them."
+              : "The named groups stay where they are. ^k moves them past those records, which is right only if what they wrote from them was not lost.");
+    }
+    return review(remarks, RestoreReview::advice, preview(now));
   }
 
   private Review review(List<String> remarks, Function<Cause, String> advice, List<String> table) {

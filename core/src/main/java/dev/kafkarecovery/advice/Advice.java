@@ -1,5 +1,7 @@
 package dev.kafkarecovery.advice;
 
+import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
@@ -180,6 +182,13 @@ public final class Advice {
 
   public List<Step> before(Proposal elections) {
     return EarlierSteps.of(this, elections);
+  }
+
+  /** Whether this move is a step, and no other step belongs before it. */
+  public boolean movesNext(MoveRequest move) {
+    return steps.stream().anyMatch(Step::movesReplicas)
+        && before(move).isEmpty()
+        && findings().filter(found -> GroupCheck.rewinds(found).isEmpty()).isPresent();
   }
 
   /** Whether a command for all offline partitions would elect none that has a better step. */

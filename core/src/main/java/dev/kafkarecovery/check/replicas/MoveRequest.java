@@ -30,6 +30,10 @@ public record MoveRequest(
     return new MoveRequest(brokers, internalOnly, lowerReplicationFactor, throttle);
   }
 
+  public MoveRequest ofAllTopics() {
+    return new MoveRequest(lost, /* internalOnly= */ false, lowerReplicationFactor, throttle);
+  }
+
   public MoveRequest lowering(boolean allowed) {
     return new MoveRequest(lost, internalOnly, allowed, throttle);
   }

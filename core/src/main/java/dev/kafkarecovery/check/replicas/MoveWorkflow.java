@@ -20,6 +20,7 @@ import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -33,7 +34,7 @@ import java.util.stream.Stream;
 public final class MoveWorkflow implements Repair {
   private final RecoveryContext context;
   private final Findings findings;
-  private final RepairInput.Recheck recheck;
+  private final RepairInput input;
   private final MoveRequest request;
   private final Set<TopicPartition> onDisks;
   private final MovePlanner.Plan plan;
@@ -42,7 +43,7 @@ public final class MoveWorkflow implements Repair {
   private MoveWorkflow(RepairInput input, MoveRequest request, MovePlanner.Plan plan) {
     context = input.context();
     findings = input.findings();
-    recheck = input.recheck();
+    this.input = input;
     onDisks = input.onDisks();
     this.request = request;
     this.plan = plan;
@@ -88,6 +89,34 @@ public final class MoveWorkflow implements Repair {
 
   public MovePlanner.Plan plan() {
     return plan;
+  }
+
+  /** The moves of Kafka's own topics alone; empty if there are none, or no others. */
+  public Optional<MoveWorkflow> internalPart() {
+    List<ReplicaMove> internal =
+        plan.moves().stream().filter(move -> move.id().internal()).toList();
+    if (internal.isEmpty() || internal.size() == plan.moves().size()) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        new MoveWorkflow(
+            input,
+            request,
+            new MovePlanner.Plan(
+                internal,
+                List.of(),
+                plan.spaceUnknown(),
+                plan.fewerRacks(),
+                plan.tooFewBrokers())));
+  }
+
+  /** Whether consent to this plan is consent to that later one. */
+  public boolean covers(MoveWorkflow later) {
+    boolean riskier =
+        later.plan.moves().stream().anyMatch(ReplicaMove::cancelsFirst)
+            || !plan.spaceUnknown().containsAll(later.plan.spaceUnknown())
+            || (salvagesFirst() && !later.salvagesFirst());
+    return !riskier && new HashSet<>(changes).containsAll(later.changes);
   }
 
   public MoveRequest request() {
@@ -227,7 +256,7 @@ public final class MoveWorkflow implements Repair {
           && wave.size() < plan.moves().size()
           && wave.stream().anyMatch(move -> move.partition().belowMinIsr())) {
         // All commits can be read now, and the blocked logs have not grown past them yet.
-        recheck.confirmed();
+        input.recheck().confirmed();
       }
     }
     moves.awaitAll();

@@ -1,0 +1,43 @@
+package dev.kafkarecovery.presenter;
+
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.finding.Kind;
+import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.repair.Rewind;
+import java.util.Set;
+import java.util.function.Predicate;
+
+/**
+ * The second part of a change that was confirmed as a whole. It is proposed anew when its turn has
+ * come, and sent only if that review covers it. Otherwise its step asks again.
+ *
+ * @param kind the finding that it repairs
+ * @param due whether nothing has to come first any more
+ * @param covered whether the review has shown all that this proposal changes
+ */
+record FollowUp(
+    Kind<?> kind, RepairRequest request, Predicate<Advice> due, Predicate<Repair> covered) {
+
+  /** Producers resume with it, so it waits for the rewinds, and for all that can hide one. */
+  static FollowUp restOf(MoveWorkflow move) {
+    return new FollowUp(
+        ReplicaCheck.BELOW_MIN_ISR,
+        move.request(),
+        advice -> advice.lost().containsAll(move.lostBrokers()) && advice.movesNext(move.request()),
+        later -> later instanceof MoveWorkflow rest && move.covers(rest));
+  }
+
+  /** Moves these groups past the restored records that they had read. */
+  static FollowUp skip(Set<String> groups) {
+    return new FollowUp(
+        GroupCheck.WILL_REPEAT,
+        new OffsetsWorkflow.ResetRequest(Rewind.Cause.RESTORED, groups),
+        advice -> true,
+        later -> true);
+  }
+}
