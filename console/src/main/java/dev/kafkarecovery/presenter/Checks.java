@@ -164,10 +164,13 @@ public final class Checks {
 
   private static Result resultOf(IncidentReport report) {
     NetResult net = report.net();
+    ReportText text = new ReportText(report, "");
+    List<String> remarks = text.limits(net);
+    text.reminders(net).forEach(reminder -> remarks.add("To do: " + reminder));
     return new Result(
         net,
         NetResult.of(report.topics(/* internal= */ true)),
-        new ReportText(report, "").limits(net),
+        remarks,
         new WriteAccess(report).allWritableAt());
   }
 

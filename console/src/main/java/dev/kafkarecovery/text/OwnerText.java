@@ -54,16 +54,16 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
           "%s. Not seen with a leader since: %s."
               .formatted(begin, Words.count(without, "partition")));
     }
-    String writing = "Whether acks=all writes work again is unknown: no complete check saw it.";
+    String writing = "whether acks=all writes work again is unknown.";
     if (writes.writableAt().isPresent()) {
-      writing =
-          "acks=all writes were possible again by %s.".formatted(time(writes.writableAt().get()));
+      writing = "acks=all writes were possible by %s.".formatted(time(writes.writableAt().get()));
     } else if (writes.refusedAt().isPresent()) {
       writing =
           "acks=all writes STILL FAILED at %s, and were not seen to work since."
               .formatted(time(writes.refusedAt().get()));
     }
-    return List.of("%s. Leaders were back by %s. %s".formatted(begin, time(led.get()), writing));
+    return List.of(
+        "%s; leaders were back by %s, and %s".formatted(begin, time(led.get()), writing));
   }
 
   /** The original offsets of the missing records. */
@@ -72,7 +72,14 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
     for (SalvageBalance balance : topic.balances()) {
       List<String> ranges = new ArrayList<>();
       if (balance.untracked().isEmpty()) {
-        balance.gone().forEach(gone -> ranges.add(BalanceText.offsets(gone)));
+        balance
+            .gone()
+            .forEach(
+                gone ->
+                    ranges.add(
+                        gone.fromOffset().isPresent() && gone.toOffset().isEmpty()
+                            ? "perhaps any " + BalanceText.offsets(gone)
+                            : BalanceText.offsets(gone)));
       }
       for (FateRange range : balance.fates()) {
         if (range.fate() == Fate.PENDING && net.restorable() > 0) {
@@ -90,8 +97,7 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
       return Optional.empty();
     }
     return Optional.of(
-        "%s, by original offset: %s."
-            .formatted(net.unknown() ? "Missing or unknown" : "Missing", Words.few(places, named)));
+        "%s, by original offset: %s.".formatted("Not in the topic", Words.few(places, named)));
   }
 
   /** The bounds of all that the partition's last election truncated. */
@@ -111,7 +117,7 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
   }
 
   /** What restored records mean for consumers, and what the owners have to do. */
-  List<String> advice() {
+  static List<String> advice(NetResult net) {
     List<String> advice = new ArrayList<>();
     if (net.restored() > 0) {
       advice.add(

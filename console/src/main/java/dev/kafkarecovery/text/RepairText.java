@@ -9,7 +9,6 @@ import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
-import dev.kafkarecovery.text.TextTable.Align;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -18,7 +17,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /** The changes, progress and results of repairs in words. */
 public final class RepairText {
@@ -116,17 +114,18 @@ public final class RepairText {
                         progress.timeBlocked().map(Words::about).orElse("unknown")));
   }
 
-  /** The report's part on applications: the last check, and what was repaired. */
+  /** What the last check has left to do. */
   static List<String> facts(IncidentReport report, int named) {
     List<String> facts = new ArrayList<>();
     if (report.lastCheck().isPresent()) {
       facts.addAll(lastCheck(report, report.lastCheck().get(), named));
     } else {
       facts.add(
-          "Not checked yet: " + Program.REPAIR.command("check") + " tells whether they work.");
+          "Not checked yet: "
+              + Program.REPAIR.command("check")
+              + " tells whether applications work.");
     }
 
-    facts.addAll(totals(report.repairs().stream().map(RepairHistory.Entry::result).toList()));
     return facts;
   }
 
@@ -139,7 +138,7 @@ public final class RepairText {
             .distinct()
             .count();
     return Optional.of(
-            "The replication factor of %s was lowered. Raise it again when there are enough brokers."
+            "raise the replication factor of %s when there are enough brokers."
                 .formatted(Words.count(lowered, "partition")))
         .filter(any -> lowered > 0);
   }
@@ -174,22 +173,26 @@ public final class RepairText {
         .orElse(stored);
   }
 
-  static TextTable table(IncidentReport report) {
-    TextTable table = new TextTable();
-    Stream.of("time", "by", "repair", "of", "change", "result")
-        .forEach(title -> table.column(title, Align.LEFT));
-    for (RepairHistory.Entry entry : report.repairs()) {
-      RepairResult one = entry.result();
-      table.row(
-          Words.time(entry.at(), report.begunAt()),
-          entry.by(),
-          one.what() instanceof RepairChange.Reset reset && reset.to() > reset.from()
-              ? "skip"
-              : word(one.action()),
-          one.subject(),
-          one.change(),
-          word(one.status()) + (one.detail().isEmpty() ? "" : ": " + one.detail()));
-    }
-    return table;
+  /** The totals, what failed, and each change that is no replica move. The JSON has them all. */
+  static List<String> changes(IncidentReport report, int named) {
+    List<RepairResult> results =
+        report.repairs().stream().map(RepairHistory.Entry::result).toList();
+    List<String> lines = totals(results);
+    lines.addAll(problems(results));
+    report.repairs().stream()
+        .filter(
+            entry ->
+                entry.result().success() && entry.result().action() != RepairResult.Action.MOVE)
+        .limit(named)
+        .forEach(
+            entry ->
+                lines.add(
+                    "%s, %s: %s: %s."
+                        .formatted(
+                            Words.time(entry.at(), report.begunAt()),
+                            entry.by(),
+                            entry.result().subject(),
+                            entry.result().change())));
+    return lines;
   }
 }

@@ -10,12 +10,10 @@ import dev.kafkarecovery.history.Outage;
 import dev.kafkarecovery.history.WriteAccess;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
-import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.Rewind;
 import java.nio.file.Path;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,10 +23,9 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import java.util.stream.Stream;
 
 /**
- * The incident report for people: in full as Markdown, and by topic for a screen.
+ * The incident report for people: the sum, what is left to do, each topic, and the notes.
  *
  * @param cluster its name or ID
  */
@@ -93,21 +90,24 @@ public record ReportText(IncidentReport report, String cluster) {
   /** What the sums do not cover. */
   public List<String> limits(NetResult net) {
     List<String> limits = new ArrayList<>();
-    new NetText(net).unverified().ifPresent(limits::add);
     internalLoss().ifPresent(limits::add);
-    otherCount().ifPresent(limits::add);
-    report
-        .silence()
-        .ifPresent(
-            silence ->
-                limits.add(
-                    silence(silence, report.begunAt())
-                        + " Any partition may have been offline then. Only those still offline afterwards were checked for a loss."));
-    RepairText.lowered(report).ifPresent(limits::add);
+    new NetText(net).unverified().ifPresent(limits::add);
+    silence().ifPresent(limits::add);
     if (!report.unread().isEmpty()) {
       limits.add("The report is incomplete: see its notes.");
     }
     return limits;
+  }
+
+  private Optional<String> silence() {
+    return report
+        .silence()
+        .map(
+            silence ->
+                "No broker answered from %s or earlier until %s. Only the partitions still offline afterwards were checked for a loss."
+                    .formatted(
+                        Words.time(silence.since(), report.begunAt()),
+                        Words.time(silence.until(), report.begunAt())));
   }
 
   private Optional<String> internalLoss() {
@@ -123,33 +123,11 @@ public record ReportText(IncidentReport report, String cluster) {
               + (internal.unknown() ? " and perhaps more" : "");
     }
     return Optional.of(
-        "Not in this result: Kafka's internal topics, which are never restored, lost %s."
-            .formatted(amount));
-  }
-
-  /** Why the reviews gave a higher count, if internal topics alone do not explain it. */
-  private Optional<String> otherCount() {
-    long empty = NetResult.of(report.topics()).empty();
-    if (empty == 0) {
-      return Optional.empty();
-    }
-    long counted =
-        report.topics().stream()
-            .flatMap(TopicText::impacts)
-            .mapToLong(impact -> impact.loss().lost().orElse(0))
-            .sum();
-    return Optional.of(
-        "The elections counted %s in all topics; %s of them held no record."
-            .formatted(Words.count(counted, "offset"), Words.number(empty)));
-  }
-
-  static String silence(IncidentEvent.Silence silence, Instant day) {
-    return "No broker answered from %s or earlier until %s."
-        .formatted(Words.time(silence.since(), day), Words.time(silence.until(), day));
+        "Besides, Kafka's internal topics lost %s, which cannot be put back.".formatted(amount));
   }
 
   /** Empty unless every topic of the incident was seen to accept writes. */
-  public Optional<String> writable() {
+  private Optional<String> writable() {
     return new WriteAccess(report)
         .allWritableAt()
         .map(
@@ -160,45 +138,43 @@ public record ReportText(IncidentReport report, String cluster) {
 
   /** What became of the records, in a few lines. */
   public List<String> records() {
-    return records(report.net());
-  }
-
-  private List<String> records(NetResult net) {
-    List<String> lines = headline(net);
-    new NetText(net).details().forEach(detail -> lines.add("- " + detail));
-    return lines;
-  }
-
-  private List<String> headline(NetResult net) {
+    NetText sum = new NetText(report.net());
     List<String> lines = new ArrayList<>();
     if (!report.topics(/* internal= */ false).isEmpty()) {
-      lines.add(new NetText(net).sentence());
+      lines.add(sum.sentence());
     }
+    sum.details().forEach(detail -> lines.add("- " + detail));
     return lines;
   }
 
-  /** What became of the records, then the state of the partitions. */
+  /** What became of the records, the state of the partitions, and what no check asks for. */
   public List<String> result() {
-    NetResult net = report.net();
-    List<String> lines = records(net);
-    lines.addAll(state(net));
+    List<String> lines = records();
+    lines.addAll(state(report.net()));
+    reminders(report.net()).forEach(reminder -> lines.add("To do: " + reminder));
     return lines;
   }
 
   private List<String> state(NetResult net) {
-    List<String> lines = new ArrayList<>();
-    List<String> state = new ArrayList<>(List.of(status()));
+    List<String> state = new ArrayList<>(limits(net));
+    state.add(status());
     if (report.recoveredAt().isPresent()) {
       state.add(writable().orElse("acks=all writes were not yet seen to be possible everywhere."));
     }
-    state.addAll(limits(net));
-    lines.add(String.join(" ", state));
+    List<String> lines = new ArrayList<>(List.of(String.join(" ", state)));
     lines.addAll(QuorumText.report(report.quorum(), report.begunAt()));
-    if (net.needsRemoteCopy()) {
-      lines.add(
-          "To do: copy the remote segments that kafka-salvage segments lists, before Kafka deletes them, and collect them.");
-    }
     return lines;
+  }
+
+  /** What is left to do, and is no finding of a check. */
+  public List<String> reminders(NetResult net) {
+    List<String> reminders = new ArrayList<>();
+    if (net.needsRemoteCopy()) {
+      reminders.add(
+          "copy the remote segments that kafka-salvage segments lists, before Kafka deletes them, and collect them.");
+    }
+    RepairText.lowered(report).ifPresent(reminders::add);
+    return reminders;
   }
 
   /**
@@ -207,81 +183,83 @@ public record ReportText(IncidentReport report, String cluster) {
    * @param remarks follow the result
    */
   public List<String> summary(List<String> remarks) {
-    List<String> lines = new ArrayList<>(List.of("# " + title(), ""));
-    lines.addAll(result());
-    lines.addAll(remarks);
-    section(lines, "## Applications", RepairText.facts(report, 2), /* markdown= */ false);
-    for (boolean internal : new boolean[] {false, true}) {
-      topics(lines, topics(internal), 5, /* markdown= */ false);
-    }
-    section(lines, "## Notes", notes(), /* markdown= */ false);
-    return lines.stream().map(Sanitizer::clean).toList();
-  }
-
-  /** For the owners of the report's only topic: its result, and what it rests on. */
-  public List<String> forOwners(boolean markdown) {
-    List<String> lines =
-        new ArrayList<>(List.of("# " + (markdown ? Markdown.escape(title()) : title())));
-    topics(lines, report.topics(), Integer.MAX_VALUE, markdown);
-    if (!report.unread().isEmpty()) {
-      section(
-          lines,
-          "## Notes",
-          report.unread().stream().map(ReportText::notCovered).toList(),
-          markdown);
-    }
-    lines.addAll(List.of("", TIMES));
-    return lines.stream().map(Sanitizer::clean).toList();
+    return whole(remarks, 5, /* markdown= */ false).stream().map(Sanitizer::clean).toList();
   }
 
   public String markdown() {
-    List<String> lines = new ArrayList<>(List.of("# " + Markdown.escape(title())));
+    return String.join("\n", whole(List.of(), Integer.MAX_VALUE, /* markdown= */ true)) + "\n";
+  }
+
+  private List<String> whole(List<String> remarks, int named, boolean markdown) {
+    List<String> lines = new ArrayList<>(List.of("# " + escaped(title(), markdown)));
     NetResult net = report.net();
-    headline(net).forEach(paragraph -> lines.addAll(List.of("", Markdown.escape(paragraph))));
-    List<String> details = new NetText(net).details();
-    if (!details.isEmpty()) {
+    NetText sum = new NetText(net);
+    if (!report.topics(/* internal= */ false).isEmpty()) {
+      lines.addAll(List.of("", escaped(sum.sentence(), markdown)));
+    }
+    list(lines, sum.details(), markdown);
+    state(net).forEach(paragraph -> lines.addAll(List.of("", escaped(paragraph, markdown))));
+    lines.addAll(remarks);
+    List<String> left = RepairText.facts(report, Math.min(named, 20));
+    reminders(net).forEach(reminder -> left.add(DecisionText.capital(reminder)));
+    report
+        .topics()
+        .forEach(
+            topic ->
+                BalanceText.open(topic.balances(), named)
+                    .forEach(work -> left.add(topic.topic() + ": " + work)));
+    section(lines, "## Left to do", left, markdown);
+    topics(lines, topics(/* internal= */ false), named, markdown);
+    topics(lines, topics(/* internal= */ true), named, markdown);
+    section(lines, "## For all owners", OwnerText.advice(net), markdown);
+    section(lines, "## Changes", RepairText.changes(report, Math.min(named, 20)), markdown);
+    section(lines, "## Notes", notes(), markdown);
+    return lines;
+  }
+
+  /** For the owners of the report's only topic: its result, and in Markdown each partition's. */
+  public List<String> forOwners(boolean markdown) {
+    List<String> lines = new ArrayList<>(List.of("# " + escaped(title(), markdown)));
+    topics(lines, report.topics(), Integer.MAX_VALUE, markdown);
+    section(lines, "## For the owners", OwnerText.advice(report.net()), markdown);
+    List<String> notes = new ArrayList<>(List.of(TIMES));
+    silence().ifPresent(notes::add);
+    report.lowered().values().forEach(moves -> notes.add(TopicText.lowered(moves)));
+    report.unread().forEach(what -> notes.add(notCovered(what)));
+    section(lines, "## Notes", notes, markdown);
+    if (markdown) {
+      lines.addAll(List.of("", "## Details", ""));
+      report.topics().forEach(topic -> lines.addAll(new TopicText(report).details(topic)));
+    }
+    return lines.stream().map(Sanitizer::clean).toList();
+  }
+
+  private static String escaped(String text, boolean markdown) {
+    return markdown ? Markdown.escape(text) : text;
+  }
+
+  private static void list(List<String> lines, List<String> facts, boolean markdown) {
+    if (markdown && !facts.isEmpty()) {
       lines.add("");
-      details.forEach(detail -> lines.add("- " + Markdown.escape(detail)));
     }
-    state(net).forEach(paragraph -> lines.addAll(List.of("", Markdown.escape(paragraph))));
-    lines.addAll(List.of("", TIMES));
-    section(lines, "## Applications", RepairText.facts(report, 20), /* markdown= */ true);
-    List<Topic> topics =
-        Stream.concat(topics(/* internal= */ false).stream(), topics(/* internal= */ true).stream())
-            .toList();
-    topics(lines, topics, Integer.MAX_VALUE, /* markdown= */ true);
-    section(lines, "## Notes", notes(), /* markdown= */ true);
-    lines.addAll(List.of("", "## Details"));
-    for (Topic topic : topics) {
-      lines.addAll(List.of("", "### " + Markdown.escape(topic.topic()), ""));
-      lines.addAll(new TopicText(report).details(topic));
-    }
-    if (!report.repairs().isEmpty()) {
-      lines.addAll(List.of("", "### Repairs", ""));
-      lines.addAll(RepairText.table(report).markdown());
-    }
-    return String.join("\n", lines) + "\n";
+    facts.forEach(fact -> lines.add("- " + escaped(fact, markdown)));
   }
 
   private static void section(
       List<String> lines, String heading, List<String> facts, boolean markdown) {
-    lines.addAll(markdown ? List.of("", heading, "") : List.of("", heading));
-    facts.forEach(fact -> lines.add("- " + (markdown ? Markdown.escape(fact) : fact)));
+    if (!facts.isEmpty()) {
+      lines.addAll(List.of("", heading));
+      list(lines, facts, markdown);
+    }
   }
 
   private void topics(List<String> lines, List<Topic> topics, int named, boolean markdown) {
     Map<String, Set<String>> rewound = Rewind.groupsByTopic(report.repairs());
     WriteAccess writes = new WriteAccess(report);
-    Map<String, List<RepairChange.Move>> lowered = report.lowered();
+
     for (Topic topic : topics) {
-      List<String> facts =
-          new TopicText(report)
-              .facts(topic, writes, rewound, lowered.getOrDefault(topic.topic(), List.of()), named);
-      section(
-          lines,
-          "## " + (markdown ? Markdown.escape(topic.topic()) : topic.topic()),
-          facts,
-          markdown);
+      List<String> facts = new TopicText(report).facts(topic, writes, rewound, named);
+      section(lines, "## " + escaped(topic.topic(), markdown), facts, markdown);
     }
   }
 
@@ -297,7 +275,15 @@ public record ReportText(IncidentReport report, String cluster) {
   }
 
   private List<String> notes() {
-    List<String> notes = new ArrayList<>();
+    List<String> notes = new ArrayList<>(List.of(TIMES));
+    notes.add(
+        "A count with \"up to\" is of offsets, some of which may hold no record. For each partition's leader, offsets and write times, run the report with --topic NAME --output markdown.");
+    report
+        .topics()
+        .forEach(
+            topic ->
+                BalanceText.untracked(topic.balances())
+                    .forEach(saved -> notes.add(topic.topic() + ": " + saved)));
     // Releases before 0.4.0 journalled a declaration only in the loss that it caused.
     Set<Integer> lost =
         new TreeSet<>(
@@ -323,7 +309,7 @@ public record ReportText(IncidentReport report, String cluster) {
                 TreeMap::new,
                 Collectors.mapping(
                     change ->
-                        (change.serving() ? "serving at " : "down at ")
+                        (change.serving() ? "serving at " : "not serving at ")
                             + Words.time(change.at(), report.begunAt()),
                     Collectors.toList())))
         .forEach(

@@ -6,6 +6,7 @@ import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.execute.ElectionResult;
+import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.history.IncidentEvent;
 import dev.kafkarecovery.history.IncidentReport;
@@ -50,20 +51,15 @@ record TopicText(IncidentReport report) {
           Unread.UNKNOWN.code());
 
   /** What its owners need, with the net result first. */
-  List<String> facts(
-      Topic topic,
-      WriteAccess writes,
-      Map<String, Set<String>> rewound,
-      List<RepairChange.Move> lowered,
-      int named) {
+  List<String> facts(Topic topic, WriteAccess writes, Map<String, Set<String>> rewound, int named) {
     NetResult net = report.net(topic);
     NetText sums = new NetText(net);
     OwnerText owners = new OwnerText(topic, net, report.begunAt());
     List<String> facts = new ArrayList<>(List.of(sums.sentence()));
-    facts.addAll(sums.details());
+
     owners.missingOffsets(named).ifPresent(facts::add);
     facts.addAll(owners.outage(writes.of(topic), named));
-    report.silence().ifPresent(silence -> facts.add(ReportText.silence(silence, report.begunAt())));
+
     byPartitions(
         topic,
         named,
@@ -100,18 +96,7 @@ record TopicText(IncidentReport report) {
                                 : "")),
         facts);
     otherEffects(topic, net, facts);
-    clients(topic, named, facts);
-    Optional.ofNullable(rewound.get(topic.topic()))
-        .ifPresent(
-            groups ->
-                facts.add(
-                    "Groups rewound afterwards: %s."
-                        .formatted(Words.few(List.copyOf(groups), named))));
-    if (!lowered.isEmpty()) {
-      facts.add(lowered(lowered, named));
-    }
-    BalanceText.open(topic.balances(), named)
-        .forEach(work -> facts.add("For the Kafka operators: " + work));
+    clients(topic, rewound.getOrDefault(topic.topic(), Set.of()), named, facts);
     byPartitions(
         topic,
         named,
@@ -121,9 +106,6 @@ record TopicText(IncidentReport report) {
                 .filter(choice -> choice.overrides().isPresent() || !choice.note().isEmpty())
                 .map(ImpactText::choice),
         facts);
-    if (!topic.internal()) {
-      facts.addAll(owners.advice());
-    }
     return facts;
   }
 
@@ -133,7 +115,7 @@ record TopicText(IncidentReport report) {
     List<String> counts = new ArrayList<>();
     otherCounts(topic, counts);
     foundLater(topic, counts);
-    counts.addAll(BalanceText.untracked(topic.balances()));
+
     counts.forEach(fact -> lines.add("- " + Markdown.escape(fact)));
     BiConsumer<Boolean, Supplier<TextTable>> table =
         (wanted, made) -> {
@@ -259,7 +241,7 @@ record TopicText(IncidentReport report) {
                         .formatted(broker, Words.count(records, "record"), Words.are(records))));
   }
 
-  private void clients(Topic topic, int named, List<String> facts) {
+  private void clients(Topic topic, Set<String> rewound, int named, List<String> facts) {
     Map<String, Long> groups = new TreeMap<>();
     impacts(topic)
         .forEach(
@@ -270,17 +252,21 @@ record TopicText(IncidentReport report) {
     List<String> past = new ArrayList<>(ImpactText.groups(groups));
     for (String group : report.groups().pastTruncation(topic.topic())) {
       if (!groups.containsKey(group)) {
-        past.add(group + " (found after the election)");
+        past.add(group);
       }
     }
     boolean known = impacts(topic).allMatch(Impact::clientsKnown) || groupsChecked(topic);
-    if (!past.isEmpty() || impacts(topic).anyMatch(impact -> !impact.loss().none())) {
+    String afterwards = rewound.isEmpty() ? "" : "; rewound: " + Words.few(rewound, named);
+    if (!past.isEmpty()) {
       facts.add(
-          "Consumer groups found past the truncation offset: %s."
+          "Groups past the truncation offset: %s%s%s."
               .formatted(
-                  past.isEmpty()
-                      ? (known ? "none" : "unknown")
-                      : Words.few(past, named) + (known ? "" : "; others could not be checked")));
+                  Words.few(past, named),
+                  known ? "" : "; others could not be checked",
+                  afterwards));
+    } else if (!rewound.isEmpty()
+        || (!known && impacts(topic).anyMatch(impact -> !impact.loss().none()))) {
+      facts.add("Groups past the truncation offset: unknown%s.".formatted(afterwards));
     }
     List<String> lost = report.groups().lostCommits(topic.topic());
     if (!lost.isEmpty()) {
@@ -294,10 +280,21 @@ record TopicText(IncidentReport report) {
         outage ->
             outage
                 .impact()
-                .filter(impact -> impact.openTransactions() > 0)
+                .filter(impact -> impact.openTransactions() > 0 && !transactionsEnded(topic))
                 .map(
                     any -> "open transactions at the election may block read_committed consumers."),
         facts);
+  }
+
+  private boolean transactionsEnded(Topic topic) {
+    return groupsChecked(topic)
+        && report.checks().get(report.checks().size() - 1).findings().stream()
+            .noneMatch(
+                found ->
+                    HIDING_COMMITS.contains(found.kind())
+                        || Families.entry(found.kind())
+                            .filter(entry -> entry.kind().stage() != Stage.TRANSACTIONS)
+                            .isEmpty());
   }
 
   /** Whether a check could compare every group's commits with the topic's new leaders. */
@@ -316,7 +313,7 @@ record TopicText(IncidentReport report) {
                         .noneMatch(one -> HIDING_COMMITS.contains(one.kind())));
   }
 
-  private static String lowered(List<RepairChange.Move> moves, int named) {
+  static String lowered(List<RepairChange.Move> moves) {
     Map<String, Set<Integer>> changes = new TreeMap<>();
     for (RepairChange.Move move : moves) {
       String change = "from %d to %d".formatted(move.from().size(), move.to().size());
@@ -330,9 +327,7 @@ record TopicText(IncidentReport report) {
                     .formatted(
                         change,
                         partitions.size() == 1 ? "partition" : "partitions",
-                        Words.few(
-                            partitions.stream().map(String::valueOf).toList(),
-                            Math.min(named, 20)))));
+                        Words.few(partitions.stream().map(String::valueOf).toList(), 20))));
     return "The replication factor was lowered %s. The topic survives fewer failures until the Kafka operators raise it again."
         .formatted(String.join("; ", parts));
   }
@@ -420,7 +415,7 @@ record TopicText(IncidentReport report) {
                         first -> span.lastWrite().map(last -> time(first) + " to " + time(last)))
                     .orElse("unknown"),
                 what);
-    topic.saved().forEach(one -> row.accept(one.span(), "saved in " + one.directory()));
+    topic.saved().forEach(one -> row.accept(one.span(), "saved"));
     copies(topic).forEach(one -> row.accept(one.span(), "restored to " + one.topic()));
     return table;
   }
