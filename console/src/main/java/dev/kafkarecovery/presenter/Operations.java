@@ -278,7 +278,7 @@ public final class Operations {
         .map(
             problems ->
                 row.showing(
-                    StepRow.State.FAILED,
+                    row.state() == StepRow.State.OPTIONAL ? row.state() : StepRow.State.FAILED,
                     "incomplete: enter shows why",
                     OptionalDouble.empty(),
                     problems))

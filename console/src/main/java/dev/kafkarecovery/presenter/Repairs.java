@@ -103,12 +103,14 @@ public final class Repairs {
       cost = "confirmed; follows by itself";
     }
     StepRow row =
-        StepRow.of(
-            step.kind().code(),
-            step.finding().optional() ? StepRow.State.OPTIONAL : StepRow.State.OPEN,
-            step.label(),
-            cost,
-            details);
+        step.finding().optional()
+            ? StepRow.of(
+                step.kind().code(),
+                StepRow.State.OPTIONAL,
+                step.problem(),
+                next.repair().isPresent() ? step.effect() : step.label(),
+                details)
+            : StepRow.of(step.kind().code(), StepRow.State.OPEN, step.label(), cost, details);
     return next.repair()
         .map(request -> row.reviewedBy(() -> reviews.begin(step.finding(), request)))
         .orElse(row);

@@ -41,7 +41,7 @@ public final class ElectionPage implements Page {
       boolean replaced = proposal.replaced().containsKey(election.id());
       return new Ranked(
           election,
-          (replaced ? 0 : 2) + (loss.none() ? 1 : 0),
+          (replaced ? 0 : 3) + (loss.none() ? 2 : election.id().internal() ? 0 : 1),
           loss.lost().orElse(Long.MAX_VALUE),
           loss.abandoned());
     }

@@ -130,6 +130,11 @@ final class MainScreen extends Screen {
                     !offline ? "" : onTable() || !steps.following() ? "steps" : "table",
                     "go to the current step, and from there to the partitions",
                     cursor::tab)
+                .unless(
+                    () ->
+                        table.rows().isEmpty() && steps.following() && cursor.on(Cursor.Pane.STEPS)
+                            ? Optional.of("The table has no rows.")
+                            : Optional.empty())
                 .ifRoom(),
             Binding.of(
                     ' ',
@@ -501,11 +506,12 @@ final class MainScreen extends Screen {
     y +=
         steps.draw(
             below(canvas, y),
-            incident.decisions().isEmpty() ? Math.max(4, stepLines) : stepLines,
+            incident.decisions().isEmpty() ? Math.max(5, stepLines) : stepLines,
             cursor.on(Cursor.Pane.STEPS));
     int reserved = DetailsPane.reserve(canvas.height());
     int room = canvas.height() - y - reserved;
-    if (room < 2) {
+    boolean diagnosed = snapshot.get().quorum().isPresent() || snapshot.get().bootstrapOnly();
+    if (room < 2 || (diagnosed && table.rows().isEmpty() && filter.isEmpty())) {
       return;
     }
     y +=

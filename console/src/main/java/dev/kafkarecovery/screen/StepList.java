@@ -95,7 +95,11 @@ final class StepList {
     items.add(
         Item.of(
             StepRow.of(
-                DONE, done() ? StepRow.State.FINISHED : StepRow.State.OPEN, "Done", "", checked)));
+                DONE,
+                done() ? StepRow.State.FINISHED : StepRow.State.OPEN,
+                "Done",
+                session.incident().decisions().isEmpty() ? "" : "more steps may come first",
+                checked)));
     rows.stream()
         .filter(row -> row.state() == StepRow.State.OPTIONAL)
         .forEach(row -> items.add(Item.of(row)));
@@ -105,6 +109,7 @@ final class StepList {
     List<Item> words = new ArrayList<>();
     List<Integer> mayBeLost = advice.nodesTo(Action.DECLARE_LOST);
     boolean offered = false;
+    boolean copies = false;
     for (Step step : advice.outline()) {
       // The console checks by itself, and its elections have rows of their own.
       boolean automatic =
@@ -117,10 +122,14 @@ final class StepList {
       String caveat = text.caveat() + StepKeys.hint(advice, step);
       if (step.action() != Action.DECLARE_LOST && !Collections.disjoint(step.nodes(), mayBeLost)) {
         offered = true;
-        caveat += " If a broker will not return: b.";
+        caveat += " Press b if a broker will not return.";
       }
       boolean unsaved = step.action() == Action.ELECT && !step.loss().none() && !session.salvages();
       String cost = unsaved ? new CostText(advice.cost(step).unsaved()).brief() : text.why();
+      copies |= step.action() == Action.COPY_SEGMENTS;
+      if (copies && step.action() == Action.ELECT && advice.cost(step).remote()) {
+        cost = "the loss depends on those segments";
+      }
       String key =
           List.of(
                   step.action(),

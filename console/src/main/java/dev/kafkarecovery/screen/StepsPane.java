@@ -18,6 +18,9 @@ final class StepsPane {
   private static final int LEFT = 7;
   private static final int GAUGE = 10;
 
+  /** With no more lines than this, the last screen leaves out the finished steps. */
+  private static final int FEW = 5;
+
   /** A title can name many partitions. Its details have them all. */
   private static final int LONGEST_TITLE = 120;
 
@@ -90,7 +93,8 @@ final class StepsPane {
             : Text.wrap("Records: " + list.sum(), width - 2);
     int beside = result.size() + Math.max(0, sum.size() - 1);
     int own = 1 + below(list.items().get(cursor), width).size();
-    int wanted = list.done() ? Math.min(lines, list.items().size()) : lines;
+    int worthShowing = list.items().size() - (lines > FEW ? 0 : list.last());
+    int wanted = list.done() ? Math.min(lines, worthShowing) : lines;
     int height = Math.max(own, Math.min(wanted, canvas.height() - 2 - beside));
     int count = height - own + 1;
     // What is optional waits for "Done", unless there is room to spare or the cursor is on it.
@@ -119,6 +123,11 @@ final class StepsPane {
             + Math.min(
                 width / 2,
                 Text.widest(list.items().subList(first, end), item -> item.row().title()));
+    for (StepList.Item item : list.items().subList(first, end)) {
+      if (costFits(item.row(), width)) {
+        column = Math.min(column, width - Text.width(cost(item.row())));
+      }
+    }
     for (int i = first; i < end && y < inside.height(); i++) {
       Canvas row = inside.part(0, y, width, i == cursor ? own : 1);
       draw(row, i, column, i == cursor);
@@ -157,7 +166,7 @@ final class StepsPane {
 
   private String more(int end) {
     if (end <= list.last()) {
-      return (end == list.last() ? "" : (list.last() - end) + " more, ") + "then Done";
+      return (list.last() + 1 - end) + " more ↓";
     }
     return end == list.items().size() ? "" : (list.items().size() - end) + " optional ↓";
   }
@@ -209,7 +218,7 @@ final class StepsPane {
             role);
     // Half of a cost could say the opposite of the whole.
     if (costFits(row, width)) {
-      int x = Math.max(end + 2, Math.min(column, width - Text.width(cost(row))));
+      int x = Math.max(end + 2, column);
       canvas.put(
           x,
           0,

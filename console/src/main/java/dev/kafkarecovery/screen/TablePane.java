@@ -1,5 +1,6 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.terminal.Canvas;
@@ -147,7 +148,7 @@ final class TablePane {
     boolean uncertain =
         headless
             || !live
-            || incident.snapshot().filter(seen -> seen.has(Gap.Kind.HIDDEN_TOPICS)).isPresent();
+            || incident.snapshot().filter(ClusterSnapshot::mayHidePartitions).isPresent();
     String words =
         table.filter().isEmpty()
             ? StatusText.noneOffline(headless, live, uncertain)

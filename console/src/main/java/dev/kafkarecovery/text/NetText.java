@@ -67,7 +67,9 @@ public record NetText(NetResult net) {
     }
     boolean allSaved = net.atRisk() + net.lost() + net.untracked() == 0 && !net.unknown();
     if (allSaved && !net.salvaged().containsKey(Fate.OUT_OF_ORDER)) {
-      terms.add(net.allSeen() ? "none lost" : "none known to be lost");
+      terms.add(
+          (net.internalLoss() ? "none of these" : "none")
+              + (net.allSeen() ? " lost" : " known to be lost"));
     }
     return "%s: %s.".formatted(headline(), String.join(", ", terms))
         + (net.unknown() ? " Whether more were lost is unknown" + unknownCause() + "." : "")

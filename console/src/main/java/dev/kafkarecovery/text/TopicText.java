@@ -57,6 +57,9 @@ record TopicText(IncidentReport report) {
     OwnerText owners = new OwnerText(topic, net, report.begunAt());
     List<String> facts = new ArrayList<>(List.of(sums.sentence()));
 
+    if (net.restored() > 0) {
+      facts.add("Those put back have new offsets, so consumers may get them late or twice.");
+    }
     owners.missingOffsets(named).ifPresent(facts::add);
     facts.addAll(owners.outage(writes.of(topic), named));
 

@@ -137,7 +137,7 @@ final class NextCommandPropertyTest {
         new ProcessBuilder(
                 "sh",
                 "-c",
-                "printf '%s\\0' "
+                "LOST=3,4; printf '%s\\0' "
                     + arguments.replaceFirst("^produce |^collect |--salvage-dir ", "$0@"))
             .start();
     return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8)

@@ -119,7 +119,12 @@ public final class Advice {
     for (Step step : foreseeable()) {
       boolean included =
           (moves && step.movesReplicas()) || (elects && step.action() == Action.SAVE);
-      if (!included) {
+      boolean mayEndWithMove =
+          moves
+              && step.finding()
+                  .filter(found -> found.step().after().contains(Stage.OFFLINE_REPLICAS))
+                  .isPresent();
+      if (!included && !mayEndWithMove) {
         outline.add(step);
       }
       moves |= step.movesReplicas();
