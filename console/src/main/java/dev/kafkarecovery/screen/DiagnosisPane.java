@@ -34,7 +34,9 @@ final class DiagnosisPane {
     List<TextScreen.Line> lines = TextScreen.wrap(sentences, canvas.width() - 4);
     int cause = sentences.isEmpty() ? 0 : Text.wrap(sentences.get(0), canvas.width() - 4).size();
     int rows =
-        2 + Math.min(lines.size(), Math.max(cause, canvas.height() < 36 ? 3 : canvas.height() / 3));
+        2
+            + Math.min(
+                lines.size(), Math.max(cause + 2, canvas.height() < 36 ? 0 : canvas.height() / 3));
     Canvas box = canvas.part(0, 0, canvas.width(), rows);
     Canvas inside = Frame.draw(box, Role.BORDER_ACTIVE, "Diagnosis", "d: details");
 

@@ -69,7 +69,6 @@ final class MainScreen extends Screen {
           Binding.move(Key.Kind.DOWN, () -> table.move(1)),
           Binding.move(Key.Kind.UP, () -> table.move(-1)));
     }
-    refresh();
     Optional<StepRow> step = Optional.of(steps.cursor().row());
     List<Binding> bindings = partitionKeys();
     bindings.add(0, table.selection().count() > 0 ? electSelected() : takeStep(steps.cursor()));
@@ -472,11 +471,8 @@ final class MainScreen extends Screen {
         });
   }
 
-  /** Nothing moves under an open dialog. */
-  private void refresh() {
-    if (app.top() != this) {
-      return;
-    }
+  @Override
+  public void refresh() {
     if (changesDrawn != incident.changes()) {
       changesDrawn = incident.changes();
       table.update();
@@ -487,7 +483,6 @@ final class MainScreen extends Screen {
 
   @Override
   public void draw(Canvas canvas) {
-    refresh();
     TitleBar.draw(canvas, session);
     Optional<ClusterSnapshot> snapshot = incident.snapshot();
     int stepLines = canvas.height() < 27 ? 2 : canvas.height() < 42 ? 4 : canvas.height() / 6;

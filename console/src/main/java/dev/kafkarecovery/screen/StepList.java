@@ -15,6 +15,7 @@ import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.text.CostText;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.NextText;
+import dev.kafkarecovery.text.Words;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -36,6 +37,26 @@ final class StepList {
   record Item(StepRow row, Optional<Step> step, String caveat) {
     static Item of(StepRow row) {
       return new Item(row, Optional.empty(), "");
+    }
+
+    /**
+     * The row while the cursor is elsewhere. The conditions of a broker's return take many words.
+     */
+    StepRow brief() {
+      boolean aboutBrokers =
+          step.isPresent()
+              && !step.get().nodes().isEmpty()
+              && step.get().stage().compareTo(Stage.SAFE_STARTS) >= 0
+              && step.get().stage().compareTo(Stage.OTHER_LOGS) <= 0
+              && !step.get().groups().isEmpty();
+      return aboutBrokers
+          ? StepRow.of(
+              row.key(),
+              row.state(),
+              row.title(),
+              "may help " + Words.count(step.get().partitionCount(), "partition"),
+              row.details())
+          : row;
     }
   }
 

@@ -103,7 +103,9 @@ final class StepsPane {
             ? list.items().size()
             : list.last() + 1;
     int first =
-        Math.max(0, Math.min(cursor - (showsPrevious(cursor, count) ? 1 : 0), known - count));
+        Math.max(
+            0,
+            Math.min(cursor - (count > 1 && showsPrevious(cursor, height) ? 1 : 0), known - count));
     int end = Math.min(known, first + count);
     Canvas box = canvas.part(0, 0, canvas.width(), height + beside + 2);
     boolean whole = list.done() && session.checks().result().map(Checks.Result::whole).orElse(true);
@@ -123,9 +125,10 @@ final class StepsPane {
             + Math.min(
                 width / 2,
                 Text.widest(list.items().subList(first, end), item -> item.row().title()));
-    for (StepList.Item item : list.items().subList(first, end)) {
-      if (costFits(item.row(), width)) {
-        column = Math.min(column, width - Text.width(cost(item.row())));
+    for (int i = first; i < end; i++) {
+      StepRow row = i == cursor ? list.items().get(i).row() : list.items().get(i).brief();
+      if (costFits(row, width)) {
+        column = Math.min(column, width - Text.width(cost(row)));
       }
     }
     for (int i = first; i < end && y < inside.height(); i++) {
@@ -143,10 +146,10 @@ final class StepsPane {
     return box.height();
   }
 
-  private boolean showsPrevious(int cursor, int count) {
+  private boolean showsPrevious(int cursor, int height) {
     boolean failed =
         cursor > 0 && list.items().get(cursor - 1).row().state() == StepRow.State.FAILED;
-    return !list.done() && count > (failed ? 1 : 2);
+    return !list.done() && (failed || height > 2);
   }
 
   private String title() {
@@ -200,7 +203,7 @@ final class StepsPane {
 
   private void draw(Canvas canvas, int index, int column, boolean inFull) {
     StepList.Item item = list.items().get(index);
-    StepRow row = item.row();
+    StepRow row = inFull ? item.row() : item.brief();
     int width = canvas.width();
     Role role =
         index == list.current() ? Role.STRONG : index < list.current() ? Role.DIM : Role.TEXT;

@@ -140,7 +140,11 @@ final class TableCells {
       return Cells.across(row, Cell.EMPTY, phrases, Cell.EMPTY, Cell.EMPTY);
     }
     DataLoss loss = group.loss();
-    List<Cell> phrases = new ArrayList<>(List.of(new Cell(name, Role.STRONG), failures(group)));
+    List<Cell> phrases =
+        new ArrayList<>(
+            List.of(
+                new Cell(name, Role.STRONG),
+                group.key().alarming() ? Cell.EMPTY : failures(group)));
     phrases.remove(Cell.EMPTY);
     return Cells.across(
         row,
@@ -176,6 +180,18 @@ final class TableCells {
       return new Cell(Words.number(loss.abandoned()) + " abandoned", Role.WAITING);
     }
     return new Cell(DecisionText.briefLoss(loss), loss.none() ? Role.DONE : Role.LOSS);
+  }
+
+  /** The same without the unit, which the group's total has. */
+  private static Cell count(boolean noLeader, DataLoss loss) {
+    if (noLeader || loss.lost().orElse(0) == 0) {
+      return loss(noLeader, loss);
+    }
+    return new Cell(
+        (loss.upperBound().isPresent() ? "up to " : "")
+            + Words.number(loss.lost().getAsLong())
+            + (loss.unreadBrokers().isEmpty() ? "" : " + unknown"),
+        Role.LOSS);
   }
 
   private Cells partition(TableRows.Row row, TopicPartition id) {
@@ -240,7 +256,7 @@ final class TableCells {
             .orElse(ReplicaCells.NO_LEADER),
         others,
         size(PartitionIndex.size(decision.partition())),
-        decision.allLost() ? ALL_RECORDS : loss(chosen.isEmpty(), loss),
+        decision.allLost() ? ALL_RECORDS : count(chosen.isEmpty(), loss),
         remark);
   }
 

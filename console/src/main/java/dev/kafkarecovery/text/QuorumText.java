@@ -23,6 +23,8 @@ public final class QuorumText {
   /** The cause, the effect and the next step, most urgent first. */
   static List<String> sentences(Quorum quorum, List<Broker> brokers, int partitionsNamed) {
     List<String> lines = new ArrayList<>(List.of(cause(quorum, brokers)));
+    lines.add(
+        "Do not start voters with empty disks: they can form a new quorum without topics, and surviving replicas can lose all records.");
     for (Quorum.Voter voter : quorum.known()) {
       lines.add(
           "- voter %sat %s %s"
@@ -31,8 +33,7 @@ public final class QuorumText {
                   voter.address(),
                   contact(voter.contact())));
     }
-    lines.add(
-        "Do not start voters with empty disks: they can form a new quorum without topics, and surviving replicas can lose all records.");
+
     lines.add(
         "%s, or Q in the console, reads the nodes and gives the steps%s."
             .formatted(

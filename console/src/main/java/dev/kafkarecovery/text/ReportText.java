@@ -221,7 +221,9 @@ public record ReportText(IncidentReport report, String cluster) {
   public List<String> forOwners(boolean markdown) {
     List<String> lines = new ArrayList<>(List.of("# " + escaped(title(), markdown)));
     topics(lines, report.topics(), Integer.MAX_VALUE, markdown);
-    section(lines, "## For the owners", OwnerText.advice(report.net()), markdown);
+    List<String> advice = new ArrayList<>(new NetText(report.net()).details());
+    advice.addAll(OwnerText.advice(report.net()));
+    section(lines, "## For the owners", advice, markdown);
     List<String> notes = new ArrayList<>(List.of(TIMES));
     silence().ifPresent(notes::add);
     report.lowered().values().forEach(moves -> notes.add(TopicText.lowered(moves)));

@@ -225,6 +225,7 @@ public final class App {
       }
       return;
     }
+    top().refresh();
     int first = screens.size() - 1;
     while (first > 0 && !screens.get(first).full()) {
       first--;

@@ -33,4 +33,7 @@ public abstract class Screen {
   public boolean guarded() {
     return false;
   }
+
+  /** Takes in changes before a frame, unless a dialog lies over it. Keys act on what was drawn. */
+  public void refresh() {}
 }

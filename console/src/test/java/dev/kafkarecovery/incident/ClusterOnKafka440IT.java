@@ -137,7 +137,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
   void console_elects_the_leader_that_was_chosen_there() throws Exception {
     try (Shell shell = new Shell(folder)) {
       console(shell, "payments.settlement-3", /* overrides= */ true, "elect 1");
-      shell.await("Run finished").press("Escape").await("Back online");
+      shell.await("✔").await("Back online");
       shell.type("q").await("status=0");
       assertThat(shell.screen()).contains("Full report:").doesNotContain("## Notes");
     }
@@ -170,13 +170,13 @@ final class ClusterOnKafka440IT extends ClusterContract {
     shell.start(
         "%s --bootstrap-server %s --journal %s"
             .formatted(Shell.CONSOLE, lab.bootstrapServers(), folder.resolve("console.jsonl")));
-    shell.await("DATA LOSS").type("/" + partition).press("Enter");
+    shell.await("TRUNCATED").type("/" + partition).press("Enter");
     shell.await("  " + partition + "  ").type("jo").await("New leader of " + partition);
     shell.type("k").press("Enter");
     if (overrides) {
-      shell.await("Why broker 1").press("Enter");
+      shell.await("✎");
     }
-    shell.type("c").await("Type  " + answer).type(answer).press("Enter");
+    shell.type(" c").await("Type  " + answer).type(answer).press("Enter");
   }
 
   @Test

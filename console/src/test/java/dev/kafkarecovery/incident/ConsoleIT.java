@@ -41,7 +41,7 @@ final class ConsoleIT {
   @Test
   void keys_paste_sizes_and_ctrl_z_work_and_the_terminal_comes_back() {
     try (Shell shell = shown()) {
-      shell.paste("qqq").press("Enter").await("orders-0");
+      shell.paste("qqq").press("Tab").press("Enter").await("orders-0");
       shell.resize(50, 10).await("The window is too small");
       shell.resize(1, 1).resize(120, 40).await(GROUP);
       shell.press("C-z").await("Stopped");

@@ -84,7 +84,7 @@ final class KubernetesIT {
       var unused = operator.succeed(shown(shell, "copy the fix for broker 3"));
       unused =
           operator.succeed(shown(shell.await("To start it"), "copy the commands for broker 3"));
-      shell.press("Escape").await("Every partition has a leader").await("resume the operator");
+      shell.press("Escape").await("Every partition has a leader").await("Resume the operator");
 
       ClusterContract.soon(() -> assertThat(operator.records()).containsAllEntriesOf(written));
       String java = shell.java();
@@ -272,21 +272,21 @@ final class KubernetesIT {
   }
 
   private static void recover(Shell shell) {
-    shell.await("120 records").type("/orders").press("Enter").await("(6)").type("c");
+    shell.await("120 records").type("/orders").press("Enter").await("(6)").type("ac");
     shell
         .await("Type  elect 6")
         .type("elect 6")
         .press("Enter")
-        .await("Run finished")
-        .press("Escape");
-    shell.await("Back online").press("Escape").await("120 salvaged records");
+        .await("6 elected")
+        .await("120 saved");
+    shell.await("the election to end", screen -> !screen.contains("6 elected;"));
     shell.await(
         "the cursor on the restore",
         screen -> {
           boolean there =
               screen
                   .lines()
-                  .anyMatch(line -> line.startsWith("▶") && line.contains("salvaged records"));
+                  .anyMatch(line -> line.contains("▶") && line.contains("120 saved records"));
           if (!there) {
             shell.type("j");
             Shell.sh("sleep 0.3");
@@ -294,9 +294,7 @@ final class KubernetesIT {
           return there;
         });
     shell.type("c").await("restore 120  here").type("restore 120").press("Enter");
-    shell.await(
-        "the restore",
-        screen -> screen.contains("Restored 120") || screen.contains("120 restored"));
+    shell.await("120 put back");
   }
 
   @Test

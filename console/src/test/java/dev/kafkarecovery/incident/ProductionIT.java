@@ -9,7 +9,6 @@ import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.Progress;
 import dev.kafkarecovery.lab.incident.Scenario;
-import dev.kafkarecovery.text.FindingText;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -49,7 +48,9 @@ final class ProductionIT {
       assertThat(segments).hasSize(2);
       RemoteObjects.copy(lab, segments, folder.resolve("segments"));
       manual.next(0, "Saved .* offsets|No unsaved");
-      assertThat(manual.next(0, "PARTITIONS | +\\d+  |DATA MAY|Salvaged|\\d+ elected", "--yes"))
+      assertThat(
+              manual.next(
+                  0, "PARTITIONS | +\\d+  |Lost for good|Truncated|Salvaged|\\d+ elected", "--yes"))
           .doesNotContain("remote segments", "Cannot be salvaged");
       assertReport(truth);
       truth.assertLeaders();
@@ -82,31 +83,35 @@ final class ProductionIT {
   @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void console_counts_the_loss_and_makes_applications_work(String release) throws Exception {
     try (Shell shell = new Shell(folder);
-        Lab lab = start(release);
-        RepairTruth repair = new RepairTruth(lab)) {
+        Lab lab = start(release)) {
+      followToDone(shell, Shell.CONSOLE, lab, "--log-dirs " + deadDisks(lab));
+    }
+  }
+
+  /** Presses only c, apart from naming the folder of the remote segments. */
+  private void followToDone(Shell shell, String console, Lab lab, String disks) throws Exception {
+    try (RepairTruth repair = new RepairTruth(lab)) {
       ProductionTruth truth = new ProductionTruth(lab);
       long losing = truth.lost().values().stream().filter(lost -> lost > 0).count();
-
       ConsoleOperator operator = new ConsoleOperator(shell);
       operator.open(
-          Shell.CONSOLE,
+          console,
           lab,
-          "--lost-brokers 3,4 --salvage-dir %s --log-dirs %s"
-              .formatted(folder.resolve("salvage"), deadDisks(lab)));
-      shell.await("copy, then collect").press("End").press("Down");
+          "--lost-brokers 3,4 --salvage-dir %s %s".formatted(folder.resolve("salvage"), disks));
+      shell.await("exist only there");
+      assertThat(operator.goOnTo("Copy")).containsExactly("y");
       collectSegments(shell, lab);
-
-      shell.press("Home");
-      assertThat(operator.electAll(lab)).isEqualTo("elect " + losing);
+      assertThat(operator.goOnTo("Move")).containsExactly("elect " + losing);
       truth.assertLeaders();
-      operator.repairUntil(repair::moved);
+      assertThat(operator.goOnTo("Restore")).containsExactly("lower 34", "y");
+      assertThat(repair.moved()).isTrue();
       truth.assertRecords();
-      repair.resumeApplications();
-      shell.await(FindingText.UNFINISHED).type("q").await("status=0");
-
+      assertThat(operator.goOnTo("Done")).hasSize(1);
+      shell.type("q").await("status=0");
       assertReport(truth);
+      RestoredProduction.check(lab, folder);
+      repair.resumeApplications();
       repair.assertRepaired(folder);
-      RestoredProduction.restoreAndCheck(lab, folder);
     }
   }
 
@@ -114,33 +119,28 @@ final class ProductionIT {
   @Test
   @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void console_that_is_killed_after_each_step_goes_on_where_it_was() throws Exception {
-    try (Lab lab = start("4.4.0");
-        RepairTruth repair = new RepairTruth(lab)) {
+    try (Lab lab = start("4.4.0")) {
       ProductionTruth truth = new ProductionTruth(lab);
       List<String> before;
       try (Shell shell = new Shell(folder)) {
-        var unused =
-            new ConsoleOperator(shell)
-                .electAll(lab, "--lost-brokers 3,4 --log-dirs " + deadDisks(lab));
+        ConsoleOperator operator = new ConsoleOperator(shell);
+        operator.open(Shell.CONSOLE, lab, "--lost-brokers 3,4 --log-dirs " + deadDisks(lab));
+        shell.await("exist only there");
+        operator.goOnTo("Copy");
         collectSegments(shell, lab);
+        operator.goOnTo("Move");
         before = killed(shell);
       }
-      for (boolean last = false; !last; ) {
+      while (!before.get(0).startsWith("Restore")) {
         try (Shell shell = new Shell(folder)) {
-          shell
-              .resize(160, 80)
-              .start(Shell.CONSOLE + " --bootstrap-server " + lab.bootstrapServers());
-          shell.await("PROBLEM").await("records saved");
           ConsoleOperator operator = new ConsoleOperator(shell);
-          List<String> expected = before;
-          // The rows of the steps come with the first check.
-          ClusterContract.soon(
-              () -> assertThat(operator.outcome()).hasSizeGreaterThan(3).isEqualTo(expected));
-          last = repair.moved();
-          if (!last) {
-            operator.takeStep();
-          }
-          before = killed(shell);
+          operator.open(Shell.CONSOLE, lab, "");
+          shell.await("records saved");
+          assertThat(List.of(operator.step(), operator.sum())).isEqualTo(before);
+          operator.takeStep();
+          List<String> after = killed(shell);
+          assertThat(after).isNotEqualTo(before);
+          before = after;
         }
       }
       truth.assertLeaders();
@@ -149,29 +149,20 @@ final class ProductionIT {
     }
   }
 
-  /** Takes the step for remote segments, which is or comes under the cursor. */
   private void collectSegments(Shell shell, Lab lab) throws IOException {
-    shell.await(
-        "the cursor on the segments", screen -> screen.matches("(?s).*▶ ▸ +remote segments.*"));
-    shell.press("Enter").await("Object names depend");
+    shell.type("c").await("Object names depend");
     List<String> named = RemoteObjects.named(shell.screen());
     assertThat(named).as(shell.screen()).hasSize(2);
     Path copies = RemoteObjects.copy(lab, named, folder.resolve("segments"));
-    shell.press("Escape").await("the list to close", screen -> !screen.contains("esc back"));
     shell.type("c").await("holds the copies");
-    shell.type(copies.toString()).press("Enter").await("Saves 910 offsets").type("y");
-    shell.await(
-        "the step to end",
-        screen -> screen.contains("KAFKA RECOVERY") && !screen.contains("remote segments of"));
+    shell.type(copies.toString()).press("Enter").await("Press y").await("910").type("y");
+    shell.await("✔  2");
   }
 
-  /** Gives what the console showed last. */
+  /** Gives the step and the sum that the console showed last. */
   private static List<String> killed(Shell shell) {
-    List<String> shown;
-    do {
-      shell.await("records saved");
-      shown = new ConsoleOperator(shell).outcome();
-    } while (shown.stream().noneMatch(line -> line.contains("records saved")));
+    ConsoleOperator operator = new ConsoleOperator(shell);
+    List<String> shown = List.of(operator.step(), operator.sum());
     ProcessHandle.of(Long.parseLong(shell.java())).orElseThrow().destroyForcibly();
     shell.await("status=137").vanish();
     return shown;
@@ -184,25 +175,8 @@ final class ProductionIT {
     CutOff.assumePossible();
     try (Shell shell = new Shell(folder);
         Lab lab = start("4.4.0");
-        RepairTruth repair = new RepairTruth(lab);
         CutOff far = new CutOff(lab, folder)) {
-      ProductionTruth truth = new ProductionTruth(lab);
-      long losing = truth.lost().values().stream().filter(lost -> lost > 0).count();
-      String options =
-          "--lost-brokers 3,4 --salvage-dir %s %s"
-              .formatted(folder.resolve("salvage"), far.options());
-
-      ConsoleOperator operator = new ConsoleOperator(shell);
-      assertThat(operator.electAll(far.prefix() + " " + Shell.CONSOLE, lab, options))
-          .isEqualTo("elect " + losing);
-      collectSegments(shell, lab);
-      truth.assertLeaders();
-      operator.repairUntil(repair::moved);
-      truth.assertRecords();
-      shell.await(FindingText.UNFINISHED).type("q").await("status=0");
-
-      assertReport(truth);
-      RestoredProduction.restoreAndCheck(lab, folder, far::run);
+      followToDone(shell, far.prefix() + " " + Shell.CONSOLE, lab, far.options());
     }
   }
 
@@ -223,6 +197,8 @@ final class ProductionIT {
     try (var reports =
         Files.newDirectoryStream(folder.resolve("kafka-recovery-console"), "report-*.json")) {
       for (Path report : reports) {
+        String text = Files.readString(Path.of(report.toString().replace(".json", ".md")));
+        assertThat(text.split("\\s+", -1)).hasSizeLessThanOrEqualTo(1_500);
         for (JsonNode topic : new ObjectMapper().readTree(report.toFile()).get("topics")) {
           for (JsonNode outage : topic.get("outages")) {
             JsonNode lost = outage.at("/impact/loss/lost");

@@ -16,21 +16,13 @@ import org.apache.kafka.common.TopicPartition;
  * Restores the salvage of {@code production}, and compares the topics with what was acknowledged.
  */
 final class RestoredProduction {
-  /** Runs a script of {@code bin/}. */
-  interface Runner {
-    Tool.Run run(String script, String... arguments) throws Exception;
-  }
-
   private RestoredProduction() {}
 
   /** For a lab whose partitions accept writes again, with the salvage in the folder's "salvage". */
   static void restoreAndCheck(Lab lab, Path folder) throws Exception {
-    restoreAndCheck(lab, folder, (script, arguments) -> Tool.run(folder, script, arguments));
-  }
-
-  static void restoreAndCheck(Lab lab, Path folder, Runner tools) throws Exception {
     Tool.Run run =
-        tools.run(
+        Tool.run(
+            folder,
             "kafka-salvage",
             "produce",
             folder.resolve("salvage").toString(),

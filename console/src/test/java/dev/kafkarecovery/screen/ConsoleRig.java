@@ -462,6 +462,20 @@ class ConsoleRig implements Display {
     return text().lines().filter(line -> line.contains(words)).findFirst().orElse("");
   }
 
+  /** The first line of each numbered step that is shown, from its mark on. */
+  List<String> steps() {
+    return text()
+        .lines()
+        .filter(line -> line.matches("│ [ ▶][ ✔✖] *\\d+  .*"))
+        .map(line -> line.substring(3, line.length() - 1).strip())
+        .toList();
+  }
+
+  /** The step under the cursor, with all its lines. */
+  String step() {
+    return text().replaceFirst("(?s).*?│ ▶(.*?)\n(?!│ {8}\\S).*", "$1").replaceAll("[│\\s]+", " ");
+  }
+
   /** What keys do now. */
   List<Binding> bindings() {
     return app.top().bindings();

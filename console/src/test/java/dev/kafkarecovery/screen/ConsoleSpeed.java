@@ -53,6 +53,7 @@ final class ConsoleSpeed extends ConsoleRig {
     Runnable look = speed.look(Integer.parseInt(arguments[0]));
     speed.measure("first snapshot", 1, look);
     speed.measure("a further snapshot, nothing changed", 10, look);
+    speed.press("into the table", 1, "tab");
     speed.press("a group opens and closes", 20, "enter");
     for (String view : List.of("by cause", "by topic", "no groups")) {
 

@@ -28,13 +28,10 @@ final class DiagnosisPaneTest {
   @Test
   void lost_quorum_takes_the_place_of_the_empty_table() {
     assertThat(show(DiagnosisScenes.lostQuorum()).text())
-        .contains(
-            "▲ quorum lost",
-            "1 of 3 serving",
-            "voter 1 at kafka-1:9093 answers",
-            "empty disks",
-            "foo-3")
-        .doesNotContain("NEXT STEP");
+        .contains("▲ quorum lost", "1 of 3 serving", "empty disks")
+        .doesNotContain("Partitions");
+    assertThat(show(DiagnosisScenes.lostQuorum()).press("d").text())
+        .contains("voter 1 at kafka-1:9093 answers", "foo-3");
   }
 
   @Test

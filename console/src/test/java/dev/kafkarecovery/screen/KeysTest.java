@@ -69,7 +69,7 @@ class KeysTest {
   @Test
   void what_was_typed_ahead_or_pasted_confirms_nothing() {
     ConsoleRig console = show(Scene.MAIN).typeAhead("cy").press("escape");
-    console.press(LEDGER).typeAhead("c", "elect 10", "enter").press("enter");
+    console.press(LEDGER).typeAhead(" c", "elect 10", "enter").press("enter");
     assertThat(console.text()).contains("Type  elect 10");
     console.paste("elect 10").press("enter");
     assertThat(console.cluster.elections()).isEmpty();
@@ -85,7 +85,7 @@ class KeysTest {
 
   @Test
   void the_number_of_lossy_elections_has_to_be_typed() {
-    ConsoleRig console = ledger("c", "elect 1", "enter", "y", "enter");
+    ConsoleRig console = ledger(" c", "elect 1", "enter", "y", "enter");
     assertThat(console.cluster.elections()).isEmpty();
     console.press("^u", "elect 10", "enter");
     assertThat(console.cluster.elections())
@@ -167,7 +167,7 @@ class KeysTest {
     ConsoleRig console = show(Scene.REVIEW_WITHOUT_LOSS);
     console.now = console.now.plusSeconds(60);
     console.look();
-    assertThat(console.text()).contains("read 60 s ago");
+    assertThat(console.text()).contains("60 s old");
   }
 
   @Test
@@ -202,15 +202,15 @@ class KeysTest {
     ConsoleRig console = show(Scene.MAIN);
     console.cluster.answer(
         Call.ELECTION, new Answer(Status.REFUSED, "POLICY_VIOLATION", "no"), false);
-    console.press("c", "y", "escape", "down");
+    console.press("c", "y");
     console.look();
     assertThat(console.row("▶")).contains("✖", "the cluster refused it");
-    assertThat(console.press("c", "y", "escape").row("Back online")).contains("(1)");
+    assertThat(console.press("c", "y", "escape").row("Back online")).contains("(2)");
   }
 
   @Test
-  void the_report_reviews_what_is_left_and_has_no_better_step() {
-    ConsoleRig console = show(Scene.REPORT).press("c");
+  void the_step_after_a_failure_reviews_what_is_left_of_it() {
+    ConsoleRig console = show(Scene.FAILED).press("c");
     assertThat(console.text())
         .contains("Elect 1 leader", "billing.invoices-1")
         .doesNotContain("audit-0")
@@ -220,11 +220,8 @@ class KeysTest {
   @Test
   void a_report_that_nobody_waited_for_can_be_read_later() {
     ConsoleRig console = show(Scene.ELECTING);
-    assertThat(console.text()).contains("The run continues if you go back.");
-    console.press("escape");
     console.release();
-    console.text();
-    assertThat(console.text()).contains("The run has finished: l shows the report.");
+    assertThat(console.row("✔")).contains("2 elected");
     assertThat(console.press("l").text()).contains("2 of 33 partitions have a leader again");
   }
 
@@ -250,9 +247,10 @@ class KeysTest {
 
   @Test
   void a_lost_broker_is_not_waited_for() {
-    assertThat(show(Scene.MAIN).window(140, 40).row("106 was last"))
-        .contains("start 106 if intact, or elect");
-    assertThat(show(Scene.BROKER_LOST).window(140, 40).row("106 is lost")).contains("): elect ");
+    assertThat(show(Scene.MAIN).window(200, 50).steps()).anyMatch(step -> step.contains("106"));
+    assertThat(show(Scene.BROKER_LOST).window(200, 50).steps())
+        .noneMatch(step -> step.contains("safe to start"))
+        .anyMatch(step -> step.contains("Elect 1 "));
   }
 
   @Test
@@ -277,7 +275,8 @@ class KeysTest {
     ConsoleRig console = show(Scene.BEGIN_ANEW).press("enter");
     assertThat(console.cluster.orders()).isEmpty();
     console.press("empty 1", "enter");
-    assertThat(console.text()).contains("Partition 0: recreated empty");
+    assertThat(String.join("", console.session.elections().report()))
+        .contains("Partition 0: recreated empty");
     console.look();
     assertThat(console.cluster.state(new TopicPartition("archive", 0)))
         .satisfies(state -> assertThat(state.leader()).isPresent())
@@ -339,8 +338,8 @@ class KeysTest {
   @Test
   void the_loss_is_that_of_the_chosen_leader() {
     ConsoleRig console = show(Scene.LEADER_CHOSEN);
-    assertThat(console.row("▶")).contains("✎", "│ 101", "105 newer", "173 records");
-    assertThat(console.press("c").row("ledger-0")).contains("101", "173 records");
+    assertThat(console.row("▶")).contains("✎", "│ 101", "105 newer", "173");
+    assertThat(console.press(" c").row("ledger-0")).contains("101", "173 records");
   }
 
   @Test
@@ -368,7 +367,7 @@ class KeysTest {
   void a_plan_leaves_out_what_is_advised_against_unless_it_is_selected() {
     Path plan = folder.resolve("plan.json");
     ConsoleRig console = show(Scene.MAIN).press("@ledger-1", " ", "e");
-    assertThat(console.text()).contains("4 of 33", "27 elections");
+    assertThat(console.text()).contains("4 of 33", "27 elections", "audit-0,");
     console.press("^u", plan.toString(), "enter");
     assertThat(PlanFile.read(plan).elections())
         .extracting(one -> one.id().toString())
@@ -424,7 +423,7 @@ class KeysTest {
 
   @Test
   void a_log_that_appears_after_the_last_look_keeps_its_partition_out_of_the_election() {
-    ConsoleRig console = ledger("c", "elect 10");
+    ConsoleRig console = ledger(" c", "elect 10");
     console.now = console.now.plusSeconds(60);
     console.look();
     console.cluster.put(

@@ -37,33 +37,30 @@ final class MainScreenTest {
   }
 
   @Test
-  void the_cursor_and_the_next_line_go_from_the_best_step_to_the_one_after_it() {
+  void the_cursor_goes_from_the_best_step_to_the_one_after_it() {
     ConsoleRig console = show(Scene.MAIN);
-    assertThat(console.row("Next:")).startsWith(" Next: elect 2 partitions (c)");
-    console.press("c", "y", "escape");
-    assertThat(console.row("Next:")).contains("broker 106", "in 2");
-    assertThat(console.row("▶")).contains("start 106");
+    assertThat(console.step()).contains("1 Elect 2");
+    console.press("c", "y");
+    assertThat(console.steps().get(0)).startsWith("✔  1").contains("2 elected");
+    assertThat(console.step()).contains("broker 106", "in 2");
   }
 
   @Test
-  void the_keys_of_the_next_line_elect_its_partitions_from_anywhere() {
-    ConsoleRig console = show(Scene.BY_SIZE).press("v", "@orders.events (", " ");
-    assertThat(console.row("Next:")).contains("2 partitions (esc, tab, then c)");
-    console.press("escape", "tab", "c", "y");
+  void c_takes_the_current_step_wherever_the_cursor_is_in_the_table() {
+    ConsoleRig console = show(Scene.BY_SIZE).press("v", "@orders.events (");
+    console.press("c", "y");
     assertThat(console.cluster.elections().stream().flatMap(Collection::stream))
         .extracting(TopicPartition::toString)
         .containsExactlyInAnyOrder("billing.invoices-0", "billing.invoices-1");
   }
 
   @Test
-  void the_next_line_goes_on_with_the_repairs() {
-    ConsoleRig console = show(Scene.REPAIRS);
+  void tab_goes_to_the_current_step_and_from_there_to_the_table() {
+    ConsoleRig console = show(Scene.MAIN);
     String step = console.row("▶");
-    assertThat(console.row("Next:")).contains("brokers 3 and 4").doesNotContain("tab");
-    console.press("down");
-    assertThat(console.text()).containsPattern("tab,\\s+then\\s+c");
+    assertThat(console.press("down").row("▶")).isNotEqualTo(step);
     assertThat(console.press("tab").row("▶")).isEqualTo(step);
-    assertThat(console.press("c", "y", "escape").row("Next:")).contains("1 internal partition");
+    assertThat(console.press("tab", "down").row("▶")).contains("billing.invoices-0");
   }
 
   @Test
@@ -106,7 +103,7 @@ final class MainScreenTest {
             .onDisk(4, "0:100 2:105")
             .isr(4));
     console.look();
-    assertThat(console.row("Next:")).contains("50 abandoned");
+    assertThat(console.step()).contains("50 abandoned");
     assertThat(console.row("pay-0")).contains("50 abandoned");
   }
 
@@ -119,12 +116,12 @@ final class MainScreenTest {
             List.of(), Map.of(), List.of(), /* diskChecked= */ false, /* pending= */ true);
     console.recovery.put(3, broker(BrokerRecovery.State.UNKNOWN).with(pending));
     console.look();
-    assertThat(console.row("Next:")).startsWith(" Next: wait").contains("broker 3");
-    assertThat(console.row("? all keys")).contains("elect anyway");
+    assertThat(console.step()).contains("Wait").contains("broker 3");
+    assertThat(console.press("a").row("q quit")).contains("elect anyway");
   }
 
   @Test
-  void the_next_line_goes_on_to_partitions_that_waiting_does_not_help() {
+  void the_steps_go_on_to_partitions_that_waiting_does_not_help() {
     ConsoleRig console = show(Scene.ALL_LED).window(200, 50);
     console.cluster.put(
         partition("pay", 0).alive(1, "0:100").dead(3).isr(3),
@@ -133,7 +130,7 @@ final class MainScreenTest {
     console.recovery.put(3, broker(BrokerRecovery.State.RECOVERING));
     console.look();
     console.session.incident().choices().toggleLost(4);
-    assertThat(console.row("Next:")).contains("broker 3", "elect 1 partition");
+    assertThat(console.steps().toString()).containsSubsequence("broker 3", "Elect 1 ");
     assertThat(console.row("pay-2").strip()).endsWith("all");
   }
 
@@ -148,8 +145,8 @@ final class MainScreenTest {
             .isr(3));
     console.look();
     console.session.incident().choices().toggleLost(3);
-    assertThat(console.row("Next:")).containsSubsequence("remote segments", "elect 1");
-    assertThat(console.press("c").row("40 records")).contains("Tiered storage");
+    assertThat(console.steps().toString()).containsSubsequence("remote segments", "Elect 1");
+    assertThat(console.press("ac").row("40 records")).contains("tiered storage");
   }
 
   private static BrokerRecovery broker(BrokerRecovery.State state) {
@@ -178,8 +175,8 @@ final class MainScreenTest {
         new ClusterSnapshot(
             "id", console.now, List.of(Broker.unknown(4)), 1, List.of(partition), List.of(guessed));
     console.session.see(new Watcher.Look(seen, Map.of()));
-    assertThat(console.row("Next:")).startsWith(" Next: check whether broker 4");
-    assertThat(console.press("c").row("was guessed:")).contains("broker 4");
+    assertThat(console.step()).contains("Check whether broker 4");
+    assertThat(console.press("ac").row("was guessed:")).contains("broker 4");
   }
 
   @Test
@@ -210,7 +207,7 @@ final class MainScreenTest {
             .onDisk(4, "0:1000")
             .isr(4));
     console.look();
-    assertThat(console.row("4 disk")).contains("▲ 1,000", "+2", "950 records");
+    assertThat(console.row("4 disk")).contains("▲ 1,000", "+2", "950");
   }
 
   @ParameterizedTest
@@ -240,7 +237,7 @@ final class MainScreenTest {
     }
     console.look();
     console.hold();
-    console.press("c", "elect 10001", "enter");
+    console.press("ac", "elect 10001", "enter");
     assertThat(console.text()).contains("Elect 10,001 leaders").doesNotContain("▲", "here:");
     console.release();
     console.text();

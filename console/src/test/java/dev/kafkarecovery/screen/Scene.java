@@ -48,11 +48,11 @@ enum Scene {
       }),
   OTHER_LEADER("@ledger-0", "o", "up", "up"),
   OTHER_LEADER_OF_GROUP("@104 was last", "o"),
-  OVERRIDE_REASON("@ledger-0", "o", "up", "up", "enter"),
-  LEADER_CHOSEN("@ledger-0", "o", "up", "up", "enter", "enter"),
+  OVERRIDE_REASON("@ledger-0", "o", "up", "up", "enter", "n"),
+  LEADER_CHOSEN("@ledger-0", "o", "up", "up", "enter"),
   LOST_BROKERS("@106 was last", "b", " "),
   BROKER_LOST("@106 was last", "b", " ", "enter"),
-  BEGIN_ANEW("/", "archive", "enter", "b", "enter", "b", "enter", "c"),
+  BEGIN_ANEW("/", "archive", "enter", "b", "enter", "b", "enter", " ", "c"),
   REVIEW_WITHOUT_LOSS("c"),
   REVIEW_WITH_LOSS(
       console -> {
@@ -71,18 +71,18 @@ enum Scene {
         console.hold();
         console.press("y");
       }),
-  REPORT(Scene::electOneInVain),
-  FAILED(
+  REPORT(
       console -> {
         electOneInVain(console);
-        console.press("escape", "@invoices-1");
+        console.press("l");
       }),
+  FAILED(Scene::electOneInVain),
   FILTER("/", "ledger"),
   NOTHING_FOUND("/", "ledgre"),
   HELP("?"),
-  EVENTS("l"),
+
   EXPORT("e"),
-  QUIT("@102 was last", "o", "up", "up", "enter", "enter", "q"),
+  QUIT("@102 was last", "o", "up", "up", "enter", "q"),
   CONNECTING(console -> {}),
   NOT_CONNECTED(console -> loseConnection(console)),
   STALE(
@@ -91,20 +91,18 @@ enum Scene {
         console.now = console.now.plusSeconds(75);
         loseConnection(console);
       }),
-  SAVED(console -> console.atNight().press("@102 was last", "c")),
+  SAVED(console -> console.atNight().press("@102 was last", " ", "c")),
   READ_ONLY(console -> console.atNight().press("c")),
   REPAIRS(Scene::electWithTwoLost),
   REPAIR_REVIEW(
       console -> {
         electWithTwoLost(console);
-        console.press("c", "y");
+        console.press("down", "c", "y");
       }),
   REPAIRED(
       console -> {
         electWithTwoLost(console);
-        console.press(
-            "c", "y", "lower 1", "enter", "c", "y", "c", "lower 1", "enter", "c", "abort 1",
-            "enter");
+        console.press("down", "c", "y", "lower 2", "enter", "c", "y", "c", "abort 1", "enter");
       }),
   ALL_LED(console -> console.look()),
   NO_CONTROLLER(
@@ -119,7 +117,7 @@ enum Scene {
         comeBack(console, 0, "39:8789000 40:8789400");
         comeBack(console, 1, "39:8788000");
         console.look();
-        console.press("end", "enter", "down", "down", "down");
+        console.press("@ledger-1");
       });
 
   private final Consumer<ConsoleRig> script;
@@ -144,7 +142,7 @@ enum Scene {
     kafka.committed("billing", orders, 8_001_204);
     kafka.transaction("payouts", orders, "CompleteCommit");
     console.look();
-    console.press("c", "elect 2", "enter", "escape");
+    console.press("a", "c", "elect 2", "enter");
   }
 
   private static void electOneInVain(ConsoleRig console) {

@@ -122,7 +122,7 @@ final class TotalOutageTest {
     console.coming(3, State.RECOVERING, 700, Duration.ofMinutes(4));
     look();
 
-    assertThat(console.row("Next:")).contains("4 min", "broker 3");
+    assertThat(console.step()).contains("4 min", "broker 3");
     assertThat(console.row("│ 3")).contains("50 %");
     assertThat(console.row("Start order")).contains("2, 1").doesNotContain("3", "controllers");
   }
@@ -134,7 +134,7 @@ final class TotalOutageTest {
     console.coming(3, State.STARTING, 1_400, Duration.ofMinutes(4));
     look();
 
-    assertThat(console.row("Next:")).doesNotContain("4 min");
+    assertThat(console.step()).doesNotContain("4 min");
     assertThat(console.row("Start order")).contains("controllers").doesNotContain("3");
   }
 
@@ -144,15 +144,15 @@ final class TotalOutageTest {
     down(2, 0);
     down(3, 0, StartRisk.Kind.RUNNING);
     look();
-    assertThat(console.row("Next:")).contains("a minute", "check that a majority");
+    assertThat(console.step()).contains("a minute", "check that a majority");
 
     controllers = Set.of(1);
     look();
-    assertThat(console.row("Next:")).contains("start broker 1").doesNotContain("wait");
+    assertThat(console.step()).contains("Start broker 1").doesNotContain("Wait");
 
     down(1, 5, StartRisk.Kind.HARMS_QUORUM);
     look();
-    assertThat(console.row("Next:")).contains("keep broker 1 down");
+    assertThat(console.step()).contains("Keep broker 1 down");
   }
 
   @Test
@@ -161,7 +161,7 @@ final class TotalOutageTest {
     controllers = Set.of(1);
     console.coming(3, State.RECOVERING, 700, Duration.ofMinutes(1));
     look();
-    assertThat(console.row("Next:")).contains("wait", "broker 3");
+    assertThat(console.step()).contains("Wait", "broker 3");
   }
 
   @Test
@@ -179,7 +179,7 @@ final class TotalOutageTest {
             ""));
     look();
     assertThat(console.row("╰")).contains("81 logs", "3 min");
-    assertThat(console.text().replaceAll("\\s+", " ")).contains("start broker 1");
+    assertThat(console.text().replaceAll("\\s+", " ")).contains("Start broker 1");
   }
 
   @Test
@@ -222,7 +222,7 @@ final class TotalOutageTest {
     assertThat(console.row("│ 1")).contains("KEEP IT DOWN");
     assertThat(console.row("│ 2")).contains("down  ", "12,345", "unknown", "read f");
     assertThat(console.row("│ 4")).contains("down  ", "20,000", "unknown");
-    assertThat(console.row("Next:")).contains("check", "broker 2");
+    assertThat(console.step()).contains("Check", "broker 2");
     assertThat(console.text()).contains("brokers 2, 4.");
   }
 
@@ -242,7 +242,7 @@ final class TotalOutageTest {
     down(2, 0);
     look();
 
-    assertThat(console.row("│ 1")).contains("runs").doesNotContain("down");
+    assertThat(console.row("│ 1")).contains("not responding").doesNotContain("down");
     assertThat(console.row("Start order")).contains("broker 2").doesNotContain("1");
   }
 
@@ -252,7 +252,7 @@ final class TotalOutageTest {
     down(2, 0);
     unsaved = List.of(new LogTail(new TopicPartition("ledger", 0), "id", 2, 50, 100));
     look();
-    assertThat(console.row("Next:")).contains("save");
+    assertThat(console.step()).contains("Save");
     assertThat(console.press("f").text()).contains("ledger-0", "--differences");
 
     unsaved = List.of();
@@ -278,7 +278,7 @@ final class TotalOutageTest {
     }
     look();
 
-    assertThat(console.text()).contains("Next:", "30, 29", "22 more", "truncates", "empty disk");
+    assertThat(console.text()).contains("▶", "30, 29", "22 more", "truncates", "empty disk");
   }
 
   @Test
