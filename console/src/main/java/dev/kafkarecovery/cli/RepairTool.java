@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
@@ -206,7 +207,8 @@ final class RepairTool {
     switch (format) {
       case table -> output.lines(text.summary(List.of()));
       case markdown ->
-          new Output(environment, Output.Format.table).lines(text.markdown().lines().toList());
+          new Output(environment, Output.Format.table)
+              .lines(Stream.concat(text.markdown().lines(), text.details().stream()).toList());
       case json -> output.rawDocument(report.get().json());
     }
     if (write) {

@@ -172,7 +172,7 @@ public final class Elections {
       options.add(
           instead(
               ReviewKey.OFFSETS_FIRST.key(),
-              "offsets first",
+              lossy == 0 ? "" : "offsets first",
               ReviewKey.OFFSETS_FIRST.help(),
               () -> offsets));
     }

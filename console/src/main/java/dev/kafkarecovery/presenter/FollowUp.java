@@ -17,18 +17,33 @@ import java.util.function.Predicate;
  * come, and sent only if that review covers it. Otherwise its step asks again.
  *
  * @param kind the finding that it repairs
+ * @param stands whether what the consent rests on still holds. Once it does not, it has ended
  * @param due whether nothing has to come first any more
  * @param covered whether the review has shown all that this proposal changes
  */
 record FollowUp(
-    Kind<?> kind, RepairRequest request, Predicate<Advice> due, Predicate<Repair> covered) {
+    Kind<?> kind,
+    RepairRequest request,
+    Predicate<Advice> stands,
+    Predicate<Advice> due,
+    Predicate<Repair> covered) {
 
   /** Producers resume with it, so it waits for the rewinds, and for all that can hide one. */
   static FollowUp restOf(MoveWorkflow move) {
+    Set<Integer> down = move.findings().health().downBrokers();
     return new FollowUp(
         ReplicaCheck.BELOW_MIN_ISR,
         move.request(),
-        advice -> advice.lost().containsAll(move.lostBrokers()) && advice.movesNext(move.request()),
+        advice ->
+            advice.lost().containsAll(move.lostBrokers())
+                && advice
+                    .findings()
+                    .map(
+                        found ->
+                            !found.health().downBrokers().isEmpty()
+                                && down.containsAll(found.health().downBrokers()))
+                    .orElse(true),
+        advice -> advice.movesNext(move.request()),
         later -> later instanceof MoveWorkflow rest && move.covers(rest));
   }
 
@@ -37,6 +52,7 @@ record FollowUp(
     return new FollowUp(
         GroupCheck.WILL_REPEAT,
         new OffsetsWorkflow.ResetRequest(Rewind.Cause.RESTORED, groups),
+        advice -> true,
         advice -> true,
         later -> true);
   }

@@ -60,6 +60,9 @@ public final class Incident {
   private final Choices choices = new Choices(this::decision, this::chosen);
   private final Map<TopicPartition, ElectionResult> results = new HashMap<>();
 
+  /** Those with a result that is newer than the snapshot. */
+  private final Set<TopicPartition> unseenSince = new HashSet<>();
+
   /** As they were before the elections that are under way. */
   private final Map<TopicPartition, PartitionState> electing = new HashMap<>();
 
@@ -123,6 +126,8 @@ public final class Incident {
         results.isEmpty() || snapshot().map(ClusterSnapshot::gaps).equals(Optional.of(next.gaps()))
             ? 0
             : 1;
+    changes += unseenSince.isEmpty() ? 0 : 1;
+    unseenSince.clear();
     snapshot = next;
     offline = next.partitions().stream().filter(partition -> !outdated(partition)).toList();
     elected.clear();
@@ -360,6 +365,7 @@ public final class Incident {
     changes++;
     stale = true;
     results.put(result.id(), result);
+    unseenSince.add(result.id());
     PartitionState before = electing.remove(result.id());
     if (result.leader().isEmpty() && result.code().sent()) {
       ledAgain.computeIfPresent(
@@ -384,7 +390,8 @@ public final class Incident {
 
   /** Whether the cause of a partition's failure is gone. */
   public boolean isPast(ElectionResult failure, Decision now) {
-    return failure.causeGone(now.partition(), snapshot().orElseThrow(), lostBrokers());
+    return !unseenSince.contains(now.id())
+        && failure.causeGone(now.partition(), snapshot().orElseThrow(), lostBrokers());
   }
 
   /** The last election from here, if it failed. */

@@ -72,6 +72,17 @@ public final class Operations {
    */
   public void review(
       String waitingFor, Function<BooleanSupplier, Jobs.Task<Supplier<Screen>>> proposer) {
+    prepare(
+        waitingFor,
+        stop ->
+            () -> {
+              Supplier<Screen> review = proposer.apply(stop).run();
+              return () -> desk.app().open(review.get());
+            });
+  }
+
+  /** The same where what follows need not be a screen. */
+  void prepare(String waitingFor, Function<BooleanSupplier, Jobs.Task<Runnable>> proposer) {
     App app = desk.app();
     AtomicBoolean cancelled = new AtomicBoolean();
     Screen waiting =
@@ -89,12 +100,12 @@ public final class Operations {
                     }));
           }
         };
-    Consumer<Supplier<Screen>> replace =
+    Consumer<Runnable> replace =
         next -> {
           boolean wanted = app.top() == waiting;
           app.close(waiting);
           if (wanted) {
-            app.open(next.get());
+            next.run();
           }
         };
     app.open(waiting);
@@ -105,8 +116,11 @@ public final class Operations {
             failure ->
                 replace.accept(
                     () ->
-                        TextScreen.of(
-                            app, RunText.NOTHING_TO_SEND, List.of(RunText.nothingSent(failure)))));
+                        app.open(
+                            TextScreen.of(
+                                app,
+                                RunText.NOTHING_TO_SEND,
+                                List.of(RunText.nothingSent(failure))))));
   }
 
   /** The screen with a review and its question. See {@link ConsentScreen}. */
@@ -253,12 +267,21 @@ public final class Operations {
     return finished;
   }
 
+  /** Whether an operation has ended, and its check has not. */
+  public boolean awaitsCheck() {
+    return running.stream().anyMatch(run -> run.ending().isPresent());
+  }
+
   void offerStop(Run<?> run) {
+    if (run.ending().isPresent()) {
+      desk.app().say("This step is being checked: wait for its result.");
+      return;
+    }
     desk.app()
         .open(
             new QuestionScreen(
                 desk.app(),
-                "Stop after the requests in flight? You can continue later.",
+                "This step is still running. STOP it after the requests in flight? You can continue later.",
                 run::cancel));
   }
 

@@ -1,5 +1,8 @@
 package dev.kafkarecovery.presenter;
 
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.check.groups.OffsetsWorkflow;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.MoveWorkflow;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
@@ -16,12 +19,14 @@ import dev.kafkarecovery.text.Families;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
 import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.Binding;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.Set;
+import java.util.TreeSet;
 
 /** Shows the findings of the last check as steps, and runs their repairs. */
 public final class Repairs {
@@ -35,6 +40,7 @@ public final class Repairs {
   private final Operations operations;
   private final RepairReviews reviews;
   private final List<Running> running = new ArrayList<>();
+  private final Set<String> notMoved = new TreeSet<>();
   private Optional<FollowUp> waiting = Optional.empty();
   private Optional<FollowUp> proposing = Optional.empty();
 
@@ -78,9 +84,23 @@ public final class Repairs {
                 StepRow.of(
                     next.request() instanceof MoveRequest ? MOVE : "FOLLOW_UP",
                     StepRow.State.RUNNING,
-                    "Go on with the confirmed change",
+                    next.request() instanceof MoveRequest
+                        ? "Move the other replicas"
+                        : "Move groups forward",
                     "checking ...",
                     List.of())));
+    if (!notMoved.isEmpty() && proposing.isEmpty()) {
+      rows.add(
+          StepRow.of(
+              "NOT_MOVED",
+              StepRow.State.OPTIONAL,
+              Words.count(notMoved.size(), "group") + " not moved with the restore",
+              "may read records twice",
+              List.of(
+                  "They were running, or a move could have skipped other records: "
+                      + Words.few(notMoved, 200)
+                      + ".")));
+    }
     for (Checks.Step step : checks.steps()) {
       boolean runs = running.stream().anyMatch(one -> one.key().equals(step.kind().code()));
       if (!runs && !step.kind().equals(UnfinishedCheck.NOT_RESTORED)) {
@@ -97,10 +117,18 @@ public final class Repairs {
             List.of("%s: %s.".formatted(DecisionText.capital(step.problem()), step.effect())));
     details.addAll(step.details());
     // A move covers more partitions than any one finding counts.
-    String cost =
-        next.action() == ReplicaCheck.Step.MOVE ? step.effect() + " until then" : step.problem();
+    String cost = step.problem();
+    if (next.action() == ReplicaCheck.Step.MOVE) {
+      cost =
+          step.kind().equals(ReplicaCheck.REPLICAS_OFFLINE)
+              ? "they are offline"
+              : step.effect() + " until then";
+    }
     if (waiting.isPresent() && next.action() == ReplicaCheck.Step.MOVE) {
-      cost = "confirmed; follows by itself";
+      cost =
+          GroupCheck.allRead(checks.findings().orElseThrow())
+              ? "confirmed; follows by itself"
+              : "on hold: the check is incomplete";
     }
     StepRow row =
         step.finding().optional()
@@ -160,7 +188,7 @@ public final class Repairs {
     return Binding.of(
             'x',
             kind.isPresent() ? "dismiss" : "",
-            "leave unsaved or unrestored records, temporary settings or a damaged journal as they are, or mark applications' steps as done",
+            "dismiss this step: leave its records, settings or journal as they are, or mark it as done",
             () ->
                 reviews.open(
                     kind.orElseThrow(),
@@ -171,22 +199,32 @@ public final class Repairs {
             () -> kind.isPresent() ? Optional.empty() : Optional.of("This cannot be dismissed."));
   }
 
-  /** Takes the second part of a confirmed change. */
-  void followUp(FollowUp next) {
+  /**
+   * Moves those of these groups past restored records for which that is safe, and names the others.
+   */
+  void skipRestored(Set<String> groups) {
+    notMoved.addAll(groups);
+    followUp(FollowUp.skip(groups));
+  }
+
+  private void followUp(FollowUp next) {
     waiting = Optional.of(next);
     goOn();
   }
 
-  private void goOn() {
+  /** Sends or drops what was confirmed, if the time for that has come. */
+  public void goOn() {
     FollowUp next = waiting.orElse(null);
     if (next == null || proposing.isPresent()) {
       return;
     }
+    if (!next.stands().test(desk.incident().advice())) {
+      waiting = Optional.empty();
+      notSent(
+          "The brokers have changed since the move was confirmed, so the rest of it is not sent.");
+      return;
+    }
     if (!next.due().test(desk.incident().advice())) {
-      // A consent does not outlast the need for it.
-      if (checks.findings().filter(found -> found.has(ReplicaCheck.REPLICAS_OFFLINE)).isEmpty()) {
-        waiting = Optional.empty();
-      }
       return;
     }
     proposing = waiting;
@@ -197,7 +235,7 @@ public final class Repairs {
             review -> proposed(next, review),
             failure -> {
               proposing = Optional.empty();
-              desk.app().say(RunText.nothingSent(failure));
+              notSent(RunText.nothingSent(failure));
             });
   }
 
@@ -205,19 +243,24 @@ public final class Repairs {
     proposing = Optional.empty();
     desk.incident().evidenceChanged();
     Repair repair = review.repair();
-    if (!next.due().test(desk.incident().advice())) {
-      waiting = Optional.of(next);
+    Advice advice = desk.incident().advice();
+    if (!next.stands().test(advice) || !next.due().test(advice)) {
+      followUp(next);
     } else if (repair.planned() > 0
         && next.covered().test(repair)
         && !operations.running(repair.getClass())) {
+      if (repair instanceof OffsetsWorkflow skip) {
+        skip.rewinds().forEach(moved -> notMoved.remove(moved.group()));
+      }
       apply(next.kind(), review, Optional.empty());
-    } else {
-      desk.app()
-          .say(
-              repair instanceof MoveWorkflow
-                  ? "The rest of the move differs from its review, and was not sent. Review it again."
-                  : "No group could be moved past the restored records.");
+    } else if (repair instanceof MoveWorkflow) {
+      notSent("The rest of the move differs from its review, and was not sent. Review it again.");
     }
+  }
+
+  private void notSent(String why) {
+    desk.event(why);
+    desk.app().say(why);
   }
 
   private void apply(Kind<?> kind, RepairReview review, Optional<FollowUp> rest) {

@@ -14,6 +14,7 @@ import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.Unrestored;
 import dev.kafkarecovery.salvage.restore.RestoreOptions;
 import dev.kafkarecovery.text.ApplicationText;
+import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.RestoreReview;
 import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.Review;
@@ -170,6 +171,7 @@ public final class RestoreStep {
     RecoveryContext context = desk.context();
     List<String> warnings =
         new ArrayList<>(desk.incident().warnings(advice -> advice.before(Stage.RESTORE)));
+    checks.findings().flatMap(FindingText::unreadGroups).ifPresent(warnings::add);
     if (uncollected.getAsBoolean()) {
       warnings.add(
           "The disks may hold more records. Collect them first, so that all return in order.");
@@ -214,6 +216,13 @@ public final class RestoreStep {
   private Screen screen(
       RestoreWorkflow workflow, RestoreProposal proposal, List<String> warnings, Topics topics) {
     Review review = new RestoreReview(proposal).withKeys(desk.app().clock().instant(), movesGroups);
+    long saved = step().map(open -> open.finding().count()).orElse(0L);
+    if (proposal.records() < saved) {
+      review =
+          review.titled(
+              "Restore %s of %s"
+                  .formatted(Words.number(proposal.records()), Words.count(saved, "saved record")));
+    }
     List<Binding> choices = choices(proposal, topics);
     if (!proposal.repeatingGroups().isEmpty()) {
       choices.add(
@@ -370,7 +379,7 @@ public final class RestoreStep {
             () -> {
               running = Optional.empty();
               if (!toMove.isEmpty() && operations.failure(KEY).isEmpty()) {
-                repairs.followUp(FollowUp.skip(toMove));
+                repairs.skipRestored(toMove);
               }
             });
     StepRow row = row(StepRow.State.RUNNING, title, "", List.of(), () -> operations.offerStop(run));

@@ -243,16 +243,26 @@ final class SegmentStep {
 
   private void review(Basis wanted, Path copies, Path folder) {
     RecoveryContext context = desk.context();
-    operations.review(
+    operations.prepare(
         "Reading the copies...",
         stop ->
             () -> {
               RemoteSurvey survey = survey(context, wanted, CopiedSegments.read(copies));
               SegmentWorkflow workflow = new SegmentWorkflow(context, survey, folder);
+              SegmentWorkflow.Collected preview = workflow.dryRun();
+              // Saving changes neither the cluster nor the copies, so only a problem needs a
+              // review.
+              if (preview.complete()
+                  && preview.after().refused().isEmpty()
+                  && preview.after().open().isEmpty()
+                  && context.readOnly().isEmpty()) {
+                return () -> apply(workflow, folder);
+              }
               Review review =
-                  SegmentText.review(survey, folder)
-                      .warning(SegmentText.problems(workflow.dryRun()));
-              return () -> operations.consent(review, workflow, () -> apply(workflow, folder));
+                  SegmentText.review(survey, folder).warning(SegmentText.problems(preview));
+              return () ->
+                  desk.app()
+                      .open(operations.consent(review, workflow, () -> apply(workflow, folder)));
             });
   }
 

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.screen;
 
+import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.Gap;
@@ -65,6 +66,21 @@ record DownBrokersPane(App app, Session session) {
     public List<Binding> bindings() {
       List<Binding> bindings = new ArrayList<>(reading());
       bindings.addAll(session.readers().bindings());
+      if (session.incident().snapshot().isPresent()) {
+        bindings.add(session.disks().binding('r').labelled("read a disk").ifRoom());
+        bindings.add(
+            Binding.of(
+                    'b',
+                    "broker lost",
+                    "declare that a broker will not return with its data",
+                    () -> {
+                      app.close(this);
+                      app.open(
+                          new LostBrokersScreen(
+                              app, session, advice().nodesTo(Action.DECLARE_LOST)));
+                    })
+                .ifRoom());
+      }
       List<StartAdvice> fixes =
           advice().shownNodes().values().stream()
               .filter(one -> one.remedy().isPresent() || !script(one).isEmpty())

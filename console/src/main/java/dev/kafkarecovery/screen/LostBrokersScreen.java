@@ -98,6 +98,7 @@ final class LostBrokersScreen extends Screen {
     brokers.stream()
         .filter(one -> lost(one) != incident.lostBrokers().contains(one.id()))
         .forEach(one -> incident.choices().toggleLost(one.id()));
+    session.repairs().goOn();
     app.close(this);
   }
 

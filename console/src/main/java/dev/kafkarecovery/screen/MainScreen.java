@@ -255,8 +255,12 @@ final class MainScreen extends Screen {
   private static List<String> inFull(StepList.Item item) {
     StepRow row = item.row();
     List<String> lines = new ArrayList<>();
-    lines.add(row.title() + (row.cost().isEmpty() ? "" : ": " + row.cost()));
-    lines.add(item.caveat());
+    if (row.state() != StepRow.State.OPTIONAL) {
+      lines.add(row.title() + (row.cost().isEmpty() ? "" : ": " + row.cost()));
+      lines.add(item.caveat());
+    } else if (row.review().isPresent()) {
+      lines.add("This is optional. On its row, c reviews what can be done.");
+    }
     lines.addAll(row.details());
     return lines;
   }

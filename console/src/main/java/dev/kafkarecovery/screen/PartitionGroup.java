@@ -2,10 +2,9 @@ package dev.kafkarecovery.screen;
 
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
-import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.text.SituationText;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -13,27 +12,24 @@ import org.jspecify.annotations.Nullable;
 /** Partitions that are shown together, and their totals. */
 final class PartitionGroup {
   /** What the partitions of a group have in common: a cause, a topic, a failure, or nothing. */
-  record Key(Optional<Situation> cause, Optional<String> title) {
-    static final Key FAILED = new Key(Optional.empty(), Optional.of("Not recovered"));
-    static final Key ALL = new Key(Optional.empty(), Optional.empty());
+  record Key(String title, boolean online) {
+    static final Key ALL = new Key("All partitions", /* online= */ false);
+    static final Key FAILED = new Key("Not recovered", /* online= */ false);
+    private static final Key TO_CHECK = new Key("Back online, to check", /* online= */ true);
 
     /** By cause, with failures and unexpected leaders in groups of their own. */
     static Key of(PartitionIndex.Profile profile) {
       if (profile.failure() == PartitionIndex.Failure.PRESENT) {
         return FAILED;
       }
-      return new Key(
-          Optional.of(profile.cause()),
-          profile.alarm() ? Optional.of("Back online, to check") : Optional.empty());
+      return profile.alarm()
+          ? TO_CHECK
+          : new Key(SituationText.cause(profile.cause()), !profile.offline());
     }
 
     /** Whether the group shows all its rows unless it is closed. */
     boolean alarming() {
-      return equals(FAILED) || (online() && title.isPresent());
-    }
-
-    boolean online() {
-      return cause.filter(one -> one.kind() == Decision.Kind.HAS_LEADER).isPresent();
+      return equals(FAILED) || equals(TO_CHECK);
     }
   }
 
@@ -64,11 +60,6 @@ final class PartitionGroup {
 
   Key key() {
     return key;
-  }
-
-  /** Of a group by cause. */
-  Situation cause() {
-    return key.cause().orElseThrow();
   }
 
   List<PartitionIndex.Entry> entries() {

@@ -171,8 +171,7 @@ final class PartitionTable {
         if (byTopic[entry.topic] == null) {
           byTopic[entry.topic] =
               new PartitionGroup(
-                  new PartitionGroup.Key(
-                      Optional.empty(), Optional.of(index.topics().get(entry.topic))),
+                  new PartitionGroup.Key(index.topics().get(entry.topic), /* online= */ false),
                   profiles);
         }
         group = byTopic[entry.topic];

@@ -16,6 +16,7 @@ import dev.kafkarecovery.text.CostText;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.salvage.CollectWorkflow;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
@@ -102,7 +103,8 @@ final class StepList {
     items.addAll(
         current,
         rows.stream().filter(row -> row.state() == StepRow.State.RUNNING).map(Item::of).toList());
-    if (holds && session.incident().decisions().isEmpty()) {
+    // An election saves what it truncates.
+    if (holds && advice.steps().stream().noneMatch(step -> step.action() == Action.ELECT)) {
       addSaves(rows);
     }
     if (items.size() == current) {
@@ -187,7 +189,8 @@ final class StepList {
       }
     }
     if (!lines.isEmpty() && step.action() != Action.ELECT && step.action() != Action.RECREATE) {
-      lines.add("To review an election all the same, select partitions with space, and press c.");
+      lines.add(
+          "To take a later step meanwhile, move the cursor to it. To review an election all the same, select partitions with space, and press c.");
     }
     return lines;
   }
@@ -278,6 +281,8 @@ final class StepList {
 
   /** See {@link Checks#sum}. */
   String sum() {
-    return session.checks().sum(atRisk);
+    boolean changing =
+        session.operations().awaitsCheck() || session.operations().running(CollectWorkflow.class);
+    return changing ? "counting ..." : session.checks().sum(atRisk);
   }
 }

@@ -14,7 +14,6 @@ import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
-import dev.kafkarecovery.text.SituationText;
 import dev.kafkarecovery.text.StatusText;
 import dev.kafkarecovery.text.TextTable;
 import dev.kafkarecovery.text.Words;
@@ -126,15 +125,7 @@ final class TableCells {
 
   private Cells group(TableRows.Row row) {
     PartitionGroup group = row.group();
-    String name =
-        "%s (%s)"
-            .formatted(
-                group
-                    .key()
-                    .title()
-                    .or(() -> group.key().cause().map(SituationText::cause))
-                    .orElse("All"),
-                Words.number(group.entries().size()));
+    String name = "%s (%s)".formatted(group.key().title(), Words.number(group.entries().size()));
     if (group.key().online()) {
       List<Cell> phrases = List.of(new Cell(name, Role.STRONG));
       return Cells.across(row, Cell.EMPTY, phrases, Cell.EMPTY, Cell.EMPTY);

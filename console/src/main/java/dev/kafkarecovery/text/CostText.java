@@ -32,7 +32,13 @@ public record CostText(ElectionCost cost) {
 
   /** Both as a clause. */
   public String brief() {
-    return "lost: " + lost() + (cost.saved() == 0 ? "" : "; saved first: " + saved());
+    return "lost: "
+        + lost()
+        + (cost.saved() == 0
+            ? ""
+            : cost.lost() == 0 && !cost.unknown()
+                ? "; truncated records are saved first"
+                : "; the rest is saved first");
   }
 
   private String records(long count) {

@@ -304,10 +304,8 @@ public final class DecisionText {
       sentences.add("The data loss is unknown: not all logs could be compared.");
     } else if (loss.lost().getAsLong() > 0) {
       sentences.add(
-          "%s on other replicas %s lost."
-              .formatted(
-                  capital(records(loss, loss.lost().getAsLong(), "record")),
-                  Words.are(loss.lost().getAsLong())));
+          "An election would truncate %s on other replicas."
+              .formatted(records(loss, loss.lost().getAsLong(), "record")));
     }
     List<Integer> disks = decision.disksWithMore();
     if (!disks.isEmpty()) {
@@ -332,7 +330,7 @@ public final class DecisionText {
     if (!unread.isEmpty()) {
 
       sentences.add(
-          "%s cannot be read in full, so an unknown number of records is lost%s."
+          "%s cannot be read in full, so an election would lose an unknown number of records%s."
               .formatted(
                   capital(Words.brokers(unread)),
                   Impact.of(

@@ -91,6 +91,11 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
     return limits.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", limits));
   }
 
+  /** The warning for a change that lets logs grow while some groups are unchecked. */
+  public static Optional<String> unreadGroups(Findings all) {
+    return GroupFindingText.unreadGroups(all);
+  }
+
   /** How to look for elections by others, unless that was done. */
   public static Optional<String> unsearched(Findings all) {
     if (!ElectionCheck.unsearched(all)) {

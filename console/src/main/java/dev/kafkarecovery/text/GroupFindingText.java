@@ -8,6 +8,7 @@ import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.Rewind;
 import java.util.ArrayList;
@@ -159,6 +160,12 @@ final class GroupFindingText implements FamilyText<GroupCheck.Step> {
     List<String> unread =
         GroupCheck.unreadCommits(all).stream().map(TopicPartition::toString).toList();
     boolean truncated = all.history().anyElection() || !GroupCheck.rewinds(all).isEmpty();
+    List<String> unknown = all.unread(Unread.Source.CHECK);
+    if (truncated && unread.isEmpty() && !unknown.isEmpty()) {
+      return Optional.of(
+          "MORE GROUPS MAY NEED A REWIND, and could skip new records: keep unchecked groups stopped. The check is incomplete: "
+              + Words.few(unknown, 3));
+    }
     if (unread.isEmpty() || !truncated) {
       return Optional.empty();
     }

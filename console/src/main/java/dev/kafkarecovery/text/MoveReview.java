@@ -41,7 +41,7 @@ final class MoveReview {
   static RepairReview inTwoParts(MoveWorkflow move, MoveWorkflow internal) {
     MoveReview review = new MoveReview(move, /* overtakesRewinds= */ false);
     review.remarks.add(
-        "Internal topics move first (%s). The others follow without another question, once no group needs a rewind."
+        "Internal topics move first (%s). The others follow without another question, once a complete check finds no group to rewind."
             .formatted(Words.count(internal.planned(), "partition")));
     return review.review();
   }

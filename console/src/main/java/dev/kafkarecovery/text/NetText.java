@@ -91,12 +91,12 @@ public record NetText(NetResult net) {
       terms.add(
           (net.interrupted() ? "at least " : "") + Words.number(net.restored()) + " put back");
     }
-    addTerm(terms, net.leftOut(), /* bound= */ false, "left out");
+    addTerm(terms, net.leftOut() + offline.leftOut(), /* bound= */ false, "left out");
     addTerm(terms, net.lost(), net.upperBound(), "lost");
     addTerm(terms, internal.truncated(), internal.upperBound(), "lost in internal topics");
     addTerm(terms, net.untracked(), net.upperBound(), "not journalled");
     if (net.unknown() || internal.unknown()) {
-      terms.add(net.lost() + internal.truncated() > 0 ? "perhaps more" : "loss unknown");
+      terms.add(net.lost() + internal.truncated() > 0 ? "perhaps more" : "unknown how many lost");
     }
     return terms.isEmpty() ? "no loss seen" : String.join(", ", terms);
   }

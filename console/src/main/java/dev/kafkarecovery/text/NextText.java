@@ -114,9 +114,7 @@ public record NextText(Advice advice, Step step) {
       sentences.add("If you can, first add the disk of %s.".formatted(Words.brokers(unread)));
     }
     if (step.action() == Action.SAVE && step.returnWhole() > 0 && !advice.onlyJournalled(step)) {
-      sentences.add(
-          "Afterwards a start may bring back %s."
-              .formatted(Words.count(step.returnWhole(), "partition")));
+      sentences.add("Afterwards a start may make elections needless.");
     }
     boolean truncates =
         step.action() == Action.RECREATE || (step.action() == Action.ELECT && !step.loss().none());
@@ -158,7 +156,7 @@ public record NextText(Advice advice, Step step) {
       case AWAIT_ANSWER -> "wait a minute for " + brokers + " to answer";
       case INSPECT -> "inspect " + partitions + " before electing";
       case COPY_SEGMENTS -> SegmentText.STEP;
-      case ELECT -> election(partitions);
+      case ELECT -> election(Words.count(step.partitionCount(), "leader"));
       case KEEP_DOWN -> "keep %s down, and do what %s verdict asks for".formatted(brokers, its());
       case DECLARE_LOST ->
           "only if %s will not come back, declare it lost".formatted(one("", "one of ") + brokers);
@@ -271,18 +269,18 @@ public record NextText(Advice advice, Step step) {
         : String.join("; ", gains);
   }
 
-  private String election(String partitions) {
+  private String election(String leaders) {
     Situation situation = step.situation().orElseThrow();
     String brokers = Words.brokers(situation.actOn());
     return switch (situation.step()) {
-      case KEEP_DOWN_AND_ELECT -> "keep %s down, and elect %s".formatted(brokers, partitions);
+      case KEEP_DOWN_AND_ELECT -> "keep %s down, and elect %s".formatted(brokers, leaders);
       case KEEP_DOWN ->
           "keep %s down, and elect only %s".formatted(brokers, Words.partitions(step.partitions()));
       case FIX_LOG ->
           "if the logs of %s cannot be fixed, elect only %s"
               .formatted(brokers, Words.partitions(step.partitions()));
-      case REPAIR -> "if %s cannot be repaired, elect %s".formatted(brokers, partitions);
-      default -> "elect " + partitions;
+      case REPAIR -> "if %s cannot be repaired, elect %s".formatted(brokers, leaders);
+      default -> "elect " + leaders;
     };
   }
 

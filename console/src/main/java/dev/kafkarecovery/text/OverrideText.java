@@ -50,6 +50,9 @@ public final class OverrideText {
   }
 
   public static String chosenFor(int broker, int chosen, int total) {
+    if (chosen == total) {
+      return "Chosen. n adds a reason.";
+    }
     return "Broker %d is chosen for %s of %s. Nothing is elected yet. n adds a reason."
         .formatted(broker, Words.number(chosen), Words.count(total, "partition"));
   }

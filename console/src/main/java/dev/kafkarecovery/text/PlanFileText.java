@@ -51,8 +51,13 @@ public final class PlanFileText {
     String which =
         switch (scope) {
           case ADVISED ->
-              ". Left out: %s that the console advises against (^o changes that)"
-                  .formatted(Words.count(electable - partitions, "election"));
+              ". Left out: %s that the console advises against (^o changes that)%s"
+                  .formatted(
+                      Words.count(electable - partitions, "election"),
+                      offline == electable
+                          ? ""
+                          : ", and %s without a leader to elect"
+                              .formatted(Words.number(offline - electable)));
           case SELECTED -> ": only the selected ones";
           case REVIEWED -> ": those of this review";
           case ALL -> partitions < offline ? ": all that have a leader to elect" : "";

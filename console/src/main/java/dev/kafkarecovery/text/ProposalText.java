@@ -96,9 +96,12 @@ public final class ProposalText {
         (proposal.salvageDirectory().isPresent() ? "Lost for good: " : "Lost unless saved: ")
             + text.lost()
             + ".";
-    return text.cost().saved() == 0
-        ? List.of(lost)
-        : List.of(lost, "Saved first: " + text.saved() + ".");
+    // Once some are saved, a count of offsets would compete with their count of records.
+    String saved =
+        advice.atRisk().saved() > 0
+            ? "all other truncated records, unless they are saved already"
+            : text.saved();
+    return text.cost().saved() == 0 ? List.of(lost) : List.of(lost, "Saved first: " + saved + ".");
   }
 
   private List<Notice> earlierSteps() {
@@ -190,7 +193,7 @@ public final class ProposalText {
     if (!blocked.isEmpty()) {
       notices.add(
           new Notice(
-              "%s will reject acks=all writes".formatted(Words.number(blocked.size())),
+              "%s will reject acks=all writes".formatted(Words.count(blocked.size(), "partition")),
               List.of(
                   "Afterwards %s of this election will be below min.insync.replicas: acks=all writes%s fail until brokers return or replicas are moved. Other partitions are not counted here."
                       .formatted(
@@ -262,7 +265,7 @@ public final class ProposalText {
     if (!clients.complete()) {
       notices.add(
           new Notice(
-              "Some clients are unchecked",
+              "Some groups or transactions are unchecked",
               "Some consumer groups or transactions could not be checked, so more may be affected. "
                   + (!proposal.offsetsFirst().isEmpty()
                       ? "To see more, elect __consumer_offsets first."

@@ -9,6 +9,7 @@ import dev.kafkarecovery.repair.RepairChange;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.RepairResult.Status;
+import dev.kafkarecovery.text.TextTable.Align;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** The changes, progress and results of repairs in words. */
 public final class RepairText {
@@ -173,26 +175,22 @@ public final class RepairText {
         .orElse(stored);
   }
 
-  /** The totals, what failed, and each change that is no replica move. The JSON has them all. */
-  static List<String> changes(IncidentReport report, int named) {
-    List<RepairResult> results =
-        report.repairs().stream().map(RepairHistory.Entry::result).toList();
-    List<String> lines = totals(results);
-    lines.addAll(problems(results));
-    report.repairs().stream()
-        .filter(
-            entry ->
-                entry.result().success() && entry.result().action() != RepairResult.Action.MOVE)
-        .limit(named)
-        .forEach(
-            entry ->
-                lines.add(
-                    "%s, %s: %s: %s."
-                        .formatted(
-                            Words.time(entry.at(), report.begunAt()),
-                            entry.by(),
-                            entry.result().subject(),
-                            entry.result().change())));
-    return lines;
+  static TextTable table(IncidentReport report) {
+    TextTable table = new TextTable();
+    Stream.of("time", "by", "repair", "of", "change", "result")
+        .forEach(title -> table.column(title, Align.LEFT));
+    for (RepairHistory.Entry entry : report.repairs()) {
+      RepairResult one = entry.result();
+      table.row(
+          Words.time(entry.at(), report.begunAt()),
+          entry.by(),
+          one.what() instanceof RepairChange.Reset reset && reset.to() > reset.from()
+              ? "skip"
+              : word(one.action()),
+          one.subject(),
+          one.change(),
+          word(one.status()) + (one.detail().isEmpty() ? "" : ": " + one.detail()));
+    }
+    return table;
   }
 }

@@ -13,6 +13,7 @@ import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.salvage.Fate;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -190,6 +191,22 @@ public record ReportText(IncidentReport report, String cluster) {
     return String.join("\n", whole(List.of(), Integer.MAX_VALUE, /* markdown= */ true)) + "\n";
   }
 
+  /** The tables of each partition and each repair, in Markdown. */
+  public List<String> details() {
+    List<String> lines = new ArrayList<>(List.of("", "## Details"));
+    for (boolean internal : new boolean[] {false, true}) {
+      for (Topic topic : topics(internal)) {
+        lines.addAll(List.of("", "### " + Markdown.escape(topic.topic()), ""));
+        lines.addAll(new TopicText(report).details(topic));
+      }
+    }
+    if (!report.repairs().isEmpty()) {
+      lines.addAll(List.of("", "### Repairs", ""));
+      lines.addAll(RepairText.table(report).markdown());
+    }
+    return lines;
+  }
+
   private List<String> whole(List<String> remarks, int named, boolean markdown) {
     List<String> lines = new ArrayList<>(List.of("# " + escaped(title(), markdown)));
     NetResult net = report.net();
@@ -208,16 +225,27 @@ public record ReportText(IncidentReport report, String cluster) {
             topic ->
                 BalanceText.open(topic.balances(), named)
                     .forEach(work -> left.add(topic.topic() + ": " + work)));
+    long doubtful =
+        Fate.OPTIONAL.stream().mapToLong(fate -> net.salvaged().getOrDefault(fate, 0L)).sum();
+    if (doubtful > 0) {
+      left.add(
+          "Decide with their owners on %s left out."
+              .formatted(Words.count(doubtful, "doubtful record")));
+    }
     section(lines, "## Left to do", left, markdown);
     topics(lines, topics(/* internal= */ false), named, markdown);
     topics(lines, topics(/* internal= */ true), named, markdown);
     section(lines, "## For all owners", OwnerText.advice(net), markdown);
-    section(lines, "## Changes", RepairText.changes(report, Math.min(named, 20)), markdown);
+    section(
+        lines,
+        "## Repairs",
+        RepairText.totals(report.repairs().stream().map(RepairHistory.Entry::result).toList()),
+        markdown);
     section(lines, "## Notes", notes(), markdown);
     return lines;
   }
 
-  /** For the owners of the report's only topic: its result, and in Markdown each partition's. */
+  /** For the owners of the report's only topic: its result, and what it rests on. */
   public List<String> forOwners(boolean markdown) {
     List<String> lines = new ArrayList<>(List.of("# " + escaped(title(), markdown)));
     topics(lines, report.topics(), Integer.MAX_VALUE, markdown);
@@ -229,10 +257,6 @@ public record ReportText(IncidentReport report, String cluster) {
     report.lowered().values().forEach(moves -> notes.add(TopicText.lowered(moves)));
     report.unread().forEach(what -> notes.add(notCovered(what)));
     section(lines, "## Notes", notes, markdown);
-    if (markdown) {
-      lines.addAll(List.of("", "## Details", ""));
-      report.topics().forEach(topic -> lines.addAll(new TopicText(report).details(topic)));
-    }
     return lines.stream().map(Sanitizer::clean).toList();
   }
 
@@ -279,13 +303,7 @@ public record ReportText(IncidentReport report, String cluster) {
   private List<String> notes() {
     List<String> notes = new ArrayList<>(List.of(TIMES));
     notes.add(
-        "A count with \"up to\" is of offsets, some of which may hold no record. For each partition's leader, offsets and write times, run the report with --topic NAME --output markdown.");
-    report
-        .topics()
-        .forEach(
-            topic ->
-                BalanceText.untracked(topic.balances())
-                    .forEach(saved -> notes.add(topic.topic() + ": " + saved)));
+        "A count with \"up to\" is of offsets, some of which may hold no record. kafka-repair report --output markdown adds tables of each partition and each repair.");
     // Releases before 0.4.0 journalled a declaration only in the loss that it caused.
     Set<Integer> lost =
         new TreeSet<>(

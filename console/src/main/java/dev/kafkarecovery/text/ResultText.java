@@ -34,6 +34,13 @@ public final class ResultText {
 
   /** A clause behind the partition's name. */
   public static String clause(ElectionResult result) {
+    return clause(result, "truncated");
+  }
+
+  /**
+   * @param fate of the records that the new leader lacks
+   */
+  private static String clause(ElectionResult result, String fate) {
     int designated = result.election().leader();
     String leader =
         result.leader().isPresent() ? "broker " + result.leader().getAsInt() : "another broker";
@@ -41,11 +48,12 @@ public final class ResultText {
     return switch (result.code()) {
       case ELECTED ->
           result.leader().orElse(designated) == designated
-              ? "broker " + designated + " leads" + cost(result)
+              ? "broker " + designated + " leads" + cost(result, fate)
               : "%s took over with all records of broker %d%s"
-                  .formatted(leader, designated, cost(result));
+                  .formatted(leader, designated, cost(result, fate));
       case HAS_LEADER ->
-          "%s is already the leader%s".formatted(leader, result.asPlanned() ? cost(result) : "");
+          "%s is already the leader%s"
+              .formatted(leader, result.asPlanned() ? cost(result, fate) : "");
       case CAME_BACK, CAME_BACK_WITH_LOSS ->
           OtherLeader.of(result)
               .map(ResultText::byItself)
@@ -116,9 +124,10 @@ public final class ResultText {
   /** The same for a result of this proposal, which may be about empty replicas. */
   public static String clause(ElectionResult result, Proposal proposal) {
     List<Integer> replicas = proposal.newReplicas().get(result.id());
+    String fate = proposal.salvageDirectory().isPresent() ? "truncated" : "lost";
     return replicas != null && result.code() == ResultCode.ELECTED
-        ? "recreated empty on " + Words.brokers(replicas) + cost(result)
-        : clause(result);
+        ? "recreated empty on " + Words.brokers(replicas) + cost(result, fate)
+        : clause(result, fate);
   }
 
   /** How an outage ended, by the journal alone. */
@@ -233,11 +242,11 @@ public final class ResultText {
   }
 
   /** What the election cost, as it was agreed to; empty if nothing. */
-  private static String cost(ElectionResult result) {
+  private static String cost(ElectionResult result, String fate) {
     Optional<DataLoss> loss = result.election().basis().map(Basis::loss);
     String lost =
         loss.filter(one -> !one.none())
-            .map(one -> "; truncated: " + DecisionText.loss(one))
+            .map(one -> "; " + fate + ": " + DecisionText.loss(one))
             .orElse("");
     return loss.filter(one -> one.abandoned() > 0)
         .map(
@@ -264,8 +273,10 @@ public final class ResultText {
     }
     if (other.code() == ResultCode.CAME_BACK_WITH_LOSS) {
       String lost =
-          loss.equals(DataLoss.UNKNOWN) ? "" : "lost: %s; ".formatted(ImpactText.truncated(impact));
-      return lost + "broker %d restarted with records missing".formatted(leader);
+          loss.equals(DataLoss.UNKNOWN)
+              ? ""
+              : "truncated: %s; ".formatted(ImpactText.truncated(impact));
+      return lost + "broker %d came back with records missing".formatted(leader);
     }
     if (loss.abandoned() > 0) {
       return "broker %d is leader again; other replicas truncate %s"

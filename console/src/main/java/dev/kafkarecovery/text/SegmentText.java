@@ -17,13 +17,13 @@ public final class SegmentText {
   public static final String NAMES =
       "Object names depend on the plugin: search the store for the segment ID. Aiven's plugin uses TOPIC-TOPIC_ID/PARTITION/FIRST_OFFSET-SEGMENT_ID.log, after its prefix. Keep the names; indexes are not needed.";
   public static final String FOLDER =
-      "The folder that holds the copies, in any layout. It is not modified.";
+      "The folder that holds the copies, in any layout. Their records are saved, and the folder is not modified.";
   public static final String STEP = "copy and save the remote segments";
   public static final String TITLE = "Copied remote segments";
   public static final String DISMISS =
-      "Stop asking for these segments? Their records stay missing. Copies can still be collected with kafka-salvage collect.";
+      "Give up these segments? Their records then count as lost, and Kafka may delete them after an election. Until it does, kafka-salvage segments lists them.";
   public static final String DISMISSED =
-      "These segments are no longer asked for. Their records stay missing.";
+      "These segments are no longer asked for. Their records count as lost.";
 
   private static final int REFUSED_NAMED = 20;
 

@@ -118,6 +118,7 @@ record TopicText(IncidentReport report) {
     List<String> counts = new ArrayList<>();
     otherCounts(topic, counts);
     foundLater(topic, counts);
+    counts.addAll(BalanceText.untracked(topic.balances()));
 
     counts.forEach(fact -> lines.add("- " + Markdown.escape(fact)));
     BiConsumer<Boolean, Supplier<TextTable>> table =
@@ -418,7 +419,7 @@ record TopicText(IncidentReport report) {
                         first -> span.lastWrite().map(last -> time(first) + " to " + time(last)))
                     .orElse("unknown"),
                 what);
-    topic.saved().forEach(one -> row.accept(one.span(), "saved"));
+    topic.saved().forEach(one -> row.accept(one.span(), "saved in " + one.directory()));
     copies(topic).forEach(one -> row.accept(one.span(), "restored to " + one.topic()));
     return table;
   }

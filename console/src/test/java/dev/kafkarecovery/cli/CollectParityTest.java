@@ -95,7 +95,7 @@ final class CollectParityTest {
 
     WorkflowRig console = prepare("console", situation);
     HeadlessConsole screen = console.console("--log-dirs", "@disk", "--salvage-dir", "@saved");
-    screen.select("unsaved log");
+    screen.select("from broker 3");
     screen.press("c", "y");
     assertThat(saved(console)).containsExactlyInAnyOrder(ranges);
   }

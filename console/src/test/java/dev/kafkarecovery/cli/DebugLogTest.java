@@ -156,7 +156,7 @@ final class DebugLogTest {
     RestoreRig incident = new RestoreRig(Files.createDirectory(folder.resolve("console")));
     incident.leaveRecordsOnDisk();
     HeadlessConsole console = incident.rig.console("--log-dirs", "@disk");
-    console.select("1 unsaved log");
+    console.select("from broker 3");
     console.press("c");
     incident.rig.cluster.before(
         FakeCluster.Call.SNAPSHOT,

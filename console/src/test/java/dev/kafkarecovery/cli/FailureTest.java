@@ -82,7 +82,7 @@ final class FailureTest {
   void console_outlives_a_fault_in_a_collect() {
     incident.leaveRecordsOnDisk();
     HeadlessConsole console = rig.console("--log-dirs", "@disk");
-    console.select("1 unsaved log");
+    console.select("from broker 3");
     console.press("c");
     rig.cluster.before(FakeCluster.Call.SNAPSHOT, faultOnce());
 
@@ -97,7 +97,7 @@ final class FailureTest {
           throw new IllegalStateException("a bug");
         });
     HeadlessConsole console = rig.console();
-    console.select("1 salvaged record");
+    console.select("1 saved record");
 
     assertThat(console.press("c", "restore 1", "enter")).contains("a bug");
     assertThat(console.status()).isEqualTo(1);
@@ -144,7 +144,7 @@ final class FailureTest {
             .isr(1));
     rig.tools.file("disk/audit-0/partition.metadata", "");
     HeadlessConsole console = rig.console("--log-dirs", "@disk");
-    console.select("1 unsaved log");
+    console.select("from broker 3");
     console.press("c", "y");
 
     assertThat(List.of(console.status(), collect().status())).containsExactly(1, 1);
@@ -217,7 +217,7 @@ final class FailureTest {
   void nothing_is_restored_into_a_topic_that_was_recreated_during_the_review() {
     incident.lose(plain(0, 10, "a"));
     HeadlessConsole console = rig.console();
-    console.select("1 salvaged record");
+    console.select("1 saved record");
     console.press("c");
     incident.leader.create(PAY, "recreated", 10);
 
@@ -240,8 +240,6 @@ final class FailureTest {
     killed.rig.cluster.lead(PAY, OptionalInt.empty());
     HeadlessConsole console = killed.rig.console("--journal", OperationCase.JOURNAL);
 
-    assertThat(console.select("changed replica order")).contains("after electing");
-    console.press("c", "y");
-    assertThat(console.status()).isZero();
+    assertThat(console.settled()).contains("pay-0").doesNotContain("the replica order");
   }
 }

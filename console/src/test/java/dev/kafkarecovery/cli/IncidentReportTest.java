@@ -59,14 +59,17 @@ final class IncidentReportTest {
   void report_covers_console_and_tools_and_keeps_the_loss_of_an_earlier_outage()
       throws IOException {
     rig.cluster.put(losing30(0));
-    rig.console("--salvage-dir", "@saved").press("c", "elect 1", "enter");
+    rig.console("--salvage-dir", "@saved").press("ac", "elect 1", "enter");
     rig.cluster.put(partition("t", 0).dead(1).alive(2, "0:100 2:110").isr(1));
 
     assertThat(rig.recover("--salvage-dir", "@saved").status()).isZero();
 
     JsonNode topic = rig.report().at("/topics/0");
     assertThat(topic.findValuesAsText("state")).containsExactly("ELECTED", "ELECTED");
-    assertThat(rig.state(".md"))
+    assertThat(
+            rig.tools
+                .run(RepairCommand::new, "report", "--from-journals", "--output=markdown")
+                .out())
         .contains("| 30 records | 100-129 |", "| unknown (broker 1) | from 110 | after ");
     assertThat(Instant.parse(topic.at("/saved/0/span/lastWrite").asText()).toEpochMilli())
         .isEqualTo(WorkflowRig.FIRST_WRITE_MS + 129_000);
@@ -119,7 +122,7 @@ final class IncidentReportTest {
         new Dependents(Map.of(new TopicPartition("u", 0), Map.of("audit", 150L)), Map.of(), true));
 
     assertThat(rig.recover().out()).contains("up to 30 records");
-    assertThat(rig.state(".md")).contains("up to 30 records", "audit").doesNotContain("at least");
+    assertThat(rig.state(".md")).contains("up to 30", "audit").doesNotContain("at least");
   }
 
   @Test
@@ -132,8 +135,8 @@ final class IncidentReportTest {
     rig.cluster.put(partition("t", 0).onDisk(3, "0:100").alive(1, "0:100").isr(3), losing30(1));
     console.look();
 
-    assertThat(console.press()).doesNotContain("elect now", "loses nothing");
-    assertThat(console.press("escape")).contains("elect now", "30 records");
+    assertThat(console.press()).doesNotContain("have all records", "loses nothing");
+    assertThat(console.press("escape")).contains("have all records", "30 records");
   }
 
   @Test
@@ -164,7 +167,7 @@ final class IncidentReportTest {
   @Test
   void salvage_commands_read_the_folders_of_the_console() {
     rig.cluster.put(losing30(0));
-    rig.console("--salvage-dir", "@saved").press("c", "elect 1", "enter");
+    rig.console("--salvage-dir", "@saved").press("ac", "elect 1", "enter");
     rig.tools.variables.put("BARE", "");
 
     assertThat(rig.tools.run(SalvageCommand::new, "list", "@saved", "--verify").out())

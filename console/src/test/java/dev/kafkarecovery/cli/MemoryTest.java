@@ -93,24 +93,24 @@ final class MemoryTest {
   @Test
   void an_approved_leader_that_freezes_is_not_replaced_until_the_operator_decides() {
     HeadlessConsole console = rig.console("--salvage-dir", "none");
-    console.press("c");
+    console.press("ac");
     rig.cluster.freeze(2);
     rig.now = rig.now.plusSeconds(60);
     console.press("elect 2", "enter");
     console.press("escape");
     console.select("orders-1");
-    console.press("c", "elect 1", "enter");
+    console.press(" c", "elect 1", "enter");
     assertThat(rig.cluster.elections()).containsExactly(Set.of(new TopicPartition("orders", 1)));
 
     // Also after a restart.
     console = rig.console("--salvage-dir", "none");
     int sent = rig.cluster.elections().size();
-    assertThat(console.press("/", "orders-0", "enter", "end", "c", "elect 1"))
+    assertThat(console.press("/", "orders-0", "enter", "end", " c", "elect 1"))
         .doesNotContain("here:");
     assertThat(rig.cluster.elections()).hasSize(sent);
     assertThat(
             rig.console("--salvage-dir", "none")
-                .press("/", "orders-0", "enter", "end", "o", "up", "enter", "c"))
+                .press("/", "orders-0", "enter", "end", "o", "up", "enter", " c"))
         .containsPattern("orders-0 +1 \\(was 2\\) +80 records");
   }
 
@@ -128,11 +128,11 @@ final class MemoryTest {
   @Test
   void a_review_names_what_differs_from_the_previous_one() {
     HeadlessConsole console = rig.console();
-    assertThat(console.press("c")).doesNotContain("(was");
-    console.press("escape");
+    assertThat(console.press("ac")).doesNotContain("(was");
+    console.press("escape", "escape");
     rig.cluster.freeze(2);
     console.look();
-    assertThat(console.press("/", "orders-0", "enter", "end", "c"))
+    assertThat(console.press("/", "orders-0", "enter", "end", " c"))
         .containsPattern("orders-0 +1 \\(was 2\\) +80 records");
   }
 
@@ -162,7 +162,7 @@ final class MemoryTest {
   void records_that_were_to_be_salvaged_are_not_truncated_once_their_broker_is_down()
       throws IOException {
     HeadlessConsole console = rig.console("--salvage-dir", "@saved");
-    console.press("/", "orders-0", "enter", "end", "o", "up", "enter", "enter", "c");
+    console.press("/", "orders-0", "enter", "end", "o", "up", "enter", " c");
     rig.cluster.fence(2);
 
     rig.now = rig.now.plusSeconds(60);
@@ -194,7 +194,7 @@ final class MemoryTest {
     rig.tools.file("disk/orders-0/partition.metadata", "");
     HeadlessConsole first = rig.console();
     first.press("b", " ", "enter", "r", folder.resolve("disk").toString(), "enter");
-    first.press("/", "orders-0", "enter", "end", "o", "up", "enter", "INC-7", "enter");
+    first.press("/", "orders-0", "enter", "end", "o", "up", "enter", "n", "INC-7", "enter");
 
     HeadlessConsole second = rig.console();
     assertThat(second.press())
@@ -231,9 +231,11 @@ final class MemoryTest {
     rig.cluster.put(partition("later", 0).alive(1, "0:1").dead(3).isr(3));
     rig.cluster.fence(3);
     if (watched) {
-      assertThat(console.settled()).contains("start 3");
+      assertThat(console.settled()).contains("broker 3 is safe to start");
     }
-    assertThat(rig.console().press()).contains("start 3").doesNotContain("declared lost");
+    assertThat(rig.console().press())
+        .contains("broker 3 is safe to start")
+        .doesNotContain("declared lost");
   }
 
   @Test
@@ -241,7 +243,9 @@ final class MemoryTest {
     rig.recover("--lost-brokers", "3");
     rig.now = rig.now.plus(Duration.ofDays(2));
     rig.cluster.put(partition("later", 0).alive(1, "0:1").dead(3).isr(3));
-    assertThat(rig.console().press()).contains("start 3").doesNotContain("declared lost");
+    assertThat(rig.console().press())
+        .contains("broker 3 is safe to start")
+        .doesNotContain("declared lost");
   }
 
   @Test
@@ -258,13 +262,13 @@ final class MemoryTest {
   void an_import_names_the_override_that_it_replaces() {
     plan();
     HeadlessConsole console = rig.console();
-    console.press("/", "orders-0", "enter", "end", "o", "up", "enter", "enter");
+    console.press("/", "orders-0", "enter", "end", "o", "up", "enter");
     assertThat(console.press("i", planFile(), "enter")).contains("override of orders-0");
   }
 
   @Test
   void the_tools_name_an_override_that_they_do_not_follow() {
-    rig.console().press("/", "orders-0", "enter", "end", "o", "up", "enter", "enter");
+    rig.console().press("/", "orders-0", "enter", "end", "o", "up", "enter");
     assertThat(rig.recover("--dry-run").err().lines().filter(line -> line.contains("differs")))
         .singleElement()
         .asString()

@@ -73,11 +73,11 @@ final class NetResultTest {
     incident.lose(transactional(0, 10, 7, "a b"), marker(0, 12, 7, ControlRecordType.COMMIT));
     incident.produce();
 
-    String report = incident.report();
+    String report = incident.tables();
     assertThat(report.lines().toList().get(2))
-        .contains("2 records were truncated: 2 restored, none missing.");
+        .contains("2 records were truncated: 2 put back, none");
     assertThat(firstFact(report, "pay"))
-        .isEqualTo("- 2 records were truncated: 2 restored, none missing.");
+        .isEqualTo("- 2 records were truncated: 2 put back, none lost.");
     assertThat(report)
         .containsSubsequence(
             "## pay", "consumer_offsets", "## Details", "3 records", "1 of them held no record");
@@ -88,7 +88,7 @@ final class NetResultTest {
     rig.cluster.put(partition("other", 0).alive(1, "0:10").dead(3).isr(3));
     incident.lose(plain(0, 10, "a b"));
     String summary = repair("report", "--topic", "pay", "--output", "markdown").out();
-    assertThat(firstFact(summary, "pay")).contains("2 missing");
+    assertThat(firstFact(summary, "pay")).contains("2 saved");
     assertThat(summary).doesNotContain("other", "Journal");
     assertThat(repair("report", "--topic", "pay", "--output", "json").tree().get("topics"))
         .hasSize(1);
@@ -105,14 +105,14 @@ final class NetResultTest {
             .isr(3));
     assertThat(rig.recover().err()).contains("pay-0 10-859");
     String report = incident.report();
-    assertThat(firstFact(report, "pay")).contains("890 missing");
-    assertThat(report).contains("850 may still be in remote storage, 40 not saved");
+    assertThat(firstFact(report, "pay")).contains("850 at risk, 40 lost");
+    assertThat(report).contains("850 at risk: may still be in remote storage");
     assertThat(report).contains("pay-0 10-859");
 
     rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:10").leader(1).isr(1, 3));
     HeadlessConsole console = rig.console();
     console.settled();
-    assertThat(console.inWindow(200, 50).lines().filter(line -> line.contains("Next:")))
+    assertThat(console.inWindow(200, 50).lines().filter(line -> line.contains("▶")))
         .singleElement()
         .asString()
         .contains("remote segments");
@@ -130,7 +130,7 @@ final class NetResultTest {
     incident.produce();
 
     String beforeTopics = incident.report().split("\n## ", -1)[0];
-    assertThat(beforeTopics).contains("2 restored", "8 offsets").doesNotContain("none missing");
+    assertThat(beforeTopics).contains("2 put back", "8 offsets").doesNotContain("none lost");
   }
 
   @Test
@@ -184,17 +184,10 @@ final class NetResultTest {
     console.settled();
 
     assertThat(
-            Stream.of(
-                    incident.report(),
-                    repair("check").out(),
-                    String.join("\n", console.brief()),
-                    console.inWindow(80, 18))
+            Stream.of(incident.report(), repair("check").out(), String.join("\n", console.brief()))
                 .map(NetResultTest::sums))
-        .containsOnly("6 records were truncated: 2 restored, 1 left out, 3 missing");
-    assertThat(console.inWindow(120, 35).lines().filter(line -> line.startsWith(" ▲")))
-        .singleElement()
-        .asString()
-        .contains("3 missing from other");
+        .containsOnly("6 records were truncated: 2 put back, 1 left out, 3 lost");
+    assertThat(console.inWindow(80, 24)).contains("2 put back, 1 left out, 3 lost");
     assertThat(console.brief()).hasSizeLessThan(8);
   }
 
@@ -220,7 +213,7 @@ final class NetResultTest {
 
     assertThat(repair("report", "--topic", "pay").out())
         .contains("new offsets", "late", "twice", "never acknowledged")
-        .doesNotContain("Missing", "send what");
+        .doesNotContain("Not in the topic", "send what");
     assertThat(repair("report", "--topic", "other").out())
         .contains("partition 0 (10-12)", "send what")
         .doesNotContain("twice");
@@ -238,7 +231,7 @@ final class NetResultTest {
     repair("check");
     rig.now = rig.now.plusSeconds(600);
     assertThat(repair("report", "--topic", "pay").out())
-        .contains("back by 12:04:31", "possible again by 12:05:55");
+        .contains("back by 12:04:31", "possible by 12:05:55");
   }
 
   @Test
@@ -338,7 +331,7 @@ final class NetResultTest {
         .contains("No loss was seen; broker 3")
         .doesNotContain("▲", "all records");
     assertThat(console.verdict()).isEqualTo(Role.BORDER_ACTIVE);
-    assertThat(incident.report()).doesNotContain("No record was lost", "Missing");
+    assertThat(incident.report()).doesNotContain("No record was lost", "Not in the topic");
     JsonNode impact = repair("report", "--output", "json").tree().at("/topics/0/outages/0/impact");
     assertThat(impact.at("/loss/lost").asText()).isEqualTo("unknown");
     assertThat(impact.at("/loss/unseen").toString()).isEqualTo("[3]");
@@ -363,7 +356,7 @@ final class NetResultTest {
         pay().alive(1, "0:40").alive(3, "0:40").leader(3).isr(1, 3));
 
     assertThat(incident.report())
-        .contains("60 missing", "unknown number more", "(40-99", "from 100");
+        .contains("60 lost", "more were lost is unknown", "(40-99", "from 100");
   }
 
   @Test
@@ -372,9 +365,7 @@ final class NetResultTest {
         pay().alive(1, "0:100").onDisk(3, "0:150").isr(3),
         pay().alive(1, "0:40").alive(3, "0:40").leader(3).isr(1, 3));
 
-    assertThat(incident.report())
-        .contains("110 missing", "(40-149)")
-        .doesNotContain("unknown number");
+    assertThat(incident.report()).contains("110 lost", "(40-149)").doesNotContain("is unknown:");
   }
 
   @Test
@@ -382,7 +373,7 @@ final class NetResultTest {
     rig.cluster.put(pay().alive(1, "0:10 2:15").onDisk(3, "0:10 2:15").alive(4, "0:12").isr(3));
     rig.recover();
 
-    assertThat(sums(incident.report())).isEqualTo("2 records were truncated: 2 missing");
+    assertThat(sums(incident.report())).isEqualTo("2 records were truncated: 2 lost");
   }
 
   @Test
@@ -391,7 +382,7 @@ final class NetResultTest {
     incident.elect(pay().alive(1, "0:10 2:15").onDisk(3, "0:10 2:15").alive(4, "0:12").isr(3));
 
     assertThat(sums(incident.report()))
-        .isEqualTo("2 records were truncated: 2 left out, none missing");
+        .isEqualTo("2 records were truncated: 2 left out, none lost");
 
     rig.cluster.put(
         pay()
@@ -410,13 +401,13 @@ final class NetResultTest {
     incident.leaveRecordsOnDisk();
     rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").isr(3));
     rig.tools.run(SalvageCommand::new, "collect", "@saved", "--log-dirs", "@disk");
-    assertThat(incident.report()).contains("not lost: 2");
+    assertThat(incident.tables()).contains("not lost: 2");
 
     watch(
         pay().alive(1, "0:10").onDisk(3, "0:12").isr(3),
         pay().alive(1, "0:12").alive(3, "0:12").leader(3).isr(1, 3));
 
-    assertThat(incident.report()).contains("No record was lost").doesNotContain("2 missing");
+    assertThat(incident.report()).contains("No record was lost").doesNotContain("2 saved");
   }
 
   @Test
@@ -434,11 +425,11 @@ final class NetResultTest {
   void quitting_counts_the_elections_of_all_runs() {
     rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:10").isr(3));
     HeadlessConsole console = rig.console();
-    console.press("c", "y", "esc");
+    console.press("c", "y");
     rig.cluster.put(partition("other", 0).alive(1, "0:10").onDisk(3, "0:10").isr(3));
     console.settled();
-    console.select("other-0");
-    console.press("c", "y", "esc");
+
+    console.press("c", "y");
 
     assertThat(console.brief().get(0)).contains("2 leaders");
   }
@@ -463,8 +454,8 @@ final class NetResultTest {
     rig.recover();
     incident.lose(transactional(0, 10, 7, "a b"), marker(0, 12, 7, ControlRecordType.COMMIT));
 
-    assertThat(incident.report())
-        .containsSubsequence("2 records were", "7 records", "10 offsets", "1 of them", "## ");
+    assertThat(incident.tables())
+        .containsSubsequence("2 records were", "7 records", "## Details", "3 records", "1 of them");
   }
 
   @Test
@@ -488,7 +479,9 @@ final class NetResultTest {
             pay().alive(1, "0:40").alive(3, "0:40").leader(3).isr(1, 3));
     console.settled();
 
-    assertThat(repair("report", "--topic", "pay").out()).contains("truncation offset: none");
+    assertThat(repair("report", "--topic", "pay").out())
+        .contains("110 lost")
+        .doesNotContain("truncation offset: unknown");
   }
 
   @Test
@@ -511,5 +504,18 @@ final class NetResultTest {
     rig.recover();
 
     assertThat(incident.report().lines().toList().get(2)).contains("No record", "internal");
+  }
+
+  @Test
+  void a_new_leader_that_pauses_does_not_lose_the_same_records_again() throws IOException {
+    incident.lose(plain(0, 10, "a b"));
+    HeadlessConsole console = rig.console();
+    rig.cluster.fence(1);
+    console.settled();
+    rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").leader(1).isr(1));
+    console.settled();
+
+    assertThat(rig.report().findValuesAsText("state")).containsExactly("ELECTED", "RETURNED");
+    assertThat(firstFact(incident.report(), "pay")).startsWith("- 2 records").contains("2 saved.");
   }
 }

@@ -8,6 +8,7 @@ import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.screen.HeadlessConsole;
 import dev.kafkarecovery.text.FindingText;
+import dev.kafkarecovery.text.NextText;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -45,9 +46,12 @@ final class OneAdvisorPropertyTest {
         state -> {
           HeadlessConsole console = state.console();
           Advice advice = console.advice();
-          // Only the keys differ.
           List<String> next =
-              next(console.press().replaceAll(" \\((?:[a-zA-Z]|enter|tab|esc)\\b[^)]*\\)", ""));
+              next(
+                  console
+                      .currentStep()
+                      .map(step -> "Next: " + new NextText(advice, step).sentence())
+                      .orElse(""));
           console.stopWatching();
           Map<Integer, StartVerdict.Kind> verdicts = new TreeMap<>();
           advice.shownNodes().forEach((id, node) -> verdicts.put(id, node.outcome().kind()));

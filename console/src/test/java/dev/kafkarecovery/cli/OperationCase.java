@@ -67,13 +67,13 @@ enum OperationCase {
   RESTORE_ORDER(
       OrderRestoreWorkflow.class,
       "kafka-unclean-recovery.sh --restore-order " + OperationCase.JOURNAL,
-      "changed replica order",
+      "the replica order",
       "y",
       OperationCase::killAnElection),
   MOVE(
       MoveWorkflow.class,
       "kafka-repair replicas --lost-brokers 3 --lower-replication-factor",
-      "with offline replicas",
+      "Move replicas",
       "lower 1",
       incident -> {
         leadAlone(incident);
@@ -82,7 +82,7 @@ enum OperationCase {
   LOWER_MIN_ISR(
       MinIsrWorkflow.class,
       "kafka-repair min-isr",
-      "below min ISR",
+      "move replicas",
       "min-isr 1",
       incident -> {
         leadAlone(incident);
@@ -227,7 +227,7 @@ enum OperationCase {
   COLLECT(
       CollectWorkflow.class,
       "kafka-salvage collect @saved/20261129T120431Z-0 --log-dirs @disk",
-      "unsaved log",
+      "from broker 3",
       "y",
       RestoreRig::leaveRecordsOnDisk),
   SEGMENTS(
@@ -239,7 +239,7 @@ enum OperationCase {
   RESTORE(
       RestoreWorkflow.class,
       "kafka-salvage produce @saved --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions",
-      "salvaged record",
+      "saved record",
       "restore 2",
       incident -> {
         incident.holds(3, plain(0, 10, "a b"));
@@ -339,11 +339,13 @@ enum OperationCase {
       console.settled();
       incident.rig.cluster.ticker().advance(Duration.ofSeconds(5));
     }
-    if (!row.isEmpty()) {
+    if (row.isEmpty()) {
+      console.press("a");
+    } else {
       console.select(row);
     }
     if (this == SEGMENTS) {
-      console.press("c", incident.rig.folder().resolve("copies").toString(), "enter", consent);
+      console.press("cc", incident.rig.folder().resolve("copies").toString(), "enter");
       return console;
     }
     console.press(this == LOWER_MIN_ISR ? "m" : this == DISMISS ? "x" : "c", consent);

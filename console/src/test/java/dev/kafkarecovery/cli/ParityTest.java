@@ -70,8 +70,7 @@ final class ParityTest {
             .takeWhile(line -> !line.contains("To continue"))
             .filter(
                 line ->
-                    !line.contains("no replica can be elected")
-                        && !line.startsWith("DATA MAY BE LOST"))
+                    !line.contains("no replica can be elected") && !line.startsWith("Truncated in"))
             .toList();
     assertThat(said)
         .hasSizeGreaterThan(2)
@@ -162,7 +161,7 @@ final class ParityTest {
             .recovery(
                 WorkflowRig.with(SETTINGS, "--all-offline-partitions", "--create-empty-replicas"));
     HeadlessConsole screen = console.console(SETTINGS);
-    screen.press("end", "c");
+    screen.press("end", " c");
     String review = screen.reviewInFull();
     screen.press("empty 1", "enter");
 

@@ -45,14 +45,14 @@ final class PlanReviewTest {
                 .filter(
                     line ->
                         line.matches(
-                            ".*orders-\\d+ +│ 2 +7\\d\\d +0 │ 3 +unknown │ 1 +4\\d\\d +0.*")))
+                            ".*orders-\\d+ +│ 2 +7\\d\\d +0 │ 3 +unknown +│ 1 +4\\d\\d +0.*")))
         .hasSizeGreaterThanOrEqualTo(12);
   }
 
   @Test
   void an_export_has_the_whole_plan_and_marks_the_override() throws IOException {
     HeadlessConsole console = rig.console();
-    console.press("/", "orders-7", "enter", "end", "o", "up", "enter", "rack A", "enter");
+    console.press("/", "orders-7", "enter", "end", "o", "up", "enter", "n", "rack A", "enter");
     // The pasted path replaces the suggested one.
     console.press("e", "^r", file("plan.json"), "enter");
     JsonNode plan =
@@ -77,17 +77,7 @@ final class PlanReviewTest {
   void a_read_only_console_reviews_a_plan_and_cannot_confirm_it() {
     rig.console()
         .press(
-            "/",
-            "orders-7",
-            "enter",
-            "end",
-            "o",
-            "up",
-            "enter",
-            "enter",
-            "e",
-            file("plan.json"),
-            "enter");
+            "/", "orders-7", "enter", "end", "o", "up", "enter", "e", file("plan.json"), "enter");
     rig.tools.variables.put("XDG_STATE_HOME", file("colleague"));
     HeadlessConsole second = rig.console("--read-only");
     assertThat(second.press("i", file("plan.json"), "enter", "c"))
@@ -113,10 +103,10 @@ final class PlanReviewTest {
     rig.cluster.freeze(2);
     rig.now = rig.now.plusSeconds(60);
     assertThat(console.press("elect 30", "enter"))
-        .contains("30 not elected: broker 2 is not responding");
+        .contains("30 failed", "not elected: broker 2 is not responding");
     console.press("escape");
     assertThat(console.settled()).contains("✖").doesNotContain("LOG_UNKNOWN");
     rig.cluster.thaw(2);
-    assertThat(console.settled()).contains(RunText.FAILED_EARLIER).doesNotContain("✖");
+    assertThat(console.settled()).contains(RunText.FAILED_EARLIER).doesNotContain("✖ orders");
   }
 }

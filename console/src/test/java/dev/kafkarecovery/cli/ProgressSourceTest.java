@@ -272,8 +272,8 @@ final class ProgressSourceTest {
           assertThat(console.press("p", "^u", "env A=b", "enter"))
               .contains("Save it for this cluster");
           console.press("n", "r", "^u", "3=%s,4=%s".formatted(disks.get(0), disks.get(1)), "enter");
-          await(console, ": fix 3");
-          await(console, ": fix 4");
+          await(console, "Fix broker 3");
+          await(console, "Fix broker 4");
           console.press("f", "y");
           scripts.add(console.clipboard());
           console.press("y");

@@ -77,7 +77,7 @@ final class RemoteSegmentsTest {
 
     assertThat(restore()).isEqualTo("a b c d e f");
     assertThat(incident.report())
-        .contains("6 restored")
+        .contains("6 put back")
         .doesNotContain("remote storage", "remote segments");
   }
 
@@ -238,7 +238,7 @@ final class RemoteSegmentsTest {
 
     assertThat(salvage("segments").out()).doesNotContain(upload.id(), "10-11");
     assertThat(incident.rig.tools.run(RepairCommand::new, "report").out())
-        .doesNotContain("To do: copy");
+        .doesNotContain("opy the remote");
   }
 
   @Test
@@ -280,14 +280,14 @@ final class RemoteSegmentsTest {
       HeadlessConsole console = incident.rig.console();
       console.select("remote segments");
       console.press("c", "^n", "y");
-      assertThat(console.settled()).doesNotContain("remote segments of");
+      assertThat(console.settled()).doesNotContain("remote segments");
     } else {
       assertThat(salvage("segments", "--dismiss").status()).isZero();
     }
 
     assertThat(incident.rig.tools.run(RepairCommand::new, "report").out())
-        .contains("2 missing")
-        .doesNotContain("To do: copy");
+        .contains("2 lost")
+        .doesNotContain("opy the remote");
   }
 
   @ParameterizedTest
@@ -306,5 +306,17 @@ final class RemoteSegmentsTest {
     Rig.Run run = elect();
     assertThat(run.err().contains("More may be lost")).isEqualTo(atRisk);
     assertThat(run.out().contains("Not verified: 10")).isEqualTo(atRisk);
+  }
+
+  @Test
+  void segments_that_are_given_up_before_the_election_count_in_its_loss() {
+    tiered.offline("0:12", 12);
+    tiered.upload(plain(0, 10, "a b"));
+    HeadlessConsole console = incident.rig.console("--lost-brokers", "3");
+    console.select("remote segments");
+
+    console.press("c", "^n", "y");
+
+    assertThat(console.press("c")).contains("Lost for good: 2 records");
   }
 }

@@ -80,20 +80,17 @@ final class RepairCommandTest {
         .contains(
             "no repair is left",
             "group billing on orders-0",
-            "replication factor of 2 partitions was lowered",
+            "replication factor of 2 partitions",
             "COMMITTED");
 
     WorkflowRig console = broken("console");
     HeadlessConsole screen = console.console("--lost-brokers", "3,4");
     assertThat(screen.press("c", "elect 2", "enter", "escape"))
-        .contains("2 NOT WRITABLE", "rewind, after the move")
+        .contains("2 NOT WRITABLE", "Rewind, after the move")
         .doesNotContain("no repair is left");
     screen.press("c", "y", "enter", "escape");
     assertThat(console.cluster.state(ORDERS).assignment()).hasSize(3);
-    assertThat(
-            screen.press(
-                "c", "lower 1", "enter", "c", "y", "c", "lower 1", "enter", "c", "abort 1",
-                "enter"))
+    assertThat(screen.press("c", "lower 2", "enter", "c", "y", "c", "abort 1", "enter"))
         .contains("no repair is left");
     assertThat(console.report().get("repairs")).hasSize(4).isEqualTo(rig.report().get("repairs"));
   }
@@ -243,8 +240,8 @@ final class RepairCommandTest {
     repair(WorkflowRig.with(MOVE, "--yes"));
     repair("offsets", "--yes");
     assertThat(repair("report").out())
-        .containsSubsequence("## orders", "Groups rewound afterwards: billing.")
-        .containsOnlyOnce("Groups rewound");
+        .containsSubsequence("## orders", "rewound: billing.")
+        .containsOnlyOnce("rewound:");
   }
 
   private void electWithACoordinatorBehind() {

@@ -48,11 +48,13 @@ final class ReportOfChecksTest {
     JsonNode gone = topic().at("/balances/0/gone");
     assertThat(gone.findValuesAsText("fromOffset")).containsExactly("100");
     assertThat(gone.findValuesAsText("offsets")).containsExactly("50");
+    assertThat(broker.repair("report").out()).contains("50 at risk").doesNotContain("50 lost");
 
     broker.rig.fake.put(
         partition("orders", 0).alive(2, "0:100 2:200").alive(3, "0:100 2:200").leader(2).isr(2, 3));
     assertThat(topic().at("/balances/0/gone")).isEqualTo(gone);
 
+    assertThat(broker.repair("report").out()).contains("50 lost").doesNotContain("at risk");
     assertThat(broker.repair("dismiss", "unsaved", "--yes").status()).isZero();
     assertThat(topic().at("/balances/0/gone")).isEqualTo(gone);
   }

@@ -9,6 +9,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.FakeRepairs;
 import dev.kafkarecovery.repair.FindingSummary;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.screen.HeadlessConsole;
@@ -125,7 +126,7 @@ final class RestoreApplicationsTest {
   void a_write_during_the_review_is_noticed() {
     incident.lose(plain(0, 10, SCHEMA));
     HeadlessConsole console = incident.rig.console();
-    console.select("1 salvaged record");
+    console.select("1 saved record");
     console.press("c");
     incident.leaderGets(plain(9, 10, "other=schema"));
     console.press("restore 1", "enter");
@@ -149,7 +150,7 @@ final class RestoreApplicationsTest {
     incident.lose(plain(0, 10, POSITION));
     incident.produce();
     HeadlessConsole console = incident.rig.console();
-    console.select("1 salvaged record");
+    console.select("1 record left out");
     console.press("c", "^w", " ", "enter");
     console.press("restore 1", "enter");
     assertThat(incident.restored()).isEqualTo("{\"lsn\":7}");
@@ -162,7 +163,7 @@ final class RestoreApplicationsTest {
   void settings_are_not_shown_even_after_a_correction() throws IOException {
     incident.lose(plain(0, 10, CONFIG));
     HeadlessConsole console = incident.rig.console();
-    console.select("1 salvaged record");
+    console.select("1 saved record");
     assertThat(console.press("c", "enter")).contains("connector-pg").doesNotContain("hunter2");
     console.press("^g", "pay=ordinary", "enter");
     assertThat(console.press("enter"))
@@ -254,5 +255,31 @@ final class RestoreApplicationsTest {
       }
     }
     throw new AssertionError(kind + " is not among " + findings());
+  }
+
+  @ParameterizedTest
+  @CsvSource({"^k, 1", "'', 0"})
+  void the_console_moves_groups_with_the_restore_only_if_that_is_chosen(String key, int skips)
+      throws IOException {
+    incident.leader.config.remove("cleanup.policy");
+    FakeRepairs kafka = incident.rig.cluster.repairs();
+    kafka.committed("billing", PAY, 13);
+    incident.lose(plain(0, 10, "a b c"));
+    repair("offsets", "--yes");
+    kafka.step =
+        () -> {
+          if (incident.leader.logEnd(PAY) == 13) {
+            kafka.step = () -> {};
+            kafka.grow(PAY, 13);
+          }
+        };
+    HeadlessConsole console = incident.rig.console();
+    console.select("3 saved records");
+
+    console.press("c", key, "restore 3", "enter");
+
+    assertThat(incident.rig.report().findValuesAsText("change"))
+        .filteredOn("10 -> 13"::equals)
+        .hasSize(skips);
   }
 }

@@ -76,9 +76,9 @@ final class RestoreChoiceTest {
     assertThat(incident.produce("--skip-possibly-resent").out())
         .contains("2 resent by their producer");
     assertThat(incident.restored()).isEqualTo("b");
-    assertThat(incident.report())
+    assertThat(incident.tables())
         .contains(
-            "3 records were truncated: 1 restored, 2 left out, none missing.",
+            "3 records were truncated: 1 put back, 2 left out, none lost.",
             "| 11-12 | 2 | resent by their producer");
   }
 
@@ -88,7 +88,7 @@ final class RestoreChoiceTest {
     incident.leaderGets(plain(9, 10, "b"), idempotent(9, 11, 8, 0, "d"));
 
     assertThat(incident.produce("--dry-run").out())
-        .contains("Dry run: 4 records", "2 lost from the topic", "2 possibly resent");
+        .contains("Dry run: 4 records", "Put back: 2 that", "2 possibly resent");
     assertThat(unrestored()).isEqualTo(4);
     incident.produce("--skip-possibly-resent");
     assertThat(incident.restored()).isEqualTo("a c");
@@ -289,9 +289,9 @@ final class RestoreChoiceTest {
     incident.elect(pay().alive(1, "0:10").onDisk(2, "0:12").dead(3).isr(3));
     incident.produce();
 
-    assertThat(incident.report())
-        .contains("unknown number more", "broker 3", "| from 12 | unknown |")
-        .doesNotContain("none missing");
+    assertThat(incident.tables())
+        .contains("more were lost is unknown", "broker 3", "| from 12 | unknown |")
+        .doesNotContain("none lost");
   }
 
   @Test
@@ -316,8 +316,8 @@ final class RestoreChoiceTest {
     assertThat(leader.produced(PAY))
         .hasSize(30_000)
         .allMatch(record -> Integer.parseInt(Utils.utf8(record.key())) % 2 == 1);
-    assertThat(incident.report())
-        .contains("60,000 records were truncated: 30,000 restored, 30,000 left out", "within ");
+    assertThat(incident.tables())
+        .contains("60,000 records were truncated: 30,000 put back, 30,000 left out", "within ");
     assertThat(unrestored()).isZero();
   }
 

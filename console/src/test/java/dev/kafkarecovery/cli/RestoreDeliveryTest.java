@@ -93,7 +93,7 @@ final class RestoreDeliveryTest {
     assertThat(run.status()).isEqualTo(1);
     assertThat(run.err()).contains("WRITE").doesNotContain("in-sync");
     assertThat(incident.restored()).isEqualTo("a");
-    assertThat(incident.report()).contains("| 11-12 | 2 | can be restored");
+    assertThat(incident.tables()).contains("| 11-12 | 2 | can be restored");
     assertThat(incident.produce().status()).isZero();
     assertThat(incident.restored()).isEqualTo("a b c");
   }
@@ -105,9 +105,9 @@ final class RestoreDeliveryTest {
     incident.produce();
 
     assertThat(incident.rig.console("--read-only").press("l"))
-        .contains("at least 1 restored, up to 2 missing");
+        .contains("up to 2 saved, at least 1 put back");
     incident.produce();
-    assertThat(incident.report()).contains("3 restored, none missing");
+    assertThat(incident.report()).contains("3 put back, none lost");
   }
 
   @Test

@@ -126,6 +126,14 @@ final class RestoreRig {
     return rig.state(".md").replaceAll(" +", " ");
   }
 
+  /** The same with the tables of each partition. */
+  String tables() {
+    return rig.tools
+        .run(RepairCommand::new, "report", "--from-journals", "--output=markdown")
+        .out()
+        .replaceAll(" +", " ");
+  }
+
   /** Broker 1 leads alone. Its former replica 3 has two more records on a disk. */
   void leaveRecordsOnDisk() {
     holds(3, plain(0, 10, "k=first k=\u001b[2J"));

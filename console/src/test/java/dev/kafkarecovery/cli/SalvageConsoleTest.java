@@ -29,20 +29,19 @@ final class SalvageConsoleTest {
   void disk_is_collected_released_previewed_and_restored() throws Exception {
     incident.leaveRecordsOnDisk();
     HeadlessConsole console = incident.rig.console("--log-dirs", "@disk");
-    assertThat(console.select("1 unsaved log on broker 3")).doesNotContain("can be released");
+    assertThat(console.select("from broker 3")).doesNotContain("can be released");
     assertThat(console.press("c")).containsPattern("pay-0 +3 +10 +12");
     console.press("y");
 
-    assertThat(console.select("2 salvaged records"))
-        .contains("nothing more to save", "missing from 1 topic");
+    assertThat(console.select("2 saved records")).contains("Records: 2 saved");
     assertThat(console.press("c", "enter"))
         .containsPattern("pay-0 +10 +11:04:31 +restore +k +first")
         .contains("0x1b5b324a");
     assertThat(incident.restored()).isEmpty();
     console.press("restore 2", "enter");
     assertThat(incident.restored()).startsWith("first ");
-    assertThat(console.settled()).doesNotContain("salvaged records");
-    assertThat(incident.report()).contains("2 restored, none missing");
+    assertThat(console.settled()).doesNotContain("saved records");
+    assertThat(incident.report()).contains("2 put back, none lost");
   }
 
   @Test
@@ -53,9 +52,8 @@ final class SalvageConsoleTest {
     assertThat(incident.rig.recover().status()).isZero();
     incident.rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:10 1:12").isr(3));
     HeadlessConsole console = incident.rig.console("--log-dirs", "@disk");
-    assertThat(console.select("disks of broker 3"))
-        .contains("still needed")
-        .doesNotContain("unsaved");
+    assertThat(console.settled()).doesNotContain("Save up to");
+    assertThat(console.press("f")).contains("Broker 3: keep the volume");
   }
 
   @Test
@@ -65,21 +63,21 @@ final class SalvageConsoleTest {
     incident.elect(pay().alive(1, "0:10").onDisk(2, "0:11").onDisk(3, "0:10 1:12").isr(3));
     incident.leaderGets(plain(99, 10, "resent"));
     HeadlessConsole console = incident.rig.console();
-    console.select("2 salvaged records");
+    console.select("2 saved records");
 
     assertThat(console.press("c"))
-        .contains("Restore 1 record", "Leave out: 1 abandoned", "Leave out: 1 possibly resent");
+        .contains("Restore 1 of 2", "Leave out: 1 abandoned", "Leave out: 1 possibly resent");
     console.press("^a");
     console.press("restore 2", "enter");
     assertThat(incident.restored()).isEqualTo("abandoned lost");
-    assertThat(console.settled()).containsPattern("1 salvaged record +left out");
+    assertThat(console.settled()).containsPattern("1 doubtful record left out");
   }
 
   @Test
   void read_only_console_shows_the_records_and_writes_none() throws Exception {
     incident.lose(plain(0, 10, "a"));
     HeadlessConsole console = incident.rig.console("--read-only");
-    console.select("1 salvaged record");
+    console.select("1 saved record");
 
     console.press("c");
     assertThat(console.press("restore 1", "enter")).contains("Restore 1 record");
@@ -94,11 +92,10 @@ final class SalvageConsoleTest {
           throw new TopicClient.Failure(Answer.Status.REFUSED, "INVALID_RECORD", "refused");
         });
     HeadlessConsole console = incident.rig.console();
-    console.select("1 salvaged record");
+    console.select("1 saved record");
 
     console.press("c");
-    assertThat(console.press("restore 1", "enter"))
-        .contains("incomplete: restore", "pay-0: refused.");
+    assertThat(console.press("restore 1", "enter")).contains("✖", "pay-0: refused.");
     assertThat(console.status()).isEqualTo(1);
   }
 
@@ -121,7 +118,7 @@ final class SalvageConsoleTest {
     incident.leaveRecordsOnDisk();
     HeadlessConsole console =
         incident.rig.console("--log-dirs", "@disk", "--salvage-dir", "/var/lib/salvage");
-    console.select("1 unsaved log");
+    console.select("from broker 3");
     console.press("c");
     Golden.screen("collect-review", console.inWindow(100, 30) + console.inWindow(80, 24));
   }
@@ -133,7 +130,7 @@ final class SalvageConsoleTest {
     incident.elect(pay().alive(1, "0:10").onDisk(2, "0:11").onDisk(3, "0:10 1:12").isr(3));
     incident.leaderGets(plain(99, 10, "k=resent"));
     HeadlessConsole console = incident.rig.console();
-    console.select("2 salvaged records");
+    console.select("2 saved records");
     console.press("c");
     Golden.screen("restore-review", console.inWindow(100, 30) + console.inWindow(80, 24));
   }

@@ -42,7 +42,7 @@ final class UnreadCommitsTest {
     kafka.committed("billing", RestoreRig.PAY, 12);
     kafka.coordinatorFaults.put(OFFSETS, fault);
 
-    assertThat(rig.console().settled().lines().filter(line -> line.startsWith("▶")))
+    assertThat(rig.console().settled().lines().filter(line -> line.contains("▶")))
         .singleElement()
         .asString()
         .contains("coordinator");

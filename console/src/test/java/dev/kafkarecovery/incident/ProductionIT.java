@@ -155,7 +155,7 @@ final class ProductionIT {
     assertThat(named).as(shell.screen()).hasSize(2);
     Path copies = RemoteObjects.copy(lab, named, folder.resolve("segments"));
     shell.type("c").await("holds the copies");
-    shell.type(copies.toString()).press("Enter").await("Press y").await("910").type("y");
+    shell.type(copies.toString()).press("Enter");
     shell.await("✔  2");
   }
 

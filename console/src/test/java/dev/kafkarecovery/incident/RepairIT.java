@@ -64,9 +64,10 @@ final class RepairIT {
         Lab lab = start(Scenario.DIVERGED);
         RepairTruth truth = new RepairTruth(lab)) {
       ConsoleOperator operator = new ConsoleOperator(shell);
-      operator.electAll(lab, "--lost-brokers 4");
+      operator.open(Shell.CONSOLE, lab, "--lost-brokers 4");
+      operator.goOnTo("Move");
       truth.resumeApplications();
-      operator.repairUntil(() -> shell.screen().contains("no repair is left"));
+      operator.goOnTo("Done");
       shell.type("q").await("status=0");
 
       truth.assertRepaired(folder);

@@ -3,6 +3,7 @@ package dev.kafkarecovery.screen;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.presenter.Incident;
 import dev.kafkarecovery.terminal.Canvas;
@@ -121,5 +122,11 @@ public final class HeadlessConsole {
     rig.session.checks().refresh();
     settled();
     return incident.advice();
+  }
+
+  /** The advisor's step that the list has under its cursor at the start. */
+  public Optional<Step> currentStep() {
+    StepList list = new StepList(rig.session);
+    return list.items().get(list.current()).step();
   }
 }

@@ -3,6 +3,7 @@ package dev.kafkarecovery.screen;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.TopicPartition;
 import java.nio.file.Path;
@@ -51,12 +52,26 @@ final class StepListTest {
   }
 
   @Test
-  void the_rest_of_a_move_is_not_sent_if_a_broker_is_no_longer_lost() {
+  void the_rest_of_a_move_is_not_sent_once_a_declaration_was_taken_back() {
     ConsoleRig console = withConfirmedMove().press("c");
     console.session.incident().choices().toggleLost(3);
 
     console.press("y");
+    console.session.incident().choices().toggleLost(3);
+    console.look();
 
+    assertThat(console.cluster.state(ORDERS).assignment()).containsOnly(3, 4, 1);
+  }
+
+  @Test
+  void the_rest_of_a_move_waits_while_the_check_is_incomplete() {
+    ConsoleRig console = withConfirmedMove();
+    console.cluster.repairs().gaps.add(new Gap(Gap.Kind.HIDDEN_TOPICS, "", ""));
+
+    console.press("c", "y");
+
+    assertThat(console.session.checks().findings().orElseThrow().has(GroupCheck.WILL_SKIP))
+        .isFalse();
     assertThat(console.cluster.state(ORDERS).assignment()).containsOnly(3, 4, 1);
   }
 

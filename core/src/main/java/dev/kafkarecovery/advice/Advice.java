@@ -124,7 +124,15 @@ public final class Advice {
               && step.finding()
                   .filter(found -> found.step().after().contains(Stage.OFFLINE_REPLICAS))
                   .isPresent();
-      if (!included && !mayEndWithMove) {
+      // While partitions are offline, the way to give up a broker is to declare it lost.
+      boolean premature =
+          !outline.isEmpty()
+              && !partitions.decisions().isEmpty()
+              && step.finding().flatMap(found -> found.step().repair()).orElse(null)
+                  instanceof MoveRequest move
+              && !move.lost().isEmpty()
+              && Collections.disjoint(move.lost(), lost);
+      if (!included && !mayEndWithMove && !premature) {
         outline.add(step);
       }
       moves |= step.movesReplicas();
@@ -189,11 +197,13 @@ public final class Advice {
     return EarlierSteps.of(this, elections);
   }
 
-  /** Whether this move is a step, and no other step belongs before it. */
+  /** Whether this move is a step, and nothing belongs before it or could hide a rewind. */
   public boolean movesNext(MoveRequest move) {
     return steps.stream().anyMatch(Step::movesReplicas)
         && before(move).isEmpty()
-        && findings().filter(found -> GroupCheck.rewinds(found).isEmpty()).isPresent();
+        && findings()
+            .filter(found -> GroupCheck.rewinds(found).isEmpty() && GroupCheck.allRead(found))
+            .isPresent();
   }
 
   /** Whether a command for all offline partitions would elect none that has a better step. */

@@ -12,6 +12,8 @@ import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.workflow.RemoteCopies;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -156,6 +158,7 @@ public final class OfflinePartitions {
     ElectionCost cost = cost(groups, ledger);
     long unsaved = cost.saved() + cost.lost();
     long saved = 0;
+    long leftOut = 0;
     for (TopicPartition id : ledger.map(SalvageLedger::partitions).orElse(Set.of())) {
       Decision decision = decisions.get(id);
       if (decision != null && decision.leader().isPresent() && !id.internal()) {
@@ -167,11 +170,17 @@ public final class OfflinePartitions {
           long to = from.getAsLong() + loss.lost().orElse(0) - loss.older();
           long offsets = ledger.orElseThrow().savedOffsets(id, from.getAsLong(), to);
           unsaved -= offsets;
-          saved += Math.min(offsets, ledger.orElseThrow().savedRecords(id));
+          for (FateRange range : ledger.orElseThrow().savedRecords(id)) {
+            long records = Math.min(offsets, range.records());
+            offsets -= records;
+            saved += range.fate() == Fate.ABORTED ? 0 : records;
+            leftOut += range.fate() == Fate.ABORTED ? records : 0;
+          }
         }
       }
     }
-    return new RecordsAtRisk(Math.max(0, unsaved), saved, cost.upperBound(), cost.unknown());
+    return new RecordsAtRisk(
+        Math.max(0, unsaved), saved, leftOut, cost.upperBound(), cost.unknown());
   }
 
   private int leader(Decision decision) {

@@ -402,7 +402,7 @@ public final class IncidentHistory {
     }
     List<ForeignElection> foreign = new ArrayList<>(repairs.foreign().of(id));
     foreign.removeIf(election -> !ofIncident(election));
-    return ForeignOutages.merge(seen, foreign);
+    return Outage.countedOnce(ForeignOutages.merge(seen, foreign));
   }
 
   private boolean ofIncident(ForeignElection election) {

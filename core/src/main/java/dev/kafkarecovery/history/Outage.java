@@ -10,6 +10,7 @@ import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.ResultCode;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -99,5 +100,50 @@ public record Outage(
                 leader,
                 Optional.empty(),
                 detail));
+  }
+
+  /**
+   * A new leader that has written nothing yet still looks behind the logs that its election has
+   * cut. If it goes offline and returns, that same loss is seen again, and must not count twice.
+   * The journal cannot tell it from a new loss at the same offsets, so the second is unknown.
+   */
+  static List<Outage> countedOnce(List<Outage> outages) {
+    List<Outage> counted = new ArrayList<>(outages);
+    for (int i = 1; i < outages.size(); i++) {
+      counted.set(i, outages.get(i).after(outages.get(i - 1)));
+    }
+    return counted;
+  }
+
+  private Outage after(Outage earlier) {
+    if (state != State.RETURNED
+        || leader.isEmpty()
+        || !leader.equals(earlier.leader)
+        || impact.isEmpty()
+        || earlier.impact.isEmpty()) {
+      return this;
+    }
+    Impact now = impact.get();
+    Impact then = earlier.impact.get();
+    boolean sameRecords =
+        now.loss().lost().orElse(0) > 0
+            && now.loss().lost().equals(then.loss().lost())
+            && now.fromOffset().isPresent()
+            && now.fromOffset().equals(then.fromOffset());
+    if (!sameRecords) {
+      return this;
+    }
+    return new Outage(
+        partition,
+        leaderEpoch,
+        state,
+        offlineSince,
+        backOnlineAt,
+        leader,
+        choice,
+        result,
+        detail,
+        Optional.of(Impact.of(DataLoss.NONE.withUnseen(leader.getAsInt()))),
+        foreign);
   }
 }

@@ -173,8 +173,8 @@ public final class SalvageLedger {
   }
 
   /** Each once, however many replicas held it. */
-  public long savedRecords(TopicPartition id) {
-    return of(id).fates().stream().mapToLong(FateRange::records).sum();
+  public List<FateRange> savedRecords(TopicPartition id) {
+    return of(id).fates();
   }
 
   /** What a report cannot cover because it was not journalled. */

@@ -20,6 +20,7 @@ import dev.kafkarecovery.finding.NextStep.Mode;
 import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.finding.Severity;
 import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.repair.RepairResult;
@@ -118,6 +119,11 @@ public final class GroupCheck implements Check {
 
   public static List<TopicPartition> unreadCommits(Findings findings) {
     return unreadCommits(findings.health(), findings.evidence(BrokerCheck.COORDINATOR_UNAVAILABLE));
+  }
+
+  /** Whether the check has read all that could show a group in need of a rewind. */
+  public static boolean allRead(Findings findings) {
+    return !findings.has(Unread.UNKNOWN) && unreadCommits(findings).isEmpty();
   }
 
   /** The changes that this cause calls for. */
