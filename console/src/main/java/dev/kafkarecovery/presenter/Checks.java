@@ -3,6 +3,7 @@ package dev.kafkarecovery.presenter;
 import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.advice.RecordsAtRisk;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.debug.DebugLog;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
@@ -19,6 +20,7 @@ import dev.kafkarecovery.text.StepText;
 import dev.kafkarecovery.time.Deadline;
 import dev.kafkarecovery.time.Ticker;
 import dev.kafkarecovery.ui.Jobs;
+import java.nio.file.Files;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -65,6 +67,7 @@ public final class Checks {
       List<String> done,
       String verdict,
       Optional<String> limit,
+      boolean salvageMissing,
       Optional<Result> result) {
     long count(Kind<?> kind) {
       return findings.evidence(kind).size();
@@ -159,6 +162,8 @@ public final class Checks {
         report.map(ReportText::changes).orElse(List.of()),
         FindingText.verdict(findings.summaries()),
         FindingText.limit(findings),
+        findings.evidence(UnfinishedCheck.NOT_RESTORED).stream()
+            .anyMatch(saved -> !Files.isDirectory(saved.directory())),
         report.filter(known -> !known.topics().isEmpty()).map(Checks::resultOf));
   }
 
@@ -192,7 +197,8 @@ public final class Checks {
     }
     NetResult none = NetResult.of(List.of());
     return new NetText(result().map(Result::net).orElse(none))
-        .brief(result().map(Result::internal).orElse(none), offline);
+            .brief(result().map(Result::internal).orElse(none), offline)
+        + (last.filter(Checked::salvageMissing).isPresent() ? "; A SALVAGE FOLDER IS MISSING" : "");
   }
 
   /** Empty before the first check. */

@@ -170,10 +170,7 @@ public final class Operations {
                   String.join(" ", ending.summary()),
                   ending.summary());
             } else {
-              desk.app()
-                  .say(
-                      "Incomplete (l: details). "
-                          + ending.problems().stream().findFirst().orElse(""));
+              desk.app().say("Incomplete. " + ending.problems().stream().findFirst().orElse(""));
             }
             afterwards.run();
           }

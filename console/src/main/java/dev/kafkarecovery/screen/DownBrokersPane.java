@@ -246,11 +246,7 @@ record DownBrokersPane(App app, Session session) {
       String address = Text.cut(session.address(), Math.max(1, width - 20));
       add(lines, "Connecting to %s ...".formatted(address), Role.TEXT, width);
       if (failure.isPresent()) {
-        add(
-            lines,
-            "No answer yet: the brokers or this machine may be slow. d shows each address. If you know that the brokers are down, f reads their logs and disks.",
-            Role.NOTICE,
-            width);
+        add(lines, ConnectionText.soFar(failure.get()), Role.NOTICE, width);
       }
     }
     return lines;

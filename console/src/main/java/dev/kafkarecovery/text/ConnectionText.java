@@ -19,12 +19,22 @@ public final class ConnectionText {
     if (attempts.isEmpty()) {
       return String.valueOf(failure.getMessage());
     }
+    return "No broker answers: %s (d shows details)".formatted(results(attempts));
+  }
+
+  /** The same while silent brokers may only be slow. */
+  public static String soFar(ClusterException failure) {
+    return "No answer yet: %s. The brokers or this machine may only be slow. If they are down, press f before you start any: a start can truncate records."
+        .formatted(results(failure.attempts()));
+  }
+
+  private static String results(List<Attempt> attempts) {
     Map<Result, Integer> counts = new EnumMap<>(Result.class);
     attempts.forEach(one -> counts.merge(one.result(), 1, Integer::sum));
     String total = counts.size() == 1 ? " of " + attempts.size() : "";
     List<String> parts = new ArrayList<>();
     counts.forEach((result, count) -> parts.add(count + total + " " + verb(result, count == 1)));
-    return "No broker answers: %s (d shows details)".formatted(String.join(", ", parts));
+    return String.join(", ", parts);
   }
 
   private static String verb(Result result, boolean one) {

@@ -101,6 +101,7 @@ final class FailureTest {
 
     assertThat(console.press("c", "restore 1", "enter")).contains("a bug");
     assertThat(console.status()).isEqualTo(1);
+    console.select("1 saved record");
     console.press("c", "restore 1", "enter");
     assertThat(incident.restored()).isEqualTo("a");
     assertThat(console.status()).isZero();

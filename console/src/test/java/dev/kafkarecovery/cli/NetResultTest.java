@@ -510,9 +510,9 @@ final class NetResultTest {
   void a_new_leader_that_pauses_does_not_lose_the_same_records_again() throws IOException {
     incident.lose(plain(0, 10, "a b"));
     HeadlessConsole console = rig.console();
-    rig.cluster.fence(1);
+    rig.cluster.lead(RestoreRig.PAY, OptionalInt.empty());
     console.settled();
-    rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").leader(1).isr(1));
+    rig.cluster.lead(RestoreRig.PAY, OptionalInt.of(1));
     console.settled();
 
     assertThat(rig.report().findValuesAsText("state")).containsExactly("ELECTED", "RETURNED");

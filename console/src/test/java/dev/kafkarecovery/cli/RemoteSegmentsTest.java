@@ -316,6 +316,7 @@ final class RemoteSegmentsTest {
     console.select("remote segments");
 
     console.press("c", "^n", "y");
+    console.settled();
 
     assertThat(console.press("c")).contains("Lost for good: 2 records");
   }

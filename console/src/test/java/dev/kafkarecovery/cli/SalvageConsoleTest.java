@@ -10,6 +10,7 @@ import dev.kafkarecovery.fake.Partitions;
 import dev.kafkarecovery.screen.Golden;
 import dev.kafkarecovery.screen.HeadlessConsole;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -133,5 +134,16 @@ final class SalvageConsoleTest {
     console.select("2 saved records");
     console.press("c");
     Golden.screen("restore-review", console.inWindow(100, 30) + console.inWindow(80, 24));
+  }
+
+  @Test
+  void the_sum_does_not_pass_for_safe_once_the_salvage_folder_is_gone() throws IOException {
+    incident.lose(plain(0, 10, "a"));
+    HeadlessConsole console = incident.rig.console();
+    assertThat(console.settled()).contains("1 saved ─");
+
+    Files.move(folder.resolve("saved"), folder.resolve("elsewhere"));
+
+    assertThat(console.settled()).contains("1 saved;");
   }
 }

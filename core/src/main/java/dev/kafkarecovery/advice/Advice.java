@@ -128,6 +128,7 @@ public final class Advice {
       boolean premature =
           !outline.isEmpty()
               && !partitions.decisions().isEmpty()
+              && step.stage() == Stage.OFFLINE_REPLICAS
               && step.finding().flatMap(found -> found.step().repair()).orElse(null)
                   instanceof MoveRequest move
               && !move.lost().isEmpty()
