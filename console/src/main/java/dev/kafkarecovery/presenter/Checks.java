@@ -186,7 +186,8 @@ public final class Checks {
 
   /** The account of the records on one line; empty if there is nothing to count. */
   public String sum(RecordsAtRisk offline) {
-    if (result().isEmpty() && desk.incident().decisions().isEmpty()) {
+    boolean firstCheckRuns = last.isEmpty() && checking;
+    if (!firstCheckRuns && result().isEmpty() && desk.incident().decisions().isEmpty()) {
       return "";
     }
     // Records that have just left the table are in no term until the next check.

@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -219,9 +220,16 @@ public final class CollectStep {
     return List.of(operations.withFailure(unsavedRow(one, () -> review(one))));
   }
 
-  /** Whether each stopped broker's volume is still needed. */
+  /** Whether each volume is still needed, unless the brokers are simply to be started. */
   public List<String> volumes() {
-    return current().map(Compared::verdicts).orElse(List.of());
+    return current()
+        .filter(
+            one ->
+                !one.proposal().whole()
+                    || !Collections.disjoint(one.notes().keySet(), desk.incident().lostBrokers())
+                    || !desk.incident().decisions().isEmpty())
+        .map(Compared::verdicts)
+        .orElse(List.of());
   }
 
   private static StepRow unsavedRow(Compared one, Runnable action) {

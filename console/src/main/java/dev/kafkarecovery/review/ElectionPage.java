@@ -269,7 +269,7 @@ public final class ElectionPage implements Page {
     int loss = name + leaders;
     canvas.put(0, 0, "PARTITION", Role.COLUMN_HEAD);
     canvas.put(
-        name, 0, proposal.newReplicas().isEmpty() ? "NEW LEADER" : "REPLICAS", Role.COLUMN_HEAD);
+        name, 0, proposal.newReplicas().isEmpty() ? "NEW LEADER" : "ON BROKERS", Role.COLUMN_HEAD);
     canvas.put(loss, 0, "LOST", Role.COLUMN_HEAD);
     for (int y = 0; y < shown.size(); y++) {
       PlannedElection election = shown.get(y);

@@ -171,7 +171,7 @@ final class BrokersPane {
     for (BrokerRecovery one : known) {
       if (one.timeLeft().equals(LoadingRate.ESTIMATING) && one.logsLeft().isPresent()) {
         return Optional.of(
-            "%d: %s left to load; an estimate can take 3 min or more"
+            "%d: %s left; estimating can take 3 min"
                 .formatted(one.broker(), Words.count(one.logsLeft().getAsInt(), "log")));
       }
     }

@@ -238,7 +238,7 @@ record DownBrokersPane(App app, Session session) {
     Optional<ClusterException> failure = session.failure();
     if (failure.isPresent() && session.trouble().isPresent()) {
       add(lines, ConnectionText.summary(failure.get()), Role.OFFLINE, width);
-      ConnectionText.firstReason(failure.get())
+      ConnectionText.firstReason(failure.get(), advice().controllersRan())
           .ifPresent(reason -> add(lines, reason, Role.TEXT, width));
     } else if (session.address().isEmpty()) {
       add(lines, StartText.NO_CLUSTER, Role.TEXT, width);

@@ -78,7 +78,7 @@ final class MainScreen extends Screen {
     bindings.add(
         Binding.of(
                 'l',
-                incident.decisions().isEmpty() ? "report" : "",
+                incident.snapshot().isPresent() && incident.decisions().isEmpty() ? "report" : "",
                 "show the incident report, warnings and events",
                 this::report)
             .ifRoom());

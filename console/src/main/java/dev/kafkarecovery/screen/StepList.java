@@ -121,7 +121,9 @@ final class StepList {
                 DONE,
                 done() ? StepRow.State.FINISHED : StepRow.State.OPEN,
                 "Done",
-                session.incident().decisions().isEmpty() ? "" : "more steps may come first",
+                session.incident().decisions().isEmpty() && advice.findings().isPresent()
+                    ? ""
+                    : "more steps may come first",
                 checked)));
     rows.stream()
         .filter(row -> row.state() == StepRow.State.OPTIONAL)

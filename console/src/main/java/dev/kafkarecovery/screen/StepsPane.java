@@ -162,7 +162,7 @@ final class StepsPane {
         .flatMap(Checks.Result::writableAt)
         .map(
             since ->
-                "Done. Applications can read and write since %sZ"
+                "Done. Applications can read and write, since %sZ or earlier"
                     .formatted(Words.time(since, session.now())))
         .orElse("Done. No blocking problem was found");
   }

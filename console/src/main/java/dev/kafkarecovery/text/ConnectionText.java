@@ -47,9 +47,14 @@ public final class ConnectionText {
     };
   }
 
-  /** The first reason that the summary does not give. It may be a mistake in the options. */
-  public static Optional<String> firstReason(ClusterException failure) {
+  /**
+   * The first reason that the summary does not give. It may be a mistake in the options.
+   *
+   * @param recovering whether a broker is known to load its logs, which explains closed ports
+   */
+  public static Optional<String> firstReason(ClusterException failure, boolean recovering) {
     return failure.attempts().stream()
+        .filter(one -> !recovering || one.result() != Result.NO_CONNECTION)
         .filter(one -> one.result() != Result.REFUSED && one.result() != Result.NO_RESPONSE)
         .findFirst()
         .map(ConnectionText::line);

@@ -179,7 +179,7 @@ public final class DecisionText {
                 "If %s %s back with %s data, this partition loses nothing."
                     .formatted(brokers, one ? "comes" : "come", its);
             default ->
-                "Nothing is lost if %s, but only with %s data intact: an empty or replaced disk truncates the other replicas."
+                "This outage loses nothing if %s, but only with %s data intact: an empty or replaced disk truncates the other replicas."
                     .formatted(returns, its);
           });
     }

@@ -44,8 +44,8 @@ public record NetText(NetResult net) {
     }
     if (all == 0) {
       return net.unread().isEmpty()
-          ? "Whether records were lost is unknown"
-          : "Whether records were lost is unknown: %s may have had more"
+          ? "How many records were lost is unknown"
+          : "How many records were lost is unknown: %s may have had more"
               .formatted(Words.brokers(net.unread()));
     }
     return "%s%s %s %s"
@@ -72,7 +72,7 @@ public record NetText(NetResult net) {
               + (net.allSeen() ? " lost" : " known to be lost"));
     }
     return "%s: %s.".formatted(headline(), String.join(", ", terms))
-        + (net.unknown() ? " Whether more were lost is unknown" + unknownCause() + "." : "")
+        + (net.unknown() ? " How many more were lost is unknown" + unknownCause() + "." : "")
         + unchecked().map(limit -> " " + limit).orElse("");
   }
 
@@ -113,7 +113,7 @@ public record NetText(NetResult net) {
 
   /** What a count does not cover, although nothing points to a loss there. */
   public Optional<String> unchecked() {
-    if (net.truncated() == 0 || net.unreadLeaders().isEmpty()) {
+    if (net.truncated() == 0 || net.unknown() || net.unreadLeaders().isEmpty()) {
       return Optional.empty();
     }
     return Optional.of("No other loss was seen; %s.".formatted(unreadLeaders()));
@@ -140,7 +140,7 @@ public record NetText(NetResult net) {
   public List<Part> parts() {
     List<Part> parts = counted();
     if (!parts.isEmpty() && net.unknown()) {
-      parts.add(new Part("unknown", "whether more were lost", unknownCause(), Part.Kind.MISSING));
+      parts.add(new Part("unknown", "how many more were lost", unknownCause(), Part.Kind.MISSING));
     }
     return parts;
   }

@@ -78,7 +78,8 @@ public final class OutageText {
       }
       lines.add(
           order((toStart.size() == 1 ? "broker " : "brokers ") + Words.few(names, BROKERS_NAMED)));
-      lines.add(VerdictText.COST_WITHOUT_CLUSTER);
+      lines.add(
+          "If there may have been an unclean election, copy the disks first: a start truncates.");
       lines.add(UNCLEAN);
     }
     return lines;

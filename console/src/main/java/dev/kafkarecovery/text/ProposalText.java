@@ -414,6 +414,9 @@ public final class ProposalText {
   }
 
   public String loss(PlannedElection election) {
+    if (!proposal.newReplicas().isEmpty() && election.loss().lost().orElse(0) == 0) {
+      return "all records";
+    }
     ElectionCost cost = proposal.cost(election);
     if (proposal.newReplicas().isEmpty() && cost.saved() > 0) {
       CostText text = new CostText(cost);

@@ -1,5 +1,6 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.cluster.Uptimes;
 import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.history.IncidentEvent;
@@ -17,6 +18,7 @@ import dev.kafkarecovery.salvage.Fate;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -91,6 +93,7 @@ public record ReportText(IncidentReport report, String cluster) {
   /** What the sums do not cover. */
   public List<String> limits(NetResult net) {
     List<String> limits = new ArrayList<>();
+    recreated().ifPresent(limits::add);
     internalLoss().ifPresent(limits::add);
     new NetText(net).unverified().ifPresent(limits::add);
     silence().ifPresent(limits::add);
@@ -98,6 +101,22 @@ public record ReportText(IncidentReport report, String cluster) {
       limits.add("The report is incomplete: see its notes.");
     }
     return limits;
+  }
+
+  private Optional<String> recreated() {
+    Set<String> names = new LinkedHashSet<>();
+    for (Topic topic : report.topics()) {
+      for (Outage outage : topic.outages()) {
+        if (outage.state() == Outage.State.RECREATED_EMPTY) {
+          names.add(new TopicPartition(topic.topic(), outage.partition()).toString());
+        }
+      }
+    }
+    return names.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Recreated empty, so ALL their unsaved records are lost: %s."
+                .formatted(Words.few(names, 3)));
   }
 
   private Optional<String> silence() {
@@ -343,7 +362,7 @@ public record ReportText(IncidentReport report, String cluster) {
                     (note.kind() == RecoveryReport.Note.Kind.DISMISSED ? "" : "During a run: ")
                         + ResultText.note(note)));
     ForeignText.searched(report.searched(), report.begunAt()).ifPresent(notes::add);
-    report.orders().forEach(order -> notes.add(ResultText.order(order)));
+    report.orders().forEach(order -> notes.add("When a run ended: " + ResultText.order(order)));
     report.topics().stream()
         .flatMap(topic -> topic.saved().stream())
         .map(IncidentEvent.Saved::directory)

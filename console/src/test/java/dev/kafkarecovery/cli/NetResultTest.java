@@ -41,6 +41,8 @@ import org.apache.kafka.common.record.internal.ControlRecordType;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What the report says first, of the incident and of each topic. */
 final class NetResultTest {
@@ -492,7 +494,7 @@ final class NetResultTest {
     repair("replicas", "--lost-brokers", "3", "--lower-replication-factor", "--yes");
     HeadlessConsole console = rig.console();
 
-    assertThat(console.settled()).contains("replication factor of 1 partition");
+    assertThat(console.awaitFirstReadings()).contains("replication factor of 1 partition");
     assertThat(repair("report", "--topic", "pay").out()).contains("from 2 to 1 in partition 0");
   }
 
@@ -517,5 +519,30 @@ final class NetResultTest {
 
     assertThat(rig.report().findValuesAsText("state")).containsExactly("ELECTED", "RETURNED");
     assertThat(firstFact(incident.report(), "pay")).startsWith("- 2 records").contains("2 saved.");
+  }
+
+  @Test
+  void partitions_that_were_recreated_empty_are_named_beside_the_sum() {
+    rig.cluster.put(partition("gone", 0).dead(4).isr(4), pay().alive(1, "0:10").leader(1).isr(1));
+    HeadlessConsole console = rig.console("--lost-brokers", "4");
+
+    console.press("c", "empty 1", "enter");
+
+    assertThat(console.awaitFirstReadings()).containsSubsequence("╭─ Done", "gone-0", "Partitions");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"12, NOT_TRUNCATED", "11, PENDING"})
+  void saved_records_are_not_truncated_if_their_broker_is_elected_with_them(int end, String fate)
+      throws IOException {
+    incident.leaveRecordsOnDisk();
+    rig.cluster.put(pay().alive(1, "0:10").onDisk(3, "0:12").isr(3));
+    rig.tools.run(SalvageCommand::new, "collect", "@saved", "--log-dirs", "@disk");
+    rig.cluster.put(pay().alive(1, "0:10").alive(3, "0:" + end).elr(3));
+
+    rig.recover();
+
+    assertThat(rig.report().findValuesAsText("state")).containsExactly("ELECTED");
+    assertThat(rig.report().findValuesAsText("fate")).containsExactly(fate);
   }
 }

@@ -90,8 +90,8 @@ final class RepairCommandTest {
         .doesNotContain("no repair is left");
     screen.press("c", "y", "enter", "escape");
     assertThat(console.cluster.state(ORDERS).assignment()).hasSize(3);
-    assertThat(screen.press("c", "lower 2", "enter", "c", "y", "c", "abort 1", "enter"))
-        .contains("no repair is left");
+    screen.press("c", "lower 2", "enter", "c", "y", "c", "abort 1", "enter");
+    assertThat(screen.awaitFirstReadings()).contains("no repair is left");
     assertThat(console.report().get("repairs")).hasSize(4).isEqualTo(rig.report().get("repairs"));
   }
 

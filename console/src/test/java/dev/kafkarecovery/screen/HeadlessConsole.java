@@ -68,6 +68,7 @@ public final class HeadlessConsole {
 
   /** The colour of the frame that says "Done". */
   public Role verdict() {
+    awaitFirstReadings();
     Canvas canvas = rig.canvas();
     String title = rig.row("╭─ Done");
     assertThat(title).as(rig.text()).isNotEmpty();
@@ -108,20 +109,30 @@ public final class HeadlessConsole {
   }
 
   /** Reads again until every stopped node has had its first reading, and gives the advice. */
-  public Advice advice() throws InterruptedException {
-    Incident incident = rig.session.incident();
-    Deadline.after(Duration.ofSeconds(60))
-        .poll(
-            new Backoff(50, 200),
-            () -> {
-              settled();
-              return incident.recovery().size() == incident.collector().stoppedNodes().size()
-                  && incident.recovery().values().stream()
-                      .noneMatch(node -> node.start().pending());
-            });
+  public Advice advice() {
+    awaitFirstReadings();
     rig.session.checks().refresh();
     settled();
-    return incident.advice();
+    return rig.session.incident().advice();
+  }
+
+  /** Nothing is "Done" before them. Gives what is on the screen afterwards. */
+  public String awaitFirstReadings() {
+    Incident incident = rig.session.incident();
+    try {
+      Deadline.after(Duration.ofSeconds(60))
+          .poll(
+              new Backoff(50, 200),
+              () -> {
+                settled();
+                return incident.recovery().size() == incident.collector().stoppedNodes().size()
+                    && incident.recovery().values().stream()
+                        .noneMatch(node -> node.start().pending());
+              });
+    } catch (InterruptedException e) {
+      throw new AssertionError(e);
+    }
+    return press();
   }
 
   /** The advisor's step that the list has under its cursor at the start. */

@@ -3,6 +3,8 @@ package dev.kafkarecovery.screen;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.TopicPartition;
@@ -145,5 +147,26 @@ final class StepListTest {
   void six_groups_leave_room_for_twelve_partitions() {
     assertThat(show(Scene.MAIN).text().lines().filter(line -> line.matches(" +\\S+-\\d+ +│.*")))
         .hasSizeGreaterThanOrEqualTo(12);
+  }
+
+  @Test
+  void no_repair_is_advised_from_a_check_that_saw_other_brokers() {
+    ConsoleRig console = show(Scene.REPAIRS);
+    assertThat(console.session.incident().advice().steps()).anyMatch(Step::movesReplicas);
+    console.hold();
+    console.cluster.put(
+        partition("orders", 0).alive(3, "0:9").alive(4, "0:9").alive(1, "0:9").leader(1).isr(1),
+        partition("__consumer_offsets", 0)
+            .alive(3, "0:9")
+            .alive(4, "0:9")
+            .alive(2, "0:9")
+            .leader(2)
+            .isr(2));
+
+    console.look();
+
+    assertThat(console.session.incident().advice().steps())
+        .extracting(Step::action)
+        .containsExactly(Action.CHECK);
   }
 }

@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * Turns the evidence into a verdict for each stopped node and one list of steps. It reads nothing
@@ -141,7 +142,11 @@ public final class Advisor {
       steps.add(Step.of(Stage.CONTROLLER, Action.RESTORE_CONTROLLER, List.of()));
     }
     Optional<Findings> findings = evidence.findings().asOptional();
-    boolean outOfDate = findings.isEmpty();
+    boolean otherBrokers =
+        findings.isPresent()
+            && !live(findings.get().health().cluster())
+                .equals(live(evidence.cluster().asOptional().orElseThrow()));
+    boolean outOfDate = findings.isEmpty() || otherBrokers;
     for (Finding<?> finding : findings.map(Findings::all).orElse(List.of())) {
       // These three get their steps from the snapshot and the verdicts, which know more.
       if (finding.is(ReplicaCheck.OFFLINE)) {
@@ -152,9 +157,19 @@ public final class Advisor {
         steps.add(Step.of(finding));
       }
     }
+    if (otherBrokers) {
+      steps.removeIf(step -> step.stage().compareTo(Stage.BROKERS) >= 0);
+    }
     if (outOfDate) {
       steps.add(Step.of(Stage.BROKERS, Action.CHECK, List.of()));
     }
+  }
+
+  private static Set<Integer> live(ClusterSnapshot cluster) {
+    return cluster.brokers().stream()
+        .filter(Broker::live)
+        .map(Broker::id)
+        .collect(Collectors.toSet());
   }
 
   private static void addCleanUp(

@@ -50,6 +50,12 @@ final class PartitionLedger {
   private Optional<IncidentEvent.Untracked> untracked = Optional.empty();
   private int beforeElection;
 
+  /** Who is to end this outage, or has, and where its log ended then. */
+  private OptionalInt nextLeader = OptionalInt.empty();
+
+  private OptionalLong leaderEnd = OptionalLong.empty();
+  private boolean led;
+
   PartitionLedger(TopicPartition id) {
     this.id = id;
   }
@@ -114,6 +120,43 @@ final class PartitionLedger {
   void wentOffline() {
     savedInOutage.clear();
     kept.clear();
+    remote.wentOffline();
+    nextLeader = OptionalInt.empty();
+    led = false;
+  }
+
+  void decided(int broker) {
+    nextLeader = OptionalInt.of(broker);
+    leaderEnd = OptionalLong.empty();
+    led = false;
+  }
+
+  /** Journalled before an election, and after the return of any other leader. */
+  void leaderEndsAt(long offset) {
+    leaderEnd = OptionalLong.of(offset);
+    keepWhatTheLeaderHas();
+  }
+
+  void ledBy(int broker) {
+    if (!nextLeader.equals(OptionalInt.of(broker))) {
+      decided(broker);
+    }
+    led = true;
+    keepWhatTheLeaderHas();
+  }
+
+  /**
+   * A broker that leads with the very log that was saved from its disk has truncated none of it.
+   */
+  private void keepWhatTheLeaderHas() {
+    for (Saved event : savedInOutage) {
+      if (led
+          && nextLeader.equals(OptionalInt.of(event.span().broker()))
+          && leaderEnd.equals(OptionalLong.of(end(event)))) {
+        kept.add(event);
+        remote.keptBefore(end(event));
+      }
+    }
   }
 
   void returnedWhole(int broker) {
@@ -260,9 +303,13 @@ final class PartitionLedger {
                 accountsOf(topic).toList().stream()
                     .filter(range -> range.fate() != Fate.PENDING && range.fate() != Fate.RESTORED)
                     .toList()));
-    // The longest replica knows best how transactions ended.
+    // Copies of what the leader has kept are not lost. The longest replica knows best how
+    // transactions ended.
     saved.stream()
-        .sorted(Comparator.comparingLong(PartitionLedger::end).reversed())
+        .sorted(
+            Comparator.<Saved, Boolean>comparing(kept::contains)
+                .thenComparingLong(PartitionLedger::end)
+                .reversed())
         .forEach(one -> layers.addBelow(fatesWhenSaved(one)));
     return layers.toList();
   }

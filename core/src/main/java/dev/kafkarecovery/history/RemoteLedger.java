@@ -4,6 +4,7 @@ import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -16,10 +17,22 @@ import java.util.Set;
  */
 final class RemoteLedger {
   private final Set<RemoteRange> ranges = new LinkedHashSet<>();
+  private final Set<RemoteRange> ofThisOutage = new HashSet<>();
   private Optional<IncidentEvent.Segments> compared = Optional.empty();
 
   void add(RemoteRange range) {
-    ranges.add(range);
+    if (ranges.add(range)) {
+      ofThisOutage.add(range);
+    }
+  }
+
+  void wentOffline() {
+    ofThisOutage.clear();
+  }
+
+  /** What another candidate would have lacked is in the history of the leader. */
+  void keptBefore(long offset) {
+    ranges.removeIf(range -> range.lost() && range.to() <= offset && ofThisOutage.contains(range));
   }
 
   void add(IncidentEvent.Segments event) {

@@ -2,6 +2,7 @@ package dev.kafkarecovery.history;
 
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.plan.RemoteRange;
+import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.repair.Unfinished;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
@@ -50,6 +51,7 @@ public final class SalvageLedger {
 
   void take(IncidentEvent event) {
     applications.take(event);
+    followLeader(event);
     if (event instanceof IncidentEvent.Saved saved) {
       open(saved.span().partition()).add(saved);
       if (!dismissed.isEmpty()) {
@@ -83,6 +85,20 @@ public final class SalvageLedger {
       } else {
         collecting.remove(disk.broker());
       }
+    }
+  }
+
+  private void followLeader(IncidentEvent event) {
+    if (event instanceof IncidentEvent.Decided decided && partitions.containsKey(decided.id())) {
+      of(decided.id()).decided(decided.leader());
+    } else if (event instanceof IncidentEvent.Repairs repair
+        && repair.event() instanceof RepairEvent.Diverged diverged
+        && partitions.containsKey(diverged.divergence().id())) {
+      of(diverged.divergence().id()).leaderEndsAt(diverged.divergence().leaderEnd());
+    } else if (event instanceof IncidentEvent.Settled settled
+        && settled.leader().isPresent()
+        && partitions.containsKey(settled.id())) {
+      of(settled.id()).ledBy(settled.leader().getAsInt());
     }
   }
 
