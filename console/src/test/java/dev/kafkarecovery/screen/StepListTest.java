@@ -6,10 +6,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.Advised;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -168,5 +173,22 @@ final class StepListTest {
     assertThat(console.session.incident().advice().steps())
         .extracting(Step::action)
         .containsExactly(Action.CHECK);
+  }
+
+  @Test
+  void a_verdict_does_not_outlast_the_return_of_another_broker() {
+    ConsoleRig console = show(Scene.CONNECTING);
+    StartVerdict safe = new StartVerdict(List.of(), List.of(), Set.of(ORDERS), Set.of(1));
+    console.recovery.put(4, Advised.node(4, BrokerRecovery.State.UNKNOWN, safe));
+    console.cluster.put(
+        partition("orders", 0).alive(1, "0:5").onDisk(3, "0:9").onDisk(4, "0:9").isr(4));
+    console.look();
+    assertThat(console.session.incident().advice().nodesTo(Action.START)).containsExactly(4);
+
+    console.cluster.put(
+        partition("orders", 0).alive(1, "0:5").alive(3, "0:9").onDisk(4, "0:9").isr(4));
+    console.look();
+
+    assertThat(console.session.incident().verdict(4).orElseThrow().outcome().startable()).isFalse();
   }
 }

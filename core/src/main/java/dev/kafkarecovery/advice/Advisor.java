@@ -19,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * Turns the evidence into a verdict for each stopped node and one list of steps. It reads nothing
@@ -144,8 +143,12 @@ public final class Advisor {
     Optional<Findings> findings = evidence.findings().asOptional();
     boolean otherBrokers =
         findings.isPresent()
-            && !live(findings.get().health().cluster())
-                .equals(live(evidence.cluster().asOptional().orElseThrow()));
+            && !findings
+                .get()
+                .health()
+                .cluster()
+                .liveIds()
+                .equals(evidence.cluster().asOptional().orElseThrow().liveIds());
     boolean outOfDate = findings.isEmpty() || otherBrokers;
     for (Finding<?> finding : findings.map(Findings::all).orElse(List.of())) {
       // These three get their steps from the snapshot and the verdicts, which know more.
@@ -163,13 +166,6 @@ public final class Advisor {
     if (outOfDate) {
       steps.add(Step.of(Stage.BROKERS, Action.CHECK, List.of()));
     }
-  }
-
-  private static Set<Integer> live(ClusterSnapshot cluster) {
-    return cluster.brokers().stream()
-        .filter(Broker::live)
-        .map(Broker::id)
-        .collect(Collectors.toSet());
   }
 
   private static void addCleanUp(

@@ -48,7 +48,8 @@ final class Verdicts {
   /** All that {@link #of} reads. It leaves out what changes with every reading. */
   static List<Object> basis(Evidence evidence) {
     List<Object> basis = new ArrayList<>();
-    basis.add(evidence.cluster().map(seen -> List.of(seen.partitions(), seen.gaps())));
+    basis.add(
+        evidence.cluster().map(seen -> List.of(seen.partitions(), seen.gaps(), seen.liveIds())));
     basis.add(
         evidence.journals().map(journals -> List.of(journals.unsaved(), journals.complete())));
     for (int node : nodes(evidence)) {
@@ -119,12 +120,19 @@ final class Verdicts {
     return evidence.salvage().filter(ledger -> ledger.anySavedFrom(node)).isPresent();
   }
 
-  /** Whether the node's partitions have gained or lost leaders since its disk was compared. */
+  /**
+   * Whether the leaders of the node's partitions, or the live brokers, have changed since its disk
+   * was compared.
+   */
   private static boolean outOfDate(int node, StartVerdict verdict, Evidence evidence) {
     Optional<ClusterSnapshot> cluster = evidence.cluster().asOptional();
-    return cluster.isPresent()
-        && !verdict.has(StartRisk.Kind.NO_CLUSTER)
-        && !StartVerdict.offlineOn(node, cluster.get().partitions()).equals(verdict.offline());
+    if (cluster.isEmpty() || verdict.has(StartRisk.Kind.NO_CLUSTER)) {
+      return false;
+    }
+    boolean otherBrokers =
+        !verdict.live().isEmpty() && !verdict.live().equals(cluster.get().liveIds());
+    return otherBrokers
+        || !StartVerdict.offlineOn(node, cluster.get().partitions()).equals(verdict.offline());
   }
 
   private static StartVerdict withLimits(

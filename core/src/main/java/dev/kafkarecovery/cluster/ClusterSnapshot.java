@@ -3,7 +3,9 @@ package dev.kafkarecovery.cluster;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /**
  * Everything that was observed of a cluster at one moment. All decisions follow from it alone, so a
@@ -143,5 +145,9 @@ public record ClusterSnapshot(
             || partitions.stream()
                 .flatMap(one -> one.replica(broker.id()).stream())
                 .anyMatch(one -> one.online() && !one.silent()));
+  }
+
+  public Set<Integer> liveIds() {
+    return brokers.stream().filter(Broker::live).map(Broker::id).collect(Collectors.toSet());
   }
 }

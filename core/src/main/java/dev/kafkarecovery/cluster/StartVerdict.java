@@ -14,9 +14,10 @@ import java.util.Set;
  * @param risks the worst first
  * @param unsaved what its start would remove from its own logs, or from those of its followers
  * @param offline the partitions of the node that had no leader when this was decided
+ * @param live the brokers that were live then; none if that is not known
  */
 public record StartVerdict(
-    List<StartRisk> risks, List<LogTail> unsaved, Set<TopicPartition> offline) {
+    List<StartRisk> risks, List<LogTail> unsaved, Set<TopicPartition> offline, Set<Integer> live) {
   /** The best first. */
   public enum Kind {
     /** The disk was read, and a start removes no record and harms no other node. */
@@ -33,6 +34,10 @@ public record StartVerdict(
     risks = risks.stream().sorted(Comparator.comparing(StartRisk::kind)).toList();
     unsaved = List.copyOf(unsaved);
     offline = Set.copyOf(offline);
+  }
+
+  public StartVerdict(List<StartRisk> risks, List<LogTail> unsaved, Set<TopicPartition> offline) {
+    this(risks, unsaved, offline, Set.of());
   }
 
   public static StartVerdict of(StartRisk.Kind kind, String detail) {
@@ -79,7 +84,7 @@ public record StartVerdict(
         Set.of(StartRisk.Kind.REPLICAS_UNREAD, StartRisk.Kind.HOLE_BESIDE_UNREAD);
     List<StartRisk> left = new ArrayList<>(risks);
     left.removeIf(risk -> unread.contains(risk.kind()) && lost.containsAll(risk.brokers()));
-    return new StartVerdict(left, unsaved, offline);
+    return new StartVerdict(left, unsaved, offline, live);
   }
 
   public boolean has(StartRisk.Kind kind) {
@@ -88,20 +93,20 @@ public record StartVerdict(
 
   public StartVerdict with(List<StartRisk> more) {
     if (risks.isEmpty()) {
-      return new StartVerdict(more, unsaved, offline);
+      return new StartVerdict(more, unsaved, offline, live);
     }
     Set<StartRisk> all = new LinkedHashSet<>(risks);
     all.addAll(more);
-    return new StartVerdict(List.copyOf(all), unsaved, offline);
+    return new StartVerdict(List.copyOf(all), unsaved, offline, live);
   }
 
   public StartVerdict without(StartRisk.Kind kind) {
     return new StartVerdict(
-        risks.stream().filter(risk -> risk.kind() != kind).toList(), unsaved, offline);
+        risks.stream().filter(risk -> risk.kind() != kind).toList(), unsaved, offline, live);
   }
 
   public StartVerdict withUnsaved(List<LogTail> tails) {
-    return new StartVerdict(risks, tails, offline);
+    return new StartVerdict(risks, tails, offline, live);
   }
 
   /** Only what a start would harm. */
@@ -110,7 +115,7 @@ public record StartVerdict(
     harms.removeIf(
         risk ->
             risk.kind().verdict() != Kind.KEEP_DOWN || risk.kind() == StartRisk.Kind.NOT_REPAIRED);
-    return new StartVerdict(harms, unsaved, offline);
+    return new StartVerdict(harms, unsaved, offline, live);
   }
 
   /** Whether the disk has a fault that keeps the node from starting. */

@@ -112,7 +112,8 @@ public final class StartRisks {
         all.add(StartRisk.of(StartRisk.Kind.TRUNCATES_UNLISTED, gap.detail()));
       }
     }
-    return new StartVerdict(all, unsaved, StartVerdict.offlineOn(node, snapshot.partitions()));
+    return new StartVerdict(
+        all, unsaved, StartVerdict.offlineOn(node, snapshot.partitions()), snapshot.liveIds());
   }
 
   private void withLeader(PartitionState partition, Replica own) {
