@@ -10,7 +10,6 @@ import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.finding.Kind;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.history.NetResult;
-import dev.kafkarecovery.history.WriteAccess;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.NetText;
@@ -22,7 +21,6 @@ import dev.kafkarecovery.time.Ticker;
 import dev.kafkarecovery.ui.Jobs;
 import java.nio.file.Files;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -49,10 +47,8 @@ public final class Checks {
    *
    * @param internal that of Kafka's own topics
    * @param remarks what the sums do not cover
-   * @param writableAt since when every topic of the incident is known to accept writes
    */
-  public record Result(
-      NetResult net, NetResult internal, List<String> remarks, Optional<Instant> writableAt) {
+  public record Result(NetResult net, NetResult internal, List<String> remarks) {
     /** Abandoned records are left out by default, although they may have been acknowledged. */
     public boolean whole() {
       return net.nothingMissing()
@@ -172,11 +168,7 @@ public final class Checks {
     ReportText text = new ReportText(report, "");
     List<String> remarks = text.limits(net);
     text.reminders(net).forEach(reminder -> remarks.add("To do: " + reminder));
-    return new Result(
-        net,
-        NetResult.of(report.topics(/* internal= */ true)),
-        remarks,
-        new WriteAccess(report).allWritableAt());
+    return new Result(net, NetResult.of(report.topics(/* internal= */ true)), remarks);
   }
 
   /** Empty without an incident. */

@@ -121,7 +121,7 @@ public final class Repairs {
     if (next.action() == ReplicaCheck.Step.MOVE) {
       cost =
           step.kind().equals(ReplicaCheck.REPLICAS_OFFLINE)
-              ? "they are offline"
+              ? "those replicas are offline"
               : step.effect() + " until then";
     }
     if (waiting.isPresent() && next.action() == ReplicaCheck.Step.MOVE) {

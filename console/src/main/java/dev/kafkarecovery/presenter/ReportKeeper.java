@@ -48,7 +48,7 @@ public final class ReportKeeper {
 
   /** The report quotes the last check, which can change without an operation. */
   private void checked(List<Kind<?>> kinds) {
-    if (!kinds.equals(found) && !lines.isEmpty()) {
+    if (!kinds.equals(found)) {
       RecoveryContext context = desk.context();
       String name = desk.connection().name();
       desk.jobs()

@@ -75,9 +75,21 @@ final class SegmentStep {
    * @param offloaded whether a disk has lost records only in remote storage
    */
   void see(boolean offloaded) {
+    // The logs that can be read need not show what an unread one has uploaded.
+    Set<String> tiered =
+        desk.incident()
+            .advice()
+            .findings()
+            .map(found -> found.health().tieredTopics())
+            .orElse(Set.of());
     Set<TopicPartition> offline =
         desk.incident().decisions().stream()
-            .filter(Decision::risksRemote)
+            .filter(
+                decision ->
+                    decision.risksRemote()
+                        || (tiered.contains(decision.id().topic())
+                            && decision.leader().isPresent()
+                            && !decision.loss().unreadBrokers().isEmpty()))
             .map(Decision::id)
             .collect(Collectors.toSet());
     boolean needed =
@@ -153,6 +165,9 @@ final class SegmentStep {
         one.survey().missing() == 0
             ? "Kafka may delete them"
             : "up to %s exist only there".formatted(Words.count(one.survey().missing(), "record"));
+    if (!one.survey().unread().isEmpty() || !one.survey().uncompared().isEmpty()) {
+      cost += "; the list may be incomplete";
+    }
     StepRow row =
         StepRow.of(
                 KEY,

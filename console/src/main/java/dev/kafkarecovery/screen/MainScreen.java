@@ -374,8 +374,9 @@ final class MainScreen extends Screen {
   }
 
   private Optional<String> nothingHere() {
+    boolean ofTable = onTable() || table.selection().count() > 0;
     boolean any =
-        onTable() || table.selection().count() > 0
+        ofTable
             ? table.hasTargets()
             : steps.cursor().step().filter(step -> !step.groups().isEmpty()).isPresent();
     return any ? Optional.empty() : Optional.of("No offline partition is selected.");

@@ -5,7 +5,6 @@ import dev.kafkarecovery.presenter.StepRow;
 import dev.kafkarecovery.terminal.Canvas;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
-import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.ui.Frame;
 import dev.kafkarecovery.ui.TextScreen;
 import java.util.ArrayList;
@@ -156,15 +155,7 @@ final class StepsPane {
     if (!list.done()) {
       return "Steps";
     }
-    return session
-        .checks()
-        .result()
-        .flatMap(Checks.Result::writableAt)
-        .map(
-            since ->
-                "Done. Applications can read and write, since %sZ or earlier"
-                    .formatted(Words.time(since, session.now())))
-        .orElse("Done. No blocking problem was found");
+    return "Done. Nothing was found that blocks applications";
   }
 
   private String more(int end) {

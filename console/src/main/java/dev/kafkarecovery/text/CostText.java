@@ -38,7 +38,7 @@ public record CostText(ElectionCost cost) {
             ? ""
             : cost.lost() == 0 && !cost.unknown()
                 ? "; truncated records are saved first"
-                : "; the rest is saved first");
+                : "; others are saved first");
   }
 
   private String records(long count) {

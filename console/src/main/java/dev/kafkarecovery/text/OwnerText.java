@@ -42,10 +42,11 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
     }
     List<String> numbers = topic.latest().stream().map(one -> "" + one.partition()).toList();
     String begin =
-        "%s %s could not be read or written from %s or earlier"
+        "%s %s could not be read or written%s from %s or earlier"
             .formatted(
                 numbers.size() == 1 ? "Partition" : "Partitions",
                 Words.few(numbers, Math.min(named, 20)),
+                topic.outages().size() > numbers.size() ? ", in several outages," : "",
                 time(since.get()));
     Optional<Instant> led = IncidentReport.ended(topic.latest());
     if (led.isEmpty()) {

@@ -34,7 +34,7 @@ public final class ResultText {
 
   /** A clause behind the partition's name. */
   public static String clause(ElectionResult result) {
-    return clause(result, "truncated");
+    return clause(result, "lost");
   }
 
   /**
@@ -136,7 +136,7 @@ public final class ResultText {
         .asResult(id)
         .filter(
             result -> outage.state() == Outage.State.ELECTED && result.code() == ResultCode.ELECTED)
-        .map(ResultText::clause)
+        .map(result -> clause(result, "truncated"))
         .orElseGet(
             () ->
                 outage.state().open()
@@ -276,7 +276,7 @@ public final class ResultText {
           loss.equals(DataLoss.UNKNOWN)
               ? ""
               : "truncated: %s; ".formatted(ImpactText.truncated(impact));
-      return lost + "broker %d came back with records missing".formatted(leader);
+      return lost + "broker %d came back with less than a replica once had".formatted(leader);
     }
     if (loss.abandoned() > 0) {
       return "broker %d is leader again; other replicas truncate %s"

@@ -92,7 +92,11 @@ public final class RunText {
     return past
         ? "The last election failed (%s). That cause is gone: review it again."
             .formatted(ResultText.cause(failure))
-        : "Last election: %s.".formatted(ResultText.clause(failure));
+        : "Last election: %s."
+            .formatted(
+                failure.newlyUnread().isEmpty()
+                    ? ResultText.clause(failure)
+                    : ResultText.cause(failure));
   }
 
   public static String step(Step step) {

@@ -545,4 +545,16 @@ final class NetResultTest {
     assertThat(rig.report().findValuesAsText("state")).containsExactly("ELECTED");
     assertThat(rig.report().findValuesAsText("fate")).containsExactly(fate);
   }
+
+  @ParameterizedTest
+  @CsvSource({"--salvage-dir=none", "--read-only"})
+  void records_that_another_election_has_left_on_a_disk_are_at_risk_from_the_first_check(
+      String option) {
+    incident.leaveRecordsOnDisk();
+    rig.tools.file("disk/replication-offset-checkpoint", "0\n1\npay 0 12\n");
+
+    assertThat(rig.console("--log-dirs", "@disk", option).settled())
+        .contains("2 at risk")
+        .doesNotContain("2 lost");
+  }
 }

@@ -320,4 +320,16 @@ final class RemoteSegmentsTest {
 
     assertThat(console.press("c")).contains("Lost for good: 2 records");
   }
+
+  @Test
+  void segments_count_in_the_sum_although_no_disk_was_read() {
+    tiered.offline("0:12", 12);
+    tiered.upload(plain(0, 10, "a b"));
+    incident.rig.cluster.put(RestoreRig.pay().alive(1, "0:10").dead(3).isr(3));
+    incident.rig.recover();
+
+    salvage("segments", "--dismiss");
+
+    assertThat(incident.tables()).contains("2 lost");
+  }
 }

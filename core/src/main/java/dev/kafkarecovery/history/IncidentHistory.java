@@ -511,6 +511,7 @@ public final class IncidentHistory {
     Set<TopicPartition> concerned = new TreeSet<>(outages.keySet());
     concerned.addAll(salvage.partitions());
     Map<TopicPartition, List<LogTail>> tails = unsaved.checked();
+    var savable = unsaved.savable(foreignElections(), uptimes);
     concerned.addAll(tails.keySet());
     foreignElections().forEach(one -> concerned.add(one.id()));
     for (TopicPartition id : concerned) {
@@ -521,9 +522,7 @@ public final class IncidentHistory {
       }
       SalvageBalance balance =
           ledger.balance(
-              own,
-              tails.getOrDefault(id, List.of()),
-              tail -> unsaved.open().contains(tail) && !uptimes.serving(tail.broker()));
+              own, tails.getOrDefault(id, List.of()), savable.getOrDefault(id, List.of()));
       boolean mayHaveSavedAbandoned =
           balance.untracked().isPresent()
               && own.stream()

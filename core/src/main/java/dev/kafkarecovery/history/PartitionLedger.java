@@ -24,7 +24,6 @@ import java.util.OptionalInt;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.IntPredicate;
-import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /** The salvage events of one partition, and what follows from them. */
@@ -120,7 +119,7 @@ final class PartitionLedger {
   void wentOffline() {
     savedInOutage.clear();
     kept.clear();
-    remote.wentOffline();
+
     nextLeader = OptionalInt.empty();
     led = false;
   }
@@ -154,7 +153,6 @@ final class PartitionLedger {
           && nextLeader.equals(OptionalInt.of(event.span().broker()))
           && leaderEnd.equals(OptionalLong.of(end(event)))) {
         kept.add(event);
-        remote.keptBefore(end(event));
       }
     }
   }
@@ -369,14 +367,16 @@ final class PartitionLedger {
   }
 
   /**
-   * @param savable whether a stopped broker may still have these unsaved records
+   * @param savable the unsaved offsets that a stopped broker may still have
    */
-  SalvageBalance balance(List<Outage> outages, List<LogTail> unsaved, Predicate<LogTail> savable) {
+  SalvageBalance balance(List<Outage> outages, List<LogTail> unsaved, List<Offsets> savable) {
     List<Gone> gone = new ArrayList<>();
     List<FateRange> fates = fates();
     int previousEpoch = Integer.MIN_VALUE;
     for (Outage outage : outages) {
       int after = previousEpoch;
+      // Where no disk was read, remote segments show how far the lost log reached at least.
+      long remoteEnd = outages.size() == 1 ? remote.lostEnd(outage.leader()) : 0;
       outage
           .impact()
           .ifPresent(
@@ -384,6 +384,7 @@ final class PartitionLedger {
                   gone.addAll(
                       gone(
                           impact,
+                          remoteEnd,
                           fates,
                           epoch ->
                               epoch < 0
@@ -411,13 +412,14 @@ final class PartitionLedger {
         remote.open(leader),
         intact,
         untracked(),
-        unsaved.stream().filter(savable).map(tail -> new Offsets(tail.from(), tail.to())).toList());
+        savable);
   }
 
   /**
    * @param epochs those in which the history that this election cut was written
    */
-  private List<Gone> gone(Impact impact, List<FateRange> fates, IntPredicate epochs) {
+  private List<Gone> gone(
+      Impact impact, long remoteEnd, List<FateRange> fates, IntPredicate epochs) {
     List<Saved> own = new ArrayList<>(saved);
     own.removeIf(event -> !lastEpoch(event).stream().allMatch(epochs));
     List<Offsets> covered = new ArrayList<>();
@@ -440,7 +442,7 @@ final class PartitionLedger {
     }
     List<Gone> gone = new ArrayList<>();
     long from = impact.fromOffset().getAsLong();
-    long end = from + loss.lost().orElse(0) - loss.older();
+    long end = Math.max(remoteEnd, from + loss.lost().orElse(0) - loss.older());
     for (Offsets part : covered) {
       end = Math.max(end, part.to());
     }

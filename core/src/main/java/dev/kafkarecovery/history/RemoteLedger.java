@@ -4,7 +4,6 @@ import dev.kafkarecovery.plan.RemoteRange;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.util.ArrayList;
 import java.util.Comparator;
-import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -17,22 +16,10 @@ import java.util.Set;
  */
 final class RemoteLedger {
   private final Set<RemoteRange> ranges = new LinkedHashSet<>();
-  private final Set<RemoteRange> ofThisOutage = new HashSet<>();
   private Optional<IncidentEvent.Segments> compared = Optional.empty();
 
   void add(RemoteRange range) {
-    if (ranges.add(range)) {
-      ofThisOutage.add(range);
-    }
-  }
-
-  void wentOffline() {
-    ofThisOutage.clear();
-  }
-
-  /** What another candidate would have lacked is in the history of the leader. */
-  void keptBefore(long offset) {
-    ranges.removeIf(range -> range.lost() && range.to() <= offset && ofThisOutage.contains(range));
+    ranges.add(range);
   }
 
   void add(IncidentEvent.Segments event) {
@@ -99,5 +86,14 @@ final class RemoteLedger {
         .filter(event -> holdsFor(event, leader))
         .map(IncidentEvent.Segments::intact)
         .orElse(List.of());
+  }
+
+  /** Where the offsets end that this leader lacks; 0 if there are none. */
+  long lostEnd(OptionalInt leader) {
+    return all(leader).stream()
+        .filter(RemoteRange::lost)
+        .mapToLong(RemoteRange::to)
+        .max()
+        .orElse(0);
   }
 }

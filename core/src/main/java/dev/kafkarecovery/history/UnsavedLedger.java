@@ -2,9 +2,14 @@ package dev.kafkarecovery.history;
 
 import dev.kafkarecovery.cluster.LogTail;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.Uptimes;
+import dev.kafkarecovery.plan.ForeignElection;
 import dev.kafkarecovery.repair.Unfinished;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -53,6 +58,32 @@ public final class UnsavedLedger {
   /** What the checks of this incident found unsaved, also if it was dismissed since. */
   Map<TopicPartition, List<LogTail>> checked() {
     return checked.stream().collect(Collectors.groupingBy(LogTail::id));
+  }
+
+  /**
+   * The offsets that were seen on disks, unless they are dismissed or their brokers serve again.
+   */
+  Map<TopicPartition, List<Offsets>> savable(
+      Collection<ForeignElection> elections, Uptimes uptimes) {
+    List<LogTail> tails = new ArrayList<>(open);
+    for (ForeignElection election : elections) {
+      for (ForeignElection.Tail tail : election.tails()) {
+        if (!tail.truncated()) {
+          tails.add(
+              new LogTail(
+                  election.id(), election.topicId(), tail.broker(), tail.from(), tail.to()));
+        }
+      }
+    }
+    Map<TopicPartition, List<Offsets>> savable = new HashMap<>();
+    for (LogTail tail : tails) {
+      if (!isDismissed(tail) && !uptimes.serving(tail.broker())) {
+        savable
+            .computeIfAbsent(tail.id(), id -> new ArrayList<>())
+            .add(new Offsets(tail.from(), tail.to()));
+      }
+    }
+    return savable;
   }
 
   /** Whether some are open, and the checks of this incident saw none of them. */

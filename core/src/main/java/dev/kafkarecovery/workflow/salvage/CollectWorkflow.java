@@ -128,8 +128,10 @@ public final class CollectWorkflow
           proposal.brokers().stream()
               .map(broker -> new IncidentEvent.Collected(broker, /* running= */ true, List.of()))
               .toList());
+      // What an offline partition lacks depends on its leader, so its election journals that.
       journal(
           proposal.removals().stream()
+              .filter(removal -> !removal.partition().offline())
               .flatMap(one -> RemoteRange.lost(one.partition(), one.election().leader()).stream())
               .map(IncidentEvent.Remote::new)
               .toList());
