@@ -6,6 +6,7 @@ import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.salvage.CopiedSegments;
+import dev.kafkarecovery.salvage.RemoteMetadata;
 import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.Review;
@@ -76,18 +77,20 @@ final class SegmentStep {
    */
   void see(boolean offloaded) {
     // The logs that can be read need not show what an unread one has uploaded.
-    Set<String> tiered =
-        desk.incident()
-            .advice()
-            .findings()
-            .map(found -> found.health().tieredTopics())
-            .orElse(Set.of());
+    TopicPartition metadata = new TopicPartition(RemoteMetadata.TOPIC, 0);
+    boolean tiered =
+        desk.incident().decision(metadata).isPresent()
+            || desk.incident()
+                .advice()
+                .findings()
+                .flatMap(found -> found.health().partition(metadata))
+                .isPresent();
     Set<TopicPartition> offline =
         desk.incident().decisions().stream()
             .filter(
                 decision ->
                     decision.risksRemote()
-                        || (tiered.contains(decision.id().topic())
+                        || (tiered
                             && decision.leader().isPresent()
                             && !decision.loss().unreadBrokers().isEmpty()))
             .map(Decision::id)

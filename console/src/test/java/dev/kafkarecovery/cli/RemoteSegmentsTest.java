@@ -332,4 +332,15 @@ final class RemoteSegmentsTest {
 
     assertThat(incident.tables()).contains("2 lost");
   }
+
+  @Test
+  void the_console_asks_for_segments_that_no_readable_log_shows_before_the_election() {
+    tiered.offline("0:12", 12);
+    Upload upload = tiered.upload(plain(0, 10, "a b"));
+    incident.rig.cluster.put(RestoreRig.pay().alive(1, "0:10").dead(3).isr(3));
+    HeadlessConsole console = incident.rig.console("--lost-brokers", "3");
+    console.advice();
+
+    assertThat(console.press("c")).contains(upload.id());
+  }
 }
