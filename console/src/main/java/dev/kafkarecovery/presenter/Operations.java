@@ -313,6 +313,10 @@ public final class Operations {
     return !running.isEmpty();
   }
 
+  boolean stopped() {
+    return stopped;
+  }
+
   /** Whether anything was begun from this console. */
   public boolean any() {
     return any;

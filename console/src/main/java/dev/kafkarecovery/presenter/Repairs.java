@@ -215,7 +215,7 @@ public final class Repairs {
   /** Sends or drops what was confirmed, if the time for that has come. */
   public void goOn() {
     FollowUp next = waiting.orElse(null);
-    if (next == null || proposing.isPresent()) {
+    if (next == null || proposing.isPresent() || operations.stopped()) {
       return;
     }
     if (!next.stands().test(desk.incident().advice())) {
@@ -244,7 +244,7 @@ public final class Repairs {
     desk.incident().evidenceChanged();
     Repair repair = review.repair();
     Advice advice = desk.incident().advice();
-    if (!next.stands().test(advice) || !next.due().test(advice)) {
+    if (operations.stopped() || !next.stands().test(advice) || !next.due().test(advice)) {
       followUp(next);
     } else if (repair.planned() > 0
         && next.covered().test(repair)

@@ -14,7 +14,7 @@ import java.util.List;
 record DetailsPane(Incident incident, Instant now) {
   /** The lines to keep free for it in a window of this height. */
   static int reserve(int height) {
-    return height < 42 ? 0 : 10;
+    return height < 42 ? 0 : height / 7;
   }
 
   void draw(Canvas canvas, StepRow step) {

@@ -449,7 +449,7 @@ final class MainScreen extends Screen {
     events.addAll(incident.events());
     List<String> lines = new ArrayList<>(session.elections().report());
     if (lines.isEmpty()) {
-      lines.add(noSnapshot().orElse("No incident is in this user's journals."));
+      lines.add(noSnapshot().orElse("No incident has been found so far."));
     }
     if (!events.isEmpty()) {
       lines.addAll(List.of("", "## Warnings and events, the newest first"));

@@ -136,6 +136,8 @@ final class StepsPane {
       if (i == cursor && focused) {
         IntStream.range(0, row.height()).forEach(row::select);
         row.put(0, 0, "▶", Role.STRONG);
+      } else if (i == cursor) {
+        row.put(0, 0, "▸", Role.KEY);
       }
       y += row.height();
     }

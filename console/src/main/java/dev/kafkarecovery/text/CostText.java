@@ -15,9 +15,10 @@ public record CostText(ElectionCost cost) {
     }
     if (cost.unknown()) {
       parts.add(
-          "an unknown number"
-              + (parts.isEmpty() ? " of records" : "")
-              + (cost.uncounted() ? "" : " on " + Words.brokers(cost.unread())));
+          (parts.isEmpty() ? "unknown" : "an unknown number")
+              + (cost.uncounted()
+                  ? ""
+                  : " (%s may have more)".formatted(Words.brokers(cost.unread()))));
     }
     if (cost.remote()) {
       parts.add(
@@ -36,9 +37,7 @@ public record CostText(ElectionCost cost) {
         + lost()
         + (cost.saved() == 0
             ? ""
-            : cost.lost() == 0 && !cost.unknown()
-                ? "; truncated records are saved first"
-                : "; others are saved first");
+            : cost.lost() == 0 ? "; readable records are saved first" : "; others are saved first");
   }
 
   private String records(long count) {

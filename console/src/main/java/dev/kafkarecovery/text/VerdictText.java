@@ -26,9 +26,6 @@ public final class VerdictText {
   private static final String SUPPLY_DISK =
       "--broker-shell or --log-dirs does that. " + COST + " " + WITHOUT_DISKS;
 
-  static final String COST_WITHOUT_CLUSTER =
-      "Until a broker serves, no start can be shown to be safe. A start truncates records that an unclean election left only on its disk: if there may have been one, copy the disk first.";
-
   static final String START_UNSAVED =
       "If you cannot save them, or cannot wait, you can start without: those records may then be lost for good.";
 

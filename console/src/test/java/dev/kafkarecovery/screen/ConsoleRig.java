@@ -466,7 +466,7 @@ class ConsoleRig implements Display {
   List<String> steps() {
     return text()
         .lines()
-        .filter(line -> line.matches("│ [ ▶][ ✔✖] *\\d+  .*"))
+        .filter(line -> line.matches("│ [ ▶▸][ ✔✖] *\\d+  .*"))
         .map(line -> line.substring(3, line.length() - 1).strip())
         .toList();
   }

@@ -191,4 +191,15 @@ final class StepListTest {
 
     assertThat(console.session.incident().verdict(4).orElseThrow().outcome().startable()).isFalse();
   }
+
+  @Test
+  void the_records_of_a_partition_without_any_readable_log_are_at_risk() {
+    ConsoleRig console = show(Scene.CONNECTING);
+    console.cluster.put(
+        partition("orders", 0).dead(3).isr(3),
+        partition("led", 0).alive(1, "0:5").leader(1).isr(1));
+    console.look();
+
+    assertThat(console.session.incident().advice().atRisk().unknown()).isTrue();
+  }
 }

@@ -179,8 +179,15 @@ public final class OfflinePartitions {
         }
       }
     }
+    boolean anyUnread =
+        groups.stream()
+            .anyMatch(
+                group ->
+                    group.first().allLost()
+                        || group.first().partition().replicas().stream()
+                            .allMatch(replica -> replica.latestLog().isEmpty()));
     return new RecordsAtRisk(
-        Math.max(0, unsaved), saved, leftOut, cost.upperBound(), cost.unknown());
+        Math.max(0, unsaved), saved, leftOut, cost.upperBound(), cost.unknown() || anyUnread);
   }
 
   private int leader(Decision decision) {
