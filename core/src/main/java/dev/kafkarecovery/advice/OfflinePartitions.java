@@ -12,8 +12,6 @@ import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.plan.Preconditions;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.Situation;
-import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.workflow.RemoteCopies;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -170,12 +168,10 @@ public final class OfflinePartitions {
           long to = from.getAsLong() + loss.lost().orElse(0) - loss.older();
           long offsets = ledger.orElseThrow().savedOffsets(id, from.getAsLong(), to);
           unsaved -= offsets;
-          for (FateRange range : ledger.orElseThrow().savedRecords(id)) {
-            long records = Math.min(offsets, range.records());
-            offsets -= records;
-            saved += range.fate() == Fate.ABORTED ? 0 : records;
-            leftOut += range.fate() == Fate.ABORTED ? records : 0;
-          }
+          long records = Math.min(offsets, ledger.orElseThrow().savedRecords(id));
+          long aborted = Math.min(records, ledger.orElseThrow().abortedRecords(id));
+          saved += records - aborted;
+          leftOut += aborted;
         }
       }
     }

@@ -189,8 +189,16 @@ public final class SalvageLedger {
   }
 
   /** Each once, however many replicas held it. */
-  public List<FateRange> savedRecords(TopicPartition id) {
-    return of(id).fates();
+  public long savedRecords(TopicPartition id) {
+    return of(id).fates().stream().mapToLong(FateRange::records).sum();
+  }
+
+  /** Those of them that belong to aborted transactions. */
+  public long abortedRecords(TopicPartition id) {
+    return of(id).fates().stream()
+        .filter(range -> range.fate() == Fate.ABORTED)
+        .mapToLong(FateRange::records)
+        .sum();
   }
 
   /** What a report cannot cover because it was not journalled. */
