@@ -135,7 +135,7 @@ final class IncidentReportTest {
     rig.cluster.put(partition("t", 0).onDisk(3, "0:100").alive(1, "0:100").isr(3), losing30(1));
     console.look();
 
-    assertThat(console.press()).doesNotContain("have all records", "loses nothing");
+    assertThat(console.press()).doesNotContain("have all records", "30 records");
     assertThat(console.press("escape")).contains("have all records", "30 records");
   }
 
