@@ -5,7 +5,7 @@
 home=$(cd "$(dirname "${BASH_SOURCE[0]}")/.." && pwd)
 tarballs=("$home"/dist/target/kafka-recovery-console-*.tar.gz)
 if [[ ! -r ${tarballs[0]} ]]; then
-  echo "Not built yet: run  mvn -DskipTests package  in $home" >&2
+  echo "Not built yet: run  mvn -DskipTests -Ptests package  in $home" >&2
   exit 2
 fi
 work=$(cd -P "$(mktemp -d)" && pwd)

@@ -90,7 +90,7 @@ recovery_find_commands() {
   [[ ! . -ef $1 ]] || return 0
   recovery_bin=$1/bin
   IFS=: read -r -a folders <<<"${PATH:-/}"
-  for name in kafka-recovery-console kafka-unclean-recovery.sh kafka-elect-leaders.sh kafka-salvage kafka-repair; do
+  for name in kafka-recovery kafka-recovery-console kafka-unclean-recovery.sh kafka-elect-leaders.sh kafka-salvage kafka-repair; do
     for folder in "${folders[@]}"; do
       [[ ! -x ${folder:-.}/$name ]] || break
     done
@@ -109,7 +109,9 @@ recovery_locate() {
   [[ -r ${jars[0]} ]] || recovery_refuse "Not built yet: run  mvn -DskipTests package  in $home"
 
   unset JAVA_TOOL_OPTIONS _JAVA_OPTIONS JDK_JAVA_OPTIONS
-  if [[ -n ${JAVA_HOME:-} ]]; then
+  if [[ -x $home/runtime/bin/java ]]; then
+    java=$home/runtime/bin/java
+  elif [[ -n ${JAVA_HOME:-} ]]; then
     java=$JAVA_HOME/bin/java
     [[ -x $java ]] || recovery_refuse "JAVA_HOME is $JAVA_HOME, but there is no bin/java in it."
   else

@@ -25,6 +25,7 @@
       <outputDirectory>bin</outputDirectory>
       <excludes>
         <exclude>recovery-*</exclude>
+        <exclude>build.bash</exclude>
       </excludes>
       <fileMode>0755</fileMode>
     </fileSet>

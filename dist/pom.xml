@@ -33,11 +33,6 @@
       <version>9.9.1</version>
       <scope>provided</scope>
     </dependency>
-    <dependency>
-      <groupId>dev.kafkarecovery</groupId>
-      <artifactId>lab</artifactId>
-      <scope>test</scope>
-    </dependency>
   </dependencies>
 
   <build>
@@ -117,15 +112,77 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-failsafe-plugin</artifactId>
-        <configuration>
-          <systemPropertyVariables>
-            <installation>${project.build.directory}/${installation}.tar.gz</installation>
-          </systemPropertyVariables>
-        </configuration>
-      </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <id>tests</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <dependencies>
+        <dependency>
+          <groupId>dev.kafkarecovery</groupId>
+          <artifactId>lab</artifactId>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-failsafe-plugin</artifactId>
+            <configuration>
+              <systemPropertyVariables>
+                <installation>${project.build.directory}/${installation}.tar.gz</installation>
+              </systemPropertyVariables>
+            </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- A second archive, with a Java runtime for the build's operating system and processor. -->
+      <id>runtime</id>
+      <activation>
+        <property>
+          <name>skipTests</name>
+          <value>!true</value>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>runtime</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <exec executable="${project.basedir}/src/build/add-runtime" failonerror="true">
+                      <arg value="${java.home}" />
+                      <arg value="${project.build.directory}/${installation}.tar.gz" />
+                      <arg value="${project.build.directory}/with-java" />
+                    </exec>
+                    <checksum algorithm="SHA-512" fileext=".sha512" pattern="{0}  {1}">
+                      <fileset dir="${project.build.directory}/with-java" includes="*.tar.gz" />
+                    </checksum>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

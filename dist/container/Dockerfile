@@ -7,4 +7,4 @@ RUN ln -s /opt/kafka-recovery-console-* /opt/kafka-recovery-console && mkdir -m 
     kafka-recovery-prepare
 WORKDIR /data
 USER 10001
-CMD ["kafka-recovery-console", "--help"]
+CMD ["kafka-recovery", "--help"]

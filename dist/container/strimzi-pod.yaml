@@ -1,7 +1,7 @@
 # The console beside a Strimzi cluster. Put in your names for my-cluster, my-user and the image.
 # my-user is a KafkaUser that logs in with TLS and has the rights of docs/setup/permissions.md.
 #   kubectl apply -f strimzi-pod.yaml
-#   kubectl exec -it kafka-recovery-console -- kafka-recovery-console
+#   kubectl exec -it kafka-recovery-console -- kafka-recovery
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -17,7 +17,7 @@ class ChangeOptions {
   @Option(
       names = "--read-only",
       fallbackValue = "true",
-      description = "Refuse any change to the cluster.")
+      description = "Refuse any change to the cluster, and write no journal.")
   private boolean readOnly;
 
   boolean yes() {

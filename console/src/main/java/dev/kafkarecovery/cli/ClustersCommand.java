@@ -2,31 +2,24 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.files.SettingsWriter;
 import dev.kafkarecovery.text.Sanitizer;
+import java.util.List;
 import java.util.Map;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.Parameters;
 
-/** bin/kafka-recovery-clusters: lists the configured clusters, and chooses the current one. */
+/** Also bin/kafka-recovery-clusters. */
 @Command(
     name = "kafka-recovery-clusters",
-    description = "Lists the configured clusters, or chooses the one for commands that name none.",
-    mixinStandardHelpOptions = true,
-    footer = {
-      "",
-      "KAFKA_RECOVERY_CLUSTER goes before that choice. See docs/setup/settings.md.",
-      "",
-      Commands.EXIT_STATUS,
-      ""
+    customSynopsis = "",
+    description = {
+      "Lists the configured clusters, or chooses the one for commands that name none.",
+      "KAFKA_RECOVERY_CLUSTER goes before that choice. See docs/setup/settings.md."
     },
-    versionProvider = Commands.Version.class,
-    customSynopsis = "${bin}kafka-recovery-clusters [--use <name> | --unset | --names]",
-    sortOptions = false)
-public final class ClustersCommand implements Callable<Integer> {
-  @Spec private @Nullable CommandSpec command;
+    footer = "--names")
+public final class ClustersCommand extends VerbCommand {
+  private static final String ACTION = "use <name> | unset";
 
   @Option(names = "--use", paramLabel = "<name>", description = "Make this the current cluster.")
   private @Nullable String use;
@@ -37,10 +30,14 @@ public final class ClustersCommand implements Callable<Integer> {
   @Option(names = "--names", description = "Print only the names, for completion.")
   private boolean names;
 
-  private final Environment environment;
+  @Parameters(
+      paramLabel = ACTION,
+      hideParamSyntax = true,
+      description = "Make a cluster the current one, or have none.")
+  private List<String> action = List.of();
 
-  public ClustersCommand(Environment environment) {
-    this.environment = environment;
+  ClustersCommand(Environment environment) {
+    super(environment);
   }
 
   public static void main(String[] arguments) {
@@ -48,8 +45,33 @@ public final class ClustersCommand implements Callable<Integer> {
   }
 
   @Override
+  List<String> notInVerb() {
+    return List.of("--use", "--unset");
+  }
+
+  @Override
+  List<String> notReleased() {
+    return List.of(ACTION);
+  }
+
+  private void readAction() {
+    if (action.isEmpty()) {
+      return;
+    }
+    refuse("with use or unset", List.of("--names"));
+    if (action.equals(List.of("unset"))) {
+      unset = true;
+    } else if (action.size() == 2 && action.get(0).equals("use")) {
+      use = action.get(1);
+    } else {
+      throw new UsageException("write clusters, clusters use NAME, or clusters unset");
+    }
+  }
+
+  @Override
   public Integer call() {
-    ConfigFile config = ConfigFile.of(command);
+    readAction();
+    ConfigFile config = config();
     Output output = new Output(environment, Output.Format.table);
     Map<String, String> places = config.places();
     if (use != null && unset) {
@@ -57,7 +79,7 @@ public final class ClustersCommand implements Callable<Integer> {
     }
     if (use != null && !places.containsKey(use)) {
       throw new UsageException(
-          "--use: %s has no cluster %s with an address; it has %s"
+          "%s has no cluster %s with an address; it has %s"
               .formatted(
                   config.file(),
                   use,

@@ -15,8 +15,8 @@ import dev.kafkarecovery.progress.RecoveryWatch;
 import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.NextText;
-import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.StartText;
+import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -109,9 +109,8 @@ final class CommandAdvice {
           "It is unknown which steps are open (%s). For what can be read: %s"
               .formatted(
                   e.getMessage(),
-                  Program.REPAIR.command(
-                      "check "
-                          + connection.withAllSources(contexts.journals().chosen().orElse(null)))));
+                  Verb.CHECK.command(
+                      connection.withAllSources(contexts.journals().chosen().orElse(null)))));
       return Optional.empty();
     }
   }
@@ -184,6 +183,7 @@ final class CommandAdvice {
                         .filter(Broker::serving)
                         .isEmpty());
     connection.leaveOut(inUse.keySet());
+    environment.envelope().ifPresent(json -> json.advised(last, this::options));
     return last;
   }
 

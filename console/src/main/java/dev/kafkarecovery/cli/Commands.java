@@ -15,9 +15,9 @@ import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.progress.InvalidOptionException;
 import dev.kafkarecovery.repair.RepairEvent;
 import dev.kafkarecovery.salvage.SalvageException;
-import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.text.ShellWord;
+import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.workflow.NotStartedException;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -25,7 +25,6 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
-import java.lang.reflect.Method;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
@@ -40,12 +39,16 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine;
 import picocli.CommandLine.Help.Ansi;
 import picocli.CommandLine.IVersionProvider;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
+import picocli.CommandLine.ParseResult;
 import picocli.CommandLine.TypeConversionException;
 import picocli.CommandLine.UnmatchedArgumentException;
 
@@ -60,6 +63,12 @@ public final class Commands {
   private static final String VERBOSE = "--verbose";
   private static final Set<String> HELP = Set.of("-h", "--help", "-V", "--version");
 
+  static {
+    // No option has these types, and loading their converters slows every start.
+    System.setProperty(
+        "picocli.converters.excludes", "java\\.sql\\..*,java\\.time\\.(?!Duration).*");
+  }
+
   private Commands() {}
 
   /** The body of a main method: runs the command and ends the process with its status. */
@@ -73,9 +82,11 @@ public final class Commands {
   static void main(
       Function<Environment, Callable<Integer>> command, String[] arguments, Runnable warmUp) {
     logMore(arguments);
-    // No option has these types, and loading their converters slows every start.
-    System.setProperty(
-        "picocli.converters.excludes", "java\\.sql\\..*,java\\.time\\.(?!Duration).*");
+    warmUp(warmUp);
+    exit(environment -> run(command.apply(environment), arguments, environment));
+  }
+
+  static void warmUp(Runnable warmUp) {
     Thread thread =
         new Thread(
             () -> {
@@ -85,9 +96,13 @@ public final class Commands {
             "warm-up");
     thread.setDaemon(true);
     thread.start();
+  }
+
+  /** Runs a program in the real environment, and ends the process with its status. */
+  static void exit(ToIntFunction<Environment> program) {
     WatchedStream out = new WatchedStream(new FileOutputStream(FileDescriptor.out));
     Environment environment = Environment.system(out);
-    int status = run(command.apply(environment), arguments, environment);
+    int status = program.applyAsInt(environment);
     environment.out().flush();
     if (out.failure().isPresent()) {
       environment.err().println("standard output cannot be written: " + out.failure().get());
@@ -117,7 +132,7 @@ public final class Commands {
   }
 
   /** Starts Jackson: the first election has to wait for its journal line. */
-  private static void prepareElection() {
+  static void prepareElection() {
     Json.prepare(
         IncidentEvent[].class,
         IncidentEvent.Offline.class,
@@ -134,8 +149,24 @@ public final class Commands {
         PlannedElection.Basis.class);
   }
 
-  /** Runs the command; gives the exit status and never throws. */
+  /** The same for a command that begins by reading the journals. */
+  static void prepareCheck() {
+    Json.prepareReading(
+        IncidentEvent.class,
+        IncidentEvent.Offline.class,
+        IncidentEvent.Decided.class,
+        IncidentEvent.Settled.class,
+        IncidentEvent.Repairs.class,
+        RepairEvent.Diverged.class);
+  }
+
+  /** Runs a released program. */
   static int run(Callable<Integer> command, String[] arguments, Environment environment) {
+    return run(CommandModels.released(command, arguments), arguments, environment);
+  }
+
+  /** Runs the command; gives the exit status and never throws. */
+  static int run(CommandLine command, String[] arguments, Environment environment) {
     List<DebugLogFile> opened = new ArrayList<>();
     try {
       int status = run(command, arguments, environment, opened::add);
@@ -153,7 +184,7 @@ public final class Commands {
   }
 
   private static int run(
-      Callable<Integer> command,
+      CommandLine line,
       String[] arguments,
       Environment environment,
       Consumer<DebugLogFile> opened) {
@@ -161,11 +192,11 @@ public final class Commands {
     PrintWriter out =
         new PrintWriter(environment.out(), /* autoFlush= */ true, StandardCharsets.US_ASCII);
     try {
-      CommandLine line = commandLine(command, arguments);
+      Object command = line.getCommand();
       Optional<ConfigFile> config =
           Collections.disjoint(List.of(arguments), HELP)
               ? Optional.of(
-                  command instanceof ClustersCommand
+                  command instanceof ClustersCommand || command instanceof PrepareCommand
                       ? ConfigFile.withoutCluster(environment.variables())
                       : new ConfigFile(environment.variables(), arguments))
               : Optional.empty();
@@ -182,20 +213,21 @@ public final class Commands {
           .registerConverter(String.class, Commands::word)
           .setParameterExceptionHandler(
               (mistake, given) -> {
-                say(
-                    environment,
-                    Sanitizer.withoutCredentials(explained(withoutCommands(mistake, given), config))
-                        + " (--help shows the options)");
+                say(environment, explained(mistake, given, config, environment));
                 return ExitStatus.USAGE;
               })
           .setExecutionStrategy(
               parsed -> {
                 try {
                   DebugLogOption.open(parsed).ifPresent(opened);
+                  if (command instanceof VerbCommand verb && !environment.released()) {
+                    prepareVerb(verb, parsed);
+                  }
                 } catch (FileException | UsageException unusable) {
                   return failed(unusable, Optional.empty(), verbose, environment);
                 }
                 config.ifPresent(file -> DebugLog.log("from %s: %s", file.file(), file.usedKeys()));
+
                 return new CommandLine.RunLast().execute(parsed);
               })
           .setExecutionExceptionHandler(
@@ -210,25 +242,14 @@ public final class Commands {
     }
   }
 
-  /** Builds only the subcommand that the arguments name, or else all: each one slows the start. */
-  public static CommandLine commandLine(Object command, String... arguments) {
-    // Picocli puts it in place of ${bin} in the help texts, which are format strings.
-    System.setProperty("bin", Program.prefix().replace("%", "%%"));
-    CommandLine line = new CommandLine(command);
-    if (!line.getCommandSpec().isAddMethodSubcommands()) {
-      List<Method> all = CommandLine.getCommandMethods(command.getClass(), null);
-      List<Method> named =
-          all.stream()
-              .filter(
-                  one ->
-                      arguments.length > 0
-                          && one.getAnnotation(CommandLine.Command.class)
-                              .name()
-                              .equals(arguments[0]))
-              .toList();
-      (named.isEmpty() ? all : named).forEach(line::addSubcommand);
+  private static void prepareVerb(VerbCommand verb, ParseResult parsed) {
+    OptionSpec kubernetes = parsed.commandSpec().findOption("--kubernetes");
+    if (kubernetes != null && kubernetes.<String>getValue().isEmpty()) {
+      verb.refuse("without --kubernetes", List.of("--kube-context", "--kube-selector"));
     }
-    return line;
+    if (parsed.matchedOptionValue("--output", Output.Format.table) == Output.Format.json) {
+      verb.environment.envelope().ifPresent(JsonEnvelope::request);
+    }
   }
 
   static Path path(String text) {
@@ -259,12 +280,9 @@ public final class Commands {
       if (name.matches("--[a-z.-]+")) {
         return new UsageException("Unknown option: '%s'".formatted(name));
       }
-      for (String argument : arguments) {
-        if (HostOptions.COMMAND_OPTIONS.contains(argument.split("=", 2)[0])) {
-          return new UsageException(
-              "Unexpected argument: put the command of %s in quotes"
-                  .formatted(argument.split("=", 2)[0]));
-        }
+      Optional<String> unquoted = Suggestions.unquotedCommand(List.of(arguments));
+      if (unquoted.isPresent()) {
+        return new UsageException(unquoted.get());
       }
     }
     String message = oneLine(mistake);
@@ -275,6 +293,25 @@ public final class Commands {
       }
     }
     return new UsageException(message);
+  }
+
+  private static String explained(
+      ParameterException mistake,
+      String[] arguments,
+      Optional<ConfigFile> config,
+      Environment environment) {
+    if (mistake instanceof UnmatchedArgumentException unknown
+        && !unknown.getUnmatched().isEmpty()
+        && !environment.released()) {
+      CommandSpec verb = mistake.getCommandLine().getCommandSpec();
+      return Suggestions.unknownOption(
+          verb.name().substring(Verb.PROGRAM.length() + 1),
+          unknown.getUnmatched().get(0),
+          verb.optionsMap().keySet(),
+          List.of(arguments));
+    }
+    return Sanitizer.withoutCredentials(explained(withoutCommands(mistake, arguments), config))
+        + " (--help shows the options)";
   }
 
   private static String explained(Exception failure, Optional<ConfigFile> config) {

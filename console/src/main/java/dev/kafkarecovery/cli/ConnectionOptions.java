@@ -26,6 +26,7 @@ import dev.kafkarecovery.startup.LiveBrokerLogs;
 import dev.kafkarecovery.startup.NodeSources;
 import dev.kafkarecovery.startup.StartInspector;
 import dev.kafkarecovery.startup.StoppedCluster;
+import dev.kafkarecovery.text.KafkaTools;
 import dev.kafkarecovery.text.PodText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.salvage.DiskComparison;
@@ -47,6 +48,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 
 /**
@@ -158,6 +160,22 @@ final class ConnectionOptions {
     return kubernetes.cluster();
   }
 
+  KafkaTools kafkaTools() {
+    return new KafkaTools(this::address, Optional.ofNullable(commandConfig));
+  }
+
+  static CommandSpec model() {
+    return new ProgressOptions.Listed()
+        .transform(CommandSpec.forAnnotatedObject(new ConnectionOptions()));
+  }
+
+  /** The options that have no effect on a run which reads only its own files. */
+  static List<String> namesOfSources() {
+    List<String> names = new ArrayList<>(model().optionsMap().keySet());
+    names.removeAll(List.of("--verbose", DebugLogOption.NAME, "--cluster"));
+    return names;
+  }
+
   /** The options that reach this cluster and this journal, if one was named. */
   String asTyped(@Nullable Path journal) {
     return asTyped() + journalOption(journal);
@@ -165,7 +183,19 @@ final class ConnectionOptions {
 
   /** The same with the logs and gauges, so that the next command advises by the same sources. */
   String withAllSources(@Nullable Path journal) {
-    return asTyped(/* withLogs= */ true) + progress.asTyped() + journalOption(journal);
+    return asTyped(/* withLogs= */ true)
+        + progress.asTyped()
+        + addOnOptions()
+        + journalOption(journal);
+  }
+
+  private String addOnOptions() {
+    if (addOn == null || addOn.contains("@")) {
+      return "";
+    }
+    return " --addon "
+        + Words.shell(addOn)
+        + (addOnConfig == null ? "" : " --addon-config " + Words.path(addOnConfig));
   }
 
   private static String journalOption(@Nullable Path journal) {

@@ -4,7 +4,6 @@ import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.FileException;
 import dev.kafkarecovery.files.SnapshotFile;
-import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.kubernetes.ReaderWorkflow;
 import dev.kafkarecovery.screen.ConsoleProgram;
 import dev.kafkarecovery.screen.ConsoleSettings;
@@ -12,46 +11,30 @@ import dev.kafkarecovery.terminal.Theme;
 import dev.kafkarecovery.terminal.ThemeFile;
 import dev.kafkarecovery.terminal.Traits;
 import dev.kafkarecovery.terminal.Tty;
+import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.workflow.SalvageTarget;
-import java.io.BufferedReader;
-import java.io.InputStreamReader;
-import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
-import java.time.Clock;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/** bin/kafka-recovery-console: the full-screen console. */
+/** The full-screen console, which is also bin/kafka-recovery-console. */
 @Command(
     name = "kafka-recovery-console",
-    mixinStandardHelpOptions = true,
-    versionProvider = Commands.Version.class,
-    customSynopsis = "${bin}kafka-recovery-console --bootstrap-server <host:port,...> [options]",
-    sortOptions = false,
     modelTransformer = ProgressOptions.Listed.class,
-    footer = {
-      "",
-      "Example:",
-      "  ${bin}kafka-recovery-console --bootstrap-server b1:9092,b2:9092",
-      "",
-      Commands.EXIT_STATUS,
-      ""
+    customSynopsis = "",
+    description = {
+      "Shows the incident and its steps, and takes each after a review.",
+      "The verb can be left out."
     },
-    description =
-        "Shows offline partitions with their next step and data loss, and elects"
-            + " leaders after confirmation.")
-public final class ConsoleCommand implements Callable<Integer> {
-  private final Environment environment;
+    footer = "--bootstrap-server b1:9092 --broker-shell 'ssh {host}'")
+public final class ConsoleCommand extends VerbCommand {
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
@@ -94,7 +77,6 @@ public final class ConsoleCommand implements Callable<Integer> {
 
   @Mixin private final LegacyOptions.Console legacy = new LegacyOptions.Console();
   @Mixin private final LegacyOptions.Election election = new LegacyOptions.Election();
-  @Spec private @Nullable CommandSpec command;
 
   /** Shows the screens and returns the exit status; tests use one that needs no terminal. */
   interface Program {
@@ -104,27 +86,13 @@ public final class ConsoleCommand implements Callable<Integer> {
   private final Program program;
 
   ConsoleCommand(Environment environment, Program program) {
-    this.environment = environment;
+    super(environment);
     this.program = program;
   }
 
-  /**
-   * Signals are left to the JVM: it ends with the right status, and a hook gives the terminal back.
-   */
   public static void main(String[] arguments) {
     Commands.logMore(arguments);
-    PrintStream err = System.err;
-    Environment real =
-        new Environment(
-            System.out,
-            err,
-            new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
-            Tty.present(),
-            Traits.ascii(System.getenv()),
-            System.getenv(),
-            Clock.systemUTC(),
-            KafkaCluster::open,
-            new StopSignal(err, Environment::halt));
+    Environment real = Environment.ofConsole(Tty.present());
     int status = Commands.run(new ConsoleCommand(real, ConsoleProgram::run), arguments, real);
     System.exit(status);
   }
@@ -172,6 +140,7 @@ public final class ConsoleCommand implements Callable<Integer> {
                   saved,
                   saved.isPresent() ? "" + snapshotFile : connection.address(),
                   () -> connection.asTyped(journal) + connection.addedDirectories(disks),
+                  connection.kafkaTools(),
                   connection.clusterName(),
                   refusal,
                   lostBrokers.ids(),
@@ -183,13 +152,12 @@ public final class ConsoleCommand implements Callable<Integer> {
                           .searching(connection.electionSources(disks, /* throughShells= */ true)),
                   saved.isPresent()
                       ? listener -> Optional.empty()
-                      : new ConfiguredSources(
-                          connection, ConfigFile.of(command), environment, disks, journal),
+                      : new ConfiguredSources(connection, config(), environment, disks, journal),
                   saved.isPresent()
                       ? Optional.empty()
                       : Optional.of(
                           (choices, warning) ->
-                              QuorumRun.advise(
+                              QuorumCommand.advise(
                                   environment, connection, disks, contexts, choices, warning)),
                   saved.isPresent()
                       ? Optional.empty()
@@ -226,7 +194,7 @@ public final class ConsoleCommand implements Callable<Integer> {
   }
 
   private ConsoleSettings settings() {
-    ConfigFile config = ConfigFile.of(command);
+    ConfigFile config = config();
     Map<String, String> names = config.byCluster("name");
     Map<String, Theme> themes = new HashMap<>();
     if (!config.typed("--theme")) {
@@ -255,7 +223,7 @@ public final class ConsoleCommand implements Callable<Integer> {
 
   private Optional<Path> salvage(String clusterId) {
     if (salvageDir == null) {
-      return Optional.of(Journals.stateFolder(environment).resolve("salvage").resolve(clusterId));
+      return Optional.of(Journals.salvageFolder(environment, clusterId));
     }
     return salvageDir.toString().equals("none") ? Optional.empty() : Optional.of(salvageDir);
   }
@@ -263,8 +231,8 @@ public final class ConsoleCommand implements Callable<Integer> {
   private void check() {
     if (!environment.terminal()) {
       throw new UsageException(
-          "the console needs a terminal for input and output; kafka-unclean-recovery.sh"
-              + " --show-replica-info prints the same");
+          "the console needs a terminal for input and output; without one, begin with "
+              + Verb.CHECK.command());
     }
     Traits.unusable(environment.variables())
         .ifPresent(
@@ -273,6 +241,8 @@ public final class ConsoleCommand implements Callable<Integer> {
             });
     if (snapshotFile != null) {
       connection.checkForSnapshot();
+      refuse("with --snapshot", ConnectionOptions.namesOfSources());
+      refuse("with --snapshot", List.of("--salvage-dir", "--journal"));
     } else if (!connection.withoutCluster()) {
       connection.properties();
     }

@@ -8,6 +8,7 @@ import dev.kafkarecovery.execute.RecoveryReport;
 import dev.kafkarecovery.execute.RecoveryReport.Note;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.text.KafkaTools;
 import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.ResultText;
@@ -42,6 +43,7 @@ final class ElectionOutput {
   /** Result lines wait here, so that they are printed in order. */
   private final Map<TopicPartition, Runnable> unprinted = new TreeMap<>();
 
+  private final KafkaTools tools;
   private final OperationRunner runner;
   private boolean hasPlan;
   private Optional<Path> journal = Optional.empty();
@@ -57,6 +59,7 @@ final class ElectionOutput {
     this.options = options;
     this.output = output;
     this.report = report;
+    tools = connection.kafkaTools();
     runner = options.runner(environment, output);
     environment
         .stop()
@@ -83,8 +86,10 @@ final class ElectionOutput {
   }
 
   void warn(List<String> sentences) {
-    sentences.forEach(report::warn);
-    sentences.forEach(output::error);
+    for (String sentence : tools.complete(sentences)) {
+      report.warn(sentence);
+      output.error(sentence);
+    }
   }
 
   /**
@@ -154,7 +159,7 @@ final class ElectionOutput {
 
     @Override
     public Optional<String> asking() {
-      text.rejected().forEach(output::error);
+      tools.complete(text.rejected()).forEach(output::error);
       return Optional.of(text.stake());
     }
 
@@ -203,7 +208,7 @@ final class ElectionOutput {
         output.error(ResultText.note(note));
       }
       ResultText.causes(done.results(), "not elected")
-          .forEach(cause -> output.error(cause.headline() + "."));
+          .forEach(cause -> output.error(tools.complete(cause.headline()) + "."));
       output.line(ResultText.totals(done, proposal));
       outcome.salvaged().ifPresent(directory -> output.line(RunText.salvaged(directory)));
     }
@@ -223,8 +228,9 @@ final class ElectionOutput {
   private synchronized void settle(ElectionResult result, Proposal proposal) {
     boolean fine = result.code().outcome().success();
     // Worded when it is printed, so that the other elections are verified first.
-    Supplier<String> line = () -> result.id() + ": " + ResultText.clause(result, proposal);
-    report.result(result, proposal, line);
+    Supplier<String> line =
+        () -> result.id() + ": " + tools.complete(ResultText.clause(result, proposal));
+    report.result(result, proposal, line, tools);
     unprinted.put(
         result.id(), fine ? () -> output.line(line.get()) : () -> output.error(line.get()));
   }
@@ -234,10 +240,15 @@ final class ElectionOutput {
     unprinted.clear();
   }
 
-  /** Ends a run that has changed nothing. A script that reads JSON does not wait for a check. */
+  /** The released JSON has no place for steps, so its reader does not wait for a check. */
+  private boolean printsSteps() {
+    return options.format() != Output.Format.json || !environment.released();
+  }
+
+  /** Ends a run that has changed nothing. */
   void printNext(CommandAdvice sources) throws InterruptedException {
     Advice advice = sources.advice();
-    if (options.format() != Output.Format.json && !environment.stop().requested()) {
+    if (printsSteps() && !environment.stop().requested()) {
       Advice checked = advice.findings().isPresent() ? advice : sources.withFindings();
       NextText.lines(checked, sources.options(), hasPlan).forEach(output::error);
     }
@@ -250,7 +261,7 @@ final class ElectionOutput {
       // The review may have been open for a long time.
       if (options.dryRun()) {
         printNext(sources);
-      } else if (options.format() != Output.Format.json) {
+      } else if (printsSteps()) {
         sources.printNext();
       }
       return;
@@ -273,9 +284,10 @@ final class ElectionOutput {
       sources.next(advice.get()).forEach(output::error);
     } else if (options.format() == Output.Format.json) {
       // The released JSON has no place for findings.
-      new FindingsOutput(advice.get(), sources.options()).sentences().forEach(output::error);
+      new FindingsOutput(advice.get(), sources.options(), tools).sentences().forEach(output::error);
     } else {
-      new FindingsOutput(advice.get(), sources.options()).print(output, /* details= */ false);
+      new FindingsOutput(advice.get(), sources.options(), tools)
+          .print(output, /* details= */ false);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.kafka.KafkaCluster;
 import dev.kafkarecovery.terminal.Traits;
+import dev.kafkarecovery.text.Verb;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -12,7 +13,9 @@ import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Clock;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * All that a command touches of the world around it, so that tests can give it another one.
@@ -20,8 +23,9 @@ import java.util.Map;
  * @param terminal a person sits at both standard input and standard output
  * @param ascii the locale is not UTF-8: print nothing but ASCII
  * @param variables the environment variables
+ * @param envelope of the verb that runs; empty for a released program
  */
-public record Environment(
+record Environment(
     PrintStream out,
     PrintStream err,
     BufferedReader in,
@@ -30,9 +34,63 @@ public record Environment(
     Map<String, String> variables,
     Clock clock,
     ClusterFactory clusters,
-    StopSignal stop) {
-  public Environment {
+    StopSignal stop,
+    Optional<JsonEnvelope> envelope) {
+  Environment {
     variables = Map.copyOf(variables);
+  }
+
+  Environment(
+      PrintStream out,
+      PrintStream err,
+      BufferedReader in,
+      boolean terminal,
+      boolean ascii,
+      Map<String, String> variables,
+      Clock clock,
+      ClusterFactory clusters,
+      StopSignal stop) {
+    this(out, err, in, terminal, ascii, variables, clock, clusters, stop, Optional.empty());
+  }
+
+  Environment with(JsonEnvelope ofVerb) {
+    return new Environment(
+        out, err, in, terminal, ascii, variables, clock, clusters, stop, Optional.of(ofVerb));
+  }
+
+  /** Whether a released program runs, which keeps its defaults, exit statuses and JSON. */
+  boolean released() {
+    return envelope.isEmpty();
+  }
+
+  /** A command under the name that the running program has for it. */
+  String named(String command) {
+    return released() ? ReleasedNames.ofCommand(command) : command;
+  }
+
+  /** The same for the commands in a text. */
+  String withNames(String text) {
+    return released() && text.contains(Verb.PROGRAM) ? ReleasedNames.inText(text) : text;
+  }
+
+  List<String> withNames(List<String> lines) {
+    return lines.stream().map(this::withNames).toList();
+  }
+
+  /**
+   * Signals are left to the JVM: it ends with the right status, and a hook gives the terminal back.
+   */
+  static Environment ofConsole(boolean terminal) {
+    return new Environment(
+        System.out,
+        System.err,
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8)),
+        terminal,
+        Traits.ascii(System.getenv()),
+        System.getenv(),
+        Clock.systemUTC(),
+        KafkaCluster::open,
+        new StopSignal(System.err, Environment::halt));
   }
 
   /** The real one; hands over the signals. */

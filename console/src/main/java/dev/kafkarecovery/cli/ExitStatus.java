@@ -11,5 +11,8 @@ final class ExitStatus {
   /** Bad arguments or input; nothing was sent. */
   static final int USAGE = 2;
 
+  /** Of the verb check: applications work, but the recovery is not finished. */
+  static final int STEPS_REMAIN = 3;
+
   private ExitStatus() {}
 }

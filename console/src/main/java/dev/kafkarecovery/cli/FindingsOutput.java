@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.check.controller.ControllerCheck;
+import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.finding.Finding;
 import dev.kafkarecovery.finding.Findings;
@@ -11,6 +12,7 @@ import dev.kafkarecovery.finding.Unread;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.repair.FindingSummary;
 import dev.kafkarecovery.text.FindingText;
+import dev.kafkarecovery.text.KafkaTools;
 import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.ReportText;
@@ -28,11 +30,11 @@ import java.util.Optional;
  *
  * @param connection the options that the next command needs
  */
-record FindingsOutput(Advice advice, Findings findings, String connection) {
+record FindingsOutput(Advice advice, Findings findings, String connection, KafkaTools tools) {
   private static final int DETAILS = 6;
 
-  FindingsOutput(Advice checked, String connection) {
-    this(checked, checked.findings().orElseThrow(), connection);
+  FindingsOutput(Advice checked, String connection, KafkaTools tools) {
+    this(checked, checked.findings().orElseThrow(), connection, tools);
   }
 
   /** A finding in the JSON document. */
@@ -59,24 +61,25 @@ record FindingsOutput(Advice advice, Findings findings, String connection) {
   /**
    * @param verdict on a start after the script has succeeded
    */
-  record Script(String host, long userId, String script, StartVerdict.Kind verdict) {}
+  record Script(String host, long userId, String script, StartVerdict.Kind verdict) {
+    static Script of(Remedy remedy) {
+      return new Script(
+          remedy.host(),
+          remedy.user().id(),
+          String.join("\n", RemedyScript.lines(remedy)),
+          remedy.after().kind());
+    }
+  }
 
-  static List<Stopped> stopped(Advice all) {
+  static List<Stopped> stopped(Advice all, Environment environment) {
     List<Stopped> rows = new ArrayList<>();
     for (StartAdvice advice : all.nodes().values()) {
-      Optional<Script> script =
-          advice
-              .remedy()
-              .map(
-                  remedy ->
-                      new Script(
-                          remedy.host(),
-                          remedy.user().id(),
-                          String.join("\n", RemedyScript.lines(remedy)),
-                          remedy.after().kind()));
       rows.add(
           new Stopped(
-              advice.node(), advice.verdict().kind(), VerdictText.sentence(advice), script));
+              advice.node(),
+              advice.verdict().kind(),
+              environment.withNames(VerdictText.sentence(advice)),
+              advice.remedy().map(Script::of)));
     }
     return rows;
   }
@@ -87,7 +90,7 @@ record FindingsOutput(Advice advice, Findings findings, String connection) {
         .toList();
   }
 
-  List<Row> rows() {
+  List<Row> rows(Environment environment) {
     List<Row> rows = new ArrayList<>();
     for (FindingText text : texts()) {
       FindingSummary summary = text.finding().summary();
@@ -100,9 +103,9 @@ record FindingsOutput(Advice advice, Findings findings, String connection) {
               text.problem(),
               text.effect(),
               step.label(),
-              step.unattendedCommand(connection),
+              step.unattendedCommand(connection).map(environment::named),
               summary.subjects(),
-              text.details()));
+              environment.withNames(tools.complete(text.details()))));
     }
     return rows;
   }
@@ -140,7 +143,7 @@ record FindingsOutput(Advice advice, Findings findings, String connection) {
   }
 
   private void printDetails(Output output, FindingText text) {
-    List<String> lines = text.details();
+    List<String> lines = tools.complete(text.details());
     boolean linesAreSteps =
         text.finding().is(ControllerCheck.NO_CONTROLLER)
             || text.finding().kind().stage() == Stage.APPLICATIONS;

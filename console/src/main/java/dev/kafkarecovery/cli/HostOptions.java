@@ -191,7 +191,7 @@ final class HostOptions {
   void requirePipe(Environment environment) {
     if (environment.terminal() && logFiles.stream().anyMatch(file -> file.matches("(?:\\d+=)?-"))) {
       throw new UsageException(
-          "--broker-log: standard input is a terminal: pipe the log into kafka-unclean-recovery.sh, or name its file");
+          "--broker-log: standard input is a terminal: pipe the log into kafka-recovery brokers, or name its file");
     }
   }
 

@@ -131,4 +131,9 @@ final class Journals {
   static Path stateFolder(Environment environment) {
     return Environment.folder(environment.variables(), "XDG_STATE_HOME", ".local/state");
   }
+
+  /** Where each run gets a salvage directory, unless one is named. */
+  static Path salvageFolder(Environment environment, String clusterId) {
+    return stateFolder(environment).resolve("salvage").resolve(clusterId);
+  }
 }

@@ -17,6 +17,7 @@ import dev.kafkarecovery.plan.ResultCode;
 import dev.kafkarecovery.text.ComputedList;
 import dev.kafkarecovery.text.DecisionText;
 import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.KafkaTools;
 import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ReplicaText;
 import dev.kafkarecovery.text.ResultText;
@@ -132,6 +133,7 @@ final class JsonReport {
   }
 
   private final String tool;
+  private final Environment environment;
   private Optional<ClusterSnapshot> snapshot = Optional.empty();
   private final List<String> warnings = new ArrayList<>();
   private Map<Integer, BrokerRecovery> recovery = Map.of();
@@ -146,7 +148,8 @@ final class JsonReport {
   /** Set if version 1 is printed, which needs some facts that version 2 lacks. */
   private final Optional<ReportV1> versionOne;
 
-  JsonReport(String tool, RunOptions options) {
+  JsonReport(String tool, RunOptions options, Environment environment) {
+    this.environment = environment;
     this.tool = tool;
     versionOne =
         options.jsonVersion().isOne()
@@ -185,7 +188,7 @@ final class JsonReport {
         leader,
         leader.isPresent() ? Optional.of(published(loss)) : Optional.empty(),
         one.brokers(),
-        explanation,
+        environment.withNames(explanation),
         one.partition().replicas().stream().map(ReplicaInfo::of).toList());
   }
 
@@ -243,14 +246,16 @@ final class JsonReport {
   }
 
   /** Version 1 has only elections among existing replicas as results. */
-  synchronized void result(ElectionResult result, Proposal proposal, Supplier<String> line) {
+  synchronized void result(
+      ElectionResult result, Proposal proposal, Supplier<String> line, KafkaTools tools) {
     boolean existing = proposal.newReplicas().isEmpty();
     results.put(
         result.id(),
         () ->
             Result.of(
                 result,
-                existing ? ResultText.clause(result) : ResultText.clause(result, proposal)));
+                tools.complete(
+                    existing ? ResultText.clause(result) : ResultText.clause(result, proposal))));
     if (existing) {
       versionOne.ifPresent(old -> old.result(result));
     } else if (!result.code().outcome().success()) {
@@ -275,7 +280,7 @@ final class JsonReport {
   /** The document in the version that was asked for. */
   synchronized Object document(int exitStatus) {
     if (versionOne.isPresent()) {
-      return versionOne.get().document(planFile, warnings, exitStatus);
+      return versionOne.get().document(planFile, environment.withNames(warnings), exitStatus);
     }
     return new Document(
         VERSION,
@@ -283,7 +288,7 @@ final class JsonReport {
         snapshot.map(ClusterSnapshot::clusterId),
         snapshot.map(ClusterSnapshot::takenAt),
         snapshot.map(ClusterSnapshot::totalPartitions),
-        List.copyOf(warnings),
+        environment.withNames(warnings),
         recovery.values().stream().map(Recovery::of).toList(),
         ComputedList.of(decisions, this::partition),
         results.values().stream().map(Supplier::get).toList(),

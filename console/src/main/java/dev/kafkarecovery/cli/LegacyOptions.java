@@ -144,7 +144,7 @@ final class LegacyOptions {
     }
   }
 
-  /** Of kafka-salvage list and print. */
+  /** Of kafka-recovery saved list and print. */
   static final class Verbose {
     @Mixin
     @SuppressWarnings("unused") // See DebugLogOption.open.
@@ -155,7 +155,7 @@ final class LegacyOptions {
     private boolean verbose;
   }
 
-  /** Of kafka-salvage produce. */
+  /** Of kafka-recovery restore. */
   static final class Produce {
     @Option(names = "--plain", hidden = true)
     boolean plain;
@@ -181,7 +181,7 @@ final class LegacyOptions {
         }
       }
       throw new UsageException(
-          "--resume-after: %s is not among the chosen records; kafka-salvage print shows their epochs and offsets"
+          "--resume-after: %s is not among the chosen records; kafka-recovery saved print shows their epochs and offsets"
               .formatted(position));
     }
   }

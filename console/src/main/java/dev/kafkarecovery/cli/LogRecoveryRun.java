@@ -47,11 +47,7 @@ record LogRecoveryRun(
     while (!environment.stop().requested()) {
       Object document = report(snapshot, failure);
       output.line("");
-      boolean hasReader =
-          options.format() == Output.Format.json
-              ? output.jsonLine(document)
-              : !environment.out().checkError();
-      if (!hasReader) {
+      if (!print(document, status(snapshot), failure)) {
         break;
       }
       Thread.sleep(interval.toMillis());
@@ -64,6 +60,17 @@ record LogRecoveryRun(
       }
     }
     return environment.stop().status().orElse(ExitStatus.FINE);
+  }
+
+  /** False once nobody reads the reports any longer. */
+  private boolean print(Object document, int status, Optional<String> failure) {
+    if (options.format() != Output.Format.json) {
+      return !environment.out().checkError();
+    }
+    if (environment.released()) {
+      return output.jsonLine(document);
+    }
+    return environment.envelope().orElseThrow().printLine(document, status, failure);
   }
 
   /** Prints the table, and returns the same as a JSON document. */
@@ -87,7 +94,7 @@ record LogRecoveryRun(
     if (options.jsonVersion().isOne()) {
       return BrokersV1.document(snapshot, offline, brokers, problems);
     }
-    JsonReport report = new JsonReport(UncleanRecoveryCommand.NAME, options);
+    JsonReport report = new JsonReport(OfflineCommand.TOOL, options, environment);
     report.seen(snapshot, decisions, recovery);
     failure.ifPresent(report::warn);
     return report.document(status(snapshot));

@@ -17,7 +17,7 @@ record MetadataLogsRun(BrokerDisks disks, Duration timeLimit, Output output, Jso
     List<MetadataLog> logs = disks.metadataLogs(timeLimit);
     if (logs.isEmpty()) {
       throw new UsageException(
-          "--show-metadata-logs needs --log-dirs with directories that contain __cluster_metadata-0: each node's metadata.log.dir, by default the first of log.dirs");
+          "ranking metadata logs needs --log-dirs with directories that contain __cluster_metadata-0: each node's metadata.log.dir, by default the first of log.dirs");
     }
     List<String> lines = MetadataLogText.lines(logs);
     output.lines(lines);

@@ -9,10 +9,10 @@ class OnePartition {
       names = "--topic",
       required = true,
       paramLabel = "<topic>",
-      description = "One partition:")
+      description = "The topic of a single partition.")
   private String topic = "";
 
-  @Option(names = "--partition", required = true, paramLabel = "<n>", description = "its number.")
+  @Option(names = "--partition", required = true, paramLabel = "<n>", description = "Its number.")
   private int partition;
 
   TopicPartition id() {

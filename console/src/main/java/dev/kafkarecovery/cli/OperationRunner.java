@@ -175,6 +175,7 @@ final class OperationRunner {
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
     boolean started = true;
     presenter.starting();
+    environment.envelope().ifPresent(JsonEnvelope::forgetAdvice);
     stop.sending();
     try {
       var unused =

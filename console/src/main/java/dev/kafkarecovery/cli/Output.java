@@ -35,6 +35,10 @@ final class Output {
     this.format = format;
   }
 
+  Environment environment() {
+    return environment;
+  }
+
   /** Says nothing on standard output, which has something else. */
   static Output withoutResults(Environment environment) {
     Output output = new Output(environment, Format.json);
@@ -90,12 +94,20 @@ final class Output {
   synchronized void document(Supplier<Object> document) {
     if (format == Format.json && !printed) {
       printed = true;
-      json(document.get(), /* indented= */ true);
+      environment
+          .envelope()
+          .ifPresentOrElse(
+              envelope -> envelope.result(document.get()),
+              () -> json(document.get(), /* indented= */ true));
     }
   }
 
   /** The one document, if it is JSON text already. */
   void rawDocument(String json) {
+    if (environment.envelope().isPresent()) {
+      environment.envelope().get().result(Json.parse(json).orElseThrow());
+      return;
+    }
     try {
       JsonEscaper out = new JsonEscaper(environment.out(), environment.ascii());
       out.write(json);

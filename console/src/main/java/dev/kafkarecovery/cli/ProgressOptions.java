@@ -7,6 +7,7 @@ import dev.kafkarecovery.progress.PrometheusSource;
 import dev.kafkarecovery.progress.RecoverySource;
 import dev.kafkarecovery.progress.SourceAddresses;
 import dev.kafkarecovery.text.Words;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -133,16 +134,25 @@ final class ProgressOptions {
     }
   }
 
-  /** The addresses that work without further options, and that cannot hold a secret. */
+  /** These options, without the addresses that may hold a secret. */
   String asTyped() {
     StringBuilder options = new StringBuilder();
     for (SourceAddresses source : configured()) {
       boolean plain = source.text().replaceAll("https?://|/metrics", "").matches("[\\w.:=,{}-]+");
-      if (plain && !hasLogin() && !jmxTls && metricsNames.isEmpty()) {
+      if (plain) {
         options.append(" --%s %s".formatted(source.kind().setting(), Words.shell(source.text())));
       }
     }
-    return options.toString();
+    if (options.isEmpty()) {
+      return "";
+    }
+    options.append(jmxTls ? " --jmx-tls" : "");
+    options.append(metricsNames.isEmpty() ? "" : " --metrics-names " + Words.shell(metricsNames));
+    options.append(hasLogin() ? " --progress-user " + Words.shell(user) : "");
+    options.append(
+        passwordFile == null ? "" : " --progress-password-file " + Words.path(passwordFile));
+    // A pipe cannot be read a second time.
+    return passwordFile == null || Files.isRegularFile(passwordFile) ? options.toString() : "";
   }
 
   boolean hasLogin() {

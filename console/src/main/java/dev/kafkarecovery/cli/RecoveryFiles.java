@@ -13,7 +13,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The files that kafka-unclean-recovery.sh was asked to write.
+ * The files that a command was asked to write.
  *
  * @param plan {@code -} for standard output
  */
@@ -28,8 +28,8 @@ record RecoveryFiles(
   }
 
   /** Refuses files that cannot be written, before anything is connected to. */
-  void check() {
-    checkWritable(planToStandardOutput() ? null : plan, "--manual-recovery-output-file");
+  void check(String planOption) {
+    checkWritable(planToStandardOutput() ? null : plan, planOption);
     checkWritable(snapshot, "--save-snapshot");
   }
 
@@ -75,7 +75,8 @@ record RecoveryFiles(
       PlanFile.write(plan, made, overwrite);
       report.planFile(plan.toString());
       output.line(PlanFileText.written(size, plan));
-      output.line(PlanFileText.nextStep(connection, plan));
+      // The two tools of KIP-1275 name each other.
+      output.line(environment.withNames(PlanFileText.nextStep(connection, plan)));
     }
   }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What kafka-unclean-recovery.sh was asked to do, after its options were checked.
+ * What a command was asked to do, after its options were checked.
  *
  * @param target empty if no partitions were named
  * @param timeLimit for reading the replicas' logs

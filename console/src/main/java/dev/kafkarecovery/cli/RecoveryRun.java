@@ -46,9 +46,7 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * One run of kafka-unclean-recovery.sh over partitions: it shows them, writes a plan, or elects.
- */
+/** One run over partitions: it shows them, writes a plan, or elects. */
 final class RecoveryRun {
   private final RecoveryRequest request;
   private final Mode mode;
@@ -238,7 +236,9 @@ final class RecoveryRun {
     RecoveryContext context = basis.context();
     ClusterSnapshot snapshot = basis.snapshot();
     Optional<RecoveryPlan> asked = report(sources, snapshot, decisions, basis.advice());
-    Journals.leftUndone(basis.advice(), options.journal(), connection).forEach(output::error);
+    environment
+        .withNames(Journals.leftUndone(basis.advice(), options.journal(), connection))
+        .forEach(output::error);
     elections.warn(Journals.notices(context.log(), basis.history()));
     elections.warn(
         Journals.declaredEarlier(basis.history(), snapshot, request.lostBrokers()).stream()
@@ -412,6 +412,6 @@ final class RecoveryRun {
     elections.hasPlan();
     request
         .files()
-        .writePlan(plan, connection.asTyped(options.journal()), environment, output, report);
+        .writePlan(plan, connection.withAllSources(options.journal()), environment, output, report);
   }
 }

@@ -4,9 +4,7 @@ import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.advice.Step;
 import dev.kafkarecovery.check.replicas.MoveRequest;
-import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
-import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.files.FileException;
@@ -16,18 +14,14 @@ import dev.kafkarecovery.finding.Repair;
 import dev.kafkarecovery.finding.RepairRequest;
 import dev.kafkarecovery.finding.Repaired;
 import dev.kafkarecovery.finding.Unread;
-import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.repair.RepairResult;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.MemoryText;
 import dev.kafkarecovery.text.NextText;
 import dev.kafkarecovery.text.RepairReview;
 import dev.kafkarecovery.text.RepairText;
-import dev.kafkarecovery.text.ReportText;
 import dev.kafkarecovery.text.Review;
-import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.SalvageTarget;
 import java.nio.file.Path;
@@ -36,14 +30,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Spec;
 
-/** What the commands of bin/kafka-repair share: a picocli mixin with their options. */
+/** What the check, the report and the repairs share: a picocli mixin with their options. */
 final class RepairTool {
 
   private static final int GAUGE = 20;
@@ -69,23 +63,24 @@ final class RepairTool {
   @Spec(Spec.Target.MIXEE)
   private @Nullable CommandSpec command;
 
-  @Mixin private final ConnectionOptions connection = new ConnectionOptions();
-  @Mixin private final ChangeOptions change = new ChangeOptions();
+  @Mixin final ConnectionOptions connection = new ConnectionOptions();
+  @Mixin final ChangeOptions change = new ChangeOptions();
 
   @Option(
       names = "--journal",
       paramLabel = "<file>",
       description = "Append to this journal, and read earlier steps from it.")
-  private @Nullable Path journal;
+  @Nullable Path journal;
 
   @Option(
       names = "--output",
       paramLabel = "table|markdown|json",
       description = "Format of standard output.")
-  private Output.Format format = Output.Format.table;
+  Output.Format format = Output.Format.table;
 
-  private final List<String> warnings = new CopyOnWriteArrayList<>();
-  private volatile String clusterId = "";
+  final List<String> warnings = new CopyOnWriteArrayList<>();
+  volatile String clusterId = "";
+  boolean journalMissing;
   private volatile Optional<Advice> checked = Optional.empty();
   private volatile List<RepairResult> changes = List.of();
 
@@ -93,163 +88,11 @@ final class RepairTool {
     return change.dryRun();
   }
 
-  int check(Environment environment) throws InterruptedException {
-    Output output = output(environment);
-    BrokerDisks disks = connection.disksIncludingRunning(environment);
-    CommandAdvice sources =
-        new CommandAdvice(environment, connection, disks, journal, output, Set.of());
-    if (connection.withoutCluster()) {
-      warnings.addAll(sources.withoutCluster());
-      warnings.add(StartText.NO_CLUSTER);
-      output.error(StartText.NO_CLUSTER);
-      return finish(output, ExitStatus.FAILED);
-    }
-
-    try (Cluster cluster = connection.open(environment, disks)) {
-      RecoveryContext context;
-      Advice advice;
-      try {
-        context =
-            sources.connect(
-                context(environment, cluster, sources, Optional.empty(), output),
-                /* throughShells= */ true);
-        advice = sources.readAll(Collector.Scope.WATCHED);
-      } catch (ClusterException e) {
-        warnings.addAll(sources.withoutCluster());
-        throw e;
-      }
-      Findings found = advice.findings().orElseThrow();
-      recall(context, found, found.health().downBrokers(), output);
-      output.title(
-          "%s on %s"
-              .formatted(Words.count(found.health().partitions().size(), "partition"), name()));
-      for (BrokerRecovery broker : advice.recovery().values()) {
-        if (broker.comingBack() || broker.sourceFailed()) {
-          warnings.add(StartText.line(broker));
-          output.line(StartText.line(broker));
-        }
-      }
-      warnings.addAll(sources.verdicts(advice));
-      List<String> paused = connection.leftOnKubernetes();
-      warnings.addAll(paused);
-      output.verbatim(paused);
-      show(advice, output, /* details= */ true);
-      return finish(
-          output,
-          environment
-              .stop()
-              .status()
-              .orElse(found.applicationsWork() ? ExitStatus.FINE : ExitStatus.FAILED));
-    }
-  }
-
-  /**
-   * @param topic the only one to print; null for all
-   * @param fromJournals a cluster ID, or empty for the only one; null to ask the cluster, if any
-   */
-  int report(Environment environment, @Nullable String topic, @Nullable String fromJournals)
-      throws InterruptedException {
-    if (fromJournals != null || !connection.namesCluster()) {
-      Contexts contexts = change.contexts(environment, journal);
-      IncidentLog log =
-          Journals.withIncident(contexts.journals(), fromJournals == null ? "" : fromJournals);
-      clusterId = log.clusterId();
-      Journals.notices(log).forEach(new Output(environment, format)::error);
-      return print(
-          log, log.report(), topic, contexts.readOnly().apply(clusterId).isEmpty(), environment);
-    }
-    Output output = new Output(environment, format);
-    BrokerDisks disks = connection.disksIncludingRunning(environment);
-    try (Cluster cluster = connection.open(environment, disks)) {
-      CommandAdvice sources =
-          new CommandAdvice(environment, connection, disks, journal, output, Set.of());
-      RecoveryContext context =
-          sources.connect(
-              context(environment, cluster, sources, Optional.empty(), output),
-              /* throughShells= */ true);
-      Advice advice = sources.readAll(Collector.Scope.CONFIRMED);
-      Findings found = advice.findings().orElseThrow();
-      recall(context, found, found.health().downBrokers(), output);
-      Optional<IncidentReport> report = context.report().map(one -> one.checked(found.asCheck()));
-      int status = print(context.log(), report, topic, context.readOnly().isEmpty(), environment);
-      if (!advice.steps().isEmpty()) {
-        sources.next(advice).forEach(output::error);
-      }
-      return status;
-    } catch (ClusterException e) {
-      throw new ClusterException(
-          e.kind(),
-          e.getMessage()
-              + ". Add --from-journals to write the report without the cluster, as of the last check.",
-          e);
-    }
-  }
-
-  private int print(
-      IncidentLog log,
-      Optional<IncidentReport> report,
-      @Nullable String topic,
-      boolean write,
-      Environment environment) {
-    Output output = new Output(environment, format);
-    if (report.isEmpty()) {
-      String finding =
-          log.history().unreadable().isEmpty()
-              ? "No incident of %s is in this user's journals."
-              : "It is unknown whether %s had an incident, because a journal could not be read.";
-      output.error(finding.formatted(name()) + " Name a journal with --journal.");
-      return ExitStatus.FAILED;
-    }
-    if (topic != null) {
-      return reportOn(topic, report.get(), environment);
-    }
-    ReportText text = new ReportText(report.get(), name());
-    switch (format) {
-      case table -> output.lines(text.summary(List.of()));
-      case markdown ->
-          new Output(environment, Output.Format.table)
-              .lines(Stream.concat(text.markdown().lines(), text.details().stream()).toList());
-      case json -> output.rawDocument(report.get().json());
-    }
-    if (write) {
-      Journals.writeReport(
-          log,
-          report.get(),
-          connection,
-          format == Output.Format.table ? output : Output.withoutResults(environment));
-    }
-    return ExitStatus.FINE;
-  }
-
-  private int reportOn(String topic, IncidentReport whole, Environment environment) {
-    IncidentReport report =
-        whole
-            .only(topic)
-            .orElseThrow(
-                () ->
-                    new UsageException(
-                        "--topic: the incident did not concern '%s'. It concerned: %s"
-                            .formatted(
-                                topic,
-                                Words.few(
-                                    whole.topics().stream()
-                                        .map(IncidentReport.Topic::topic)
-                                        .toList(),
-                                    20))));
-    Output output = new Output(environment, Output.Format.table);
-    if (format == Output.Format.json) {
-      output.rawDocument(report.json());
-    } else {
-      output.lines(new ReportText(report, name()).forOwners(format == Output.Format.markdown));
-    }
-    return ExitStatus.FINE;
-  }
-
   /**
    * Journals which brokers are down, and tells of the journals and of declarations that this run
    * lacks.
    */
-  private void recall(RecoveryContext context, Findings found, Set<Integer> lost, Output output) {
+  void recall(RecoveryContext context, Findings found, Set<Integer> lost, Output output) {
     ClusterSnapshot cluster = context.log().witness().brokers(found.health().cluster());
     List<String> notices =
         new ArrayList<>(
@@ -395,7 +238,7 @@ final class RepairTool {
     }
   }
 
-  private RecoveryContext context(
+  RecoveryContext context(
       Environment environment,
       Cluster cluster,
       CommandAdvice sources,
@@ -422,41 +265,45 @@ final class RepairTool {
         .map(MemoryText::missing)
         .ifPresent(
             notice -> {
+              journalMissing = true;
               warnings.add(notice);
               output.error(notice);
             });
     return context;
   }
 
-  private String name() {
+  String name() {
     return connection.clusterName().isEmpty() ? clusterId : connection.clusterName();
   }
 
-  private void show(Advice advice, Output output, boolean details) {
+  void show(Advice advice, Output output, boolean details) {
     checked = Optional.of(advice);
     advice.findings().flatMap(FindingText::limit).ifPresent(warnings::add);
-    new FindingsOutput(advice, connection.withAllSources(journal)).print(output, details);
+    new FindingsOutput(advice, connection.withAllSources(journal), connection.kafkaTools())
+        .print(output, details);
   }
 
-  private Output output(Environment environment) {
+  Output output(Environment environment) {
     Output output = new Output(environment, format);
     environment
         .stop()
         .lastWords(
             (reason, status) -> {
               warnings.add(reason);
-              output.document(() -> document(status));
+              output.document(() -> document(status, output.environment()));
             });
     return output;
   }
 
-  private int finish(Output output, int status) {
-    output.document(() -> document(status));
+  int finish(Output output, int status) {
+    output.document(() -> document(status, output.environment()));
     return status;
   }
 
-  private Document document(int status) {
+  private Document document(int status, Environment environment) {
     Optional<Findings> findings = checked.flatMap(Advice::findings);
+    String options =
+        environment.released() ? connection.asTyped(journal) : connection.withAllSources(journal);
     return new Document(
         1,
         clusterId,
@@ -464,9 +311,30 @@ final class RepairTool {
         dryRun(),
         findings.map(Findings::applicationsWork),
         findings.map(Findings::finished),
-        checked.map(advice -> new FindingsOutput(advice, connection.asTyped(journal)).rows()),
-        checked.map(FindingsOutput::stopped),
+        checked.map(
+            advice ->
+                new FindingsOutput(advice, options, connection.kafkaTools()).rows(environment)),
+        checked.map(advice -> FindingsOutput.stopped(advice, environment)),
         changes,
-        warnings);
+        environment.withNames(warnings));
+  }
+
+  static void alone(String option, boolean combined) {
+    if (combined) {
+      throw new UsageException(
+          option + " is a repair of its own: run it without the options of other repairs");
+    }
+  }
+
+  static Set<String> given(@Nullable Set<String> names) {
+    return names == null ? Set.of() : names;
+  }
+
+  /** Not an error, so that a command can be repeated after it has succeeded. */
+  static void warnUnmatched(
+      @Nullable Set<String> names, Predicate<String> matched, String message, Output output) {
+    given(names).stream()
+        .filter(matched.negate())
+        .forEach(name -> output.error(message.replace("%s", name)));
   }
 }

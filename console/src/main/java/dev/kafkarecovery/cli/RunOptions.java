@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
 import dev.kafkarecovery.workflow.SalvageTarget;
 import java.nio.file.Path;
@@ -22,15 +23,14 @@ final class RunOptions extends ChangeOptions {
   @Option(
       names = "--salvage-dir",
       paramLabel = "<dir>",
-      description = "First save the records that elections truncate.")
+      description = "Where truncated records are saved first, or none.")
   private @Nullable Path salvageDir;
 
   @Option(
       names = "--recovery-election-attempts",
       paramLabel = "<n>",
-      defaultValue = "3",
       description = "Retries of an election after a transient failure. Default: 3.")
-  private int attempts;
+  private int attempts = 3;
 
   @Option(
       names = "--journal",
@@ -66,19 +66,35 @@ final class RunOptions extends ChangeOptions {
 
   /** What the elections of this command work with. */
   RecoveryContext context(Environment environment, Cluster cluster, ClusterSnapshot seen) {
-    Optional<SalvageTarget> salvage =
-        Optional.ofNullable(salvageDir)
-            .filter(directory -> !directory.toString().equals("none"))
-            .map(
-                directory ->
-                    new SalvageTarget(directory, /* folderPerRun= */ false, legacy.withoutSalvage));
     RecoveryContext context =
         contexts(environment, journal)
-            .savingTo(id -> salvage)
+            .savingTo(id -> salvage(environment, id))
             .withRetries(attempts)
             .open(cluster, seen.clusterId());
     context.log().observe(seen);
     return context;
+  }
+
+  /** The verbs save by default, as the console does. The released programs only when told to. */
+  private Optional<SalvageTarget> salvage(Environment environment, String clusterId) {
+    boolean saves =
+        salvageDir == null ? !environment.released() : !salvageDir.toString().equals("none");
+    if (!saves) {
+      return Optional.empty();
+    }
+    Optional<Path> directory = Optional.ofNullable(salvageDir);
+    if (directory.isEmpty()) {
+      directory =
+          new IncidentLog(Journals.store(journal, environment), clusterId)
+              .history()
+              .salvage()
+              .sharedDirectory();
+    }
+    return Optional.of(
+        new SalvageTarget(
+            directory.orElse(Journals.salvageFolder(environment, clusterId)),
+            /* folderPerRun= */ directory.isEmpty(),
+            legacy.withoutSalvage));
   }
 
   @Override

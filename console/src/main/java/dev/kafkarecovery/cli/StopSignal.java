@@ -19,6 +19,7 @@ public final class StopSignal {
   private final PrintStream err;
   private final IntConsumer leave;
   private ObjIntConsumer<String> lastWords = (reason, exitStatus) -> {};
+  private volatile ObjIntConsumer<String> afterLastWords = (reason, exitStatus) -> {};
   private boolean sending;
   private boolean changed;
   private String sent = "nothing was sent";
@@ -57,6 +58,12 @@ public final class StopSignal {
       words = lastWords;
     }
     words.accept(reason, exitStatus);
+    afterLastWords.accept(reason, exitStatus);
+  }
+
+  /** What is printed then, whichever command runs. */
+  void afterLastWords(ObjIntConsumer<String> words) {
+    afterLastWords = words;
   }
 
   /** From now on requests are under way that change the cluster. */

@@ -19,7 +19,7 @@ final class TargetOptions {
       names = "--path-to-json-file",
       paramLabel = "<file>",
       converter = StandardInput.class,
-      description = "Format: {\"partitions\":[{\"topic\":\"foo\",\"partitions\":[0,3]}]}.")
+      description = "Or these: {\"partitions\":[{\"topic\":\"foo\", \"partitions\":[0,3]}]}.")
   private @Nullable Path input;
 
   @ArgGroup(exclusive = false)

@@ -6,7 +6,8 @@ import dev.kafkarecovery.files.JournalStore;
 import dev.kafkarecovery.quorum.DifferingLogs;
 import dev.kafkarecovery.quorum.WholeLogs;
 import dev.kafkarecovery.startup.StoppedCluster;
-import dev.kafkarecovery.text.Program;
+import dev.kafkarecovery.text.RestoreText;
+import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.IncidentLog;
 import java.nio.file.Path;
@@ -46,9 +47,7 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
     if (saved > 0 && !dryRun) {
       output.line(
           "To restore a topic, create it again, and then: "
-              + Program.SALVAGE.command(
-                  "produce %s --topic TOPIC --to-topic TOPIC --into-source-topic --bootstrap-server HOST:PORT"
-                      .formatted(Words.path(directory))));
+              + RestoreText.wholeLog(Words.path(directory), connection.asTyped()));
     }
     return result.failed().isEmpty() && topics.isEmpty() && saved > 0
         ? ExitStatus.FINE
@@ -80,7 +79,7 @@ record WholeLogsRun(Environment environment, ConnectionOptions connection, Outpu
     } else if (report(result, "differing range", directory, dryRun) > 0 && !dryRun) {
       output.line(
           "Once the cluster serves, %s leads to restoring what the leaders lack."
-              .formatted(Program.REPAIR.command("check")));
+              .formatted(Verb.CHECK.command()));
     }
     return result.failed().isEmpty() && problems.isEmpty() ? ExitStatus.FINE : ExitStatus.FAILED;
   }

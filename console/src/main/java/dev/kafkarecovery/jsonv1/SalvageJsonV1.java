@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** The documents of kafka-salvage list and print. */
+/** The documents of kafka-recovery saved list and print. */
 public final class SalvageJsonV1 {
   private SalvageJsonV1() {}
 

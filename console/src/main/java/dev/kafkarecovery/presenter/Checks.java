@@ -144,12 +144,18 @@ public final class Checks {
     return Ticker.SYSTEM.since(begun);
   }
 
-  private static Checked worded(Findings findings) {
+  private Checked worded(Findings findings) {
     List<Step> steps = new ArrayList<>();
     for (Finding<?> finding : findings.all()) {
       FindingText text = FindingText.of(finding, findings, "");
       String label = new StepText(finding.step(), findings).label();
-      steps.add(new Step(finding, text.problem(), text.effect(), label, text.details()));
+      steps.add(
+          new Step(
+              finding,
+              text.problem(),
+              text.effect(),
+              label,
+              desk.kafkaTools().complete(text.details())));
     }
     Optional<IncidentReport> report = findings.report();
     return new Checked(

@@ -248,7 +248,7 @@ public final class CollectStep {
     if (folder.isEmpty()) {
       app.open(
           TextScreen.of(
-              app, "Collect", List.of("--salvage-dir is none: use kafka-salvage collect.")));
+              app, "Collect", List.of("--salvage-dir is none: use kafka-recovery save.")));
       return;
     }
     CollectWorkflow workflow =

@@ -104,7 +104,8 @@ public final class Elections {
             TextScreen.of(
                 app,
                 RunText.NOTHING_TO_SEND,
-                new ProposalText(proposal, incident.advice()).rejected()));
+                desk.kafkaTools()
+                    .complete(new ProposalText(proposal, incident.advice()).rejected())));
       }
       return;
     }
@@ -115,6 +116,7 @@ public final class Elections {
             desk.connection().name(),
             proposal,
             one -> new ProposalText(one, advice),
+            desk.kafkaTools(),
             notices,
             draft.workflow().isPresent());
     ConsentScreen screen =
@@ -303,7 +305,7 @@ public final class Elections {
           report.orders().isEmpty() && faults.isEmpty(),
           Stream.concat(
                   ResultText.causes(report.results(), "not elected").stream()
-                      .map(cause -> cause.headline() + "."),
+                      .map(cause -> desk.kafkaTools().complete(cause.headline()) + "."),
                   Stream.of(RunText.totals(report, workflow.proposal())))
               .toList(),
           faults);

@@ -252,8 +252,7 @@ final class SegmentStep {
                       .collectFolder()
                       .orElseThrow(
                           () ->
-                              new FileException(
-                                  "--salvage-dir is none: use kafka-salvage collect."));
+                              new FileException("--salvage-dir is none: use kafka-recovery save."));
               review(one.basis(), copies, folder);
               return "";
             }));

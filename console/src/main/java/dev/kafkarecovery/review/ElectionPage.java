@@ -8,6 +8,7 @@ import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Role;
 import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.KafkaTools;
 import dev.kafkarecovery.text.Notice;
 import dev.kafkarecovery.text.ProposalText;
 import dev.kafkarecovery.text.RunText;
@@ -58,6 +59,7 @@ public final class ElectionPage implements Page {
   }
 
   private final App app;
+  private final KafkaTools tools;
   private final String cluster;
   private final Function<Proposal, ProposalText> words;
   private final List<Notice> leading;
@@ -93,11 +95,13 @@ public final class ElectionPage implements Page {
       String cluster,
       Proposal proposal,
       Function<Proposal, ProposalText> words,
+      KafkaTools tools,
       List<Notice> leading,
       boolean salvages) {
     this.app = app;
     this.cluster = cluster;
     this.words = words;
+    this.tools = tools;
     this.leading = leading;
     this.salvages = salvages;
     rows =
@@ -197,7 +201,7 @@ public final class ElectionPage implements Page {
 
   private void open() {
     Notice notice = items.get(Math.min(cursor, items.size() - 1)).notice();
-    app.open(TextScreen.of(app, notice.headline(), notice.details()));
+    app.open(TextScreen.of(app, notice.headline(), tools.complete(notice.details())));
   }
 
   @Override

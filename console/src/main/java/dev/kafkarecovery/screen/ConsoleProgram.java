@@ -12,6 +12,7 @@ import dev.kafkarecovery.terminal.KeyReader;
 import dev.kafkarecovery.terminal.LanternaDisplay;
 import dev.kafkarecovery.terminal.Theme;
 import dev.kafkarecovery.terminal.Traits;
+import dev.kafkarecovery.text.KafkaTools;
 import dev.kafkarecovery.text.LostBrokerText;
 import dev.kafkarecovery.text.Sanitizer;
 import dev.kafkarecovery.ui.App;
@@ -64,6 +65,7 @@ public final class ConsoleProgram {
       Optional<SnapshotFile.Saved> snapshot,
       String address,
       Supplier<String> options,
+      KafkaTools kafkaTools,
       String name,
       Optional<String> readOnly,
       Set<Integer> lostBrokers,

@@ -89,7 +89,7 @@ final class Session {
                     ? setup.settings().profiles().apply(id).name()
                     : setup.name(),
             setup.readOnly());
-    Desk desk = new Desk(app, jobs, incident, connection);
+    Desk desk = new Desk(app, jobs, incident, connection, setup.kafkaTools());
     checks = new Checks(desk);
     reports = new ReportKeeper(desk, checks);
     memory = new Memory(desk, setup.disks());

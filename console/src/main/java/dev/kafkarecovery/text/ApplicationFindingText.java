@@ -100,7 +100,7 @@ final class ApplicationFindingText implements FamilyText<ApplicationCheck.Step> 
           new StepWords(
               "take the steps, dismiss",
               "Once the applications' steps, which a check lists, are done",
-              Optional.of(Program.REPAIR.command("dismiss applications")));
+              Optional.of(Verb.DISMISS.command("applications")));
     };
   }
 

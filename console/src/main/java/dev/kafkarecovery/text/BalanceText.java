@@ -66,7 +66,7 @@ public final class BalanceText {
         .ifPresent(facts::add);
     if (balances.stream().anyMatch(SalvageBalance::interrupted)) {
       facts.add(
-          "A restore was cut short or is still running. Repeat kafka-salvage produce to finish and count it.");
+          "A restore was cut short or is still running. Repeat kafka-recovery restore to finish and count it.");
     }
     balances.stream()
         .flatMap(

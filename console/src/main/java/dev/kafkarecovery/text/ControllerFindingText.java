@@ -37,7 +37,7 @@ final class ControllerFindingText implements FamilyText<ControllerCheck.Step> {
             ControllerCheck.REBUILD_UNFINISHED,
             "rebuilt voter",
             "without its broker",
-            "`kafka-repair quorum` has begun to rebuild a combined node, and its broker does not serve yet. Its steps come before any election or move.",
+            "`kafka-recovery quorum` has begun to rebuild a combined node, and its broker does not serve yet. Its steps come before any election or move.",
             ControllerFindingText::rebuilding),
         new Entry<>(
             ControllerCheck.VOTERS_REPLACED,
@@ -62,7 +62,7 @@ final class ControllerFindingText implements FamilyText<ControllerCheck.Step> {
   public StepWords words(ControllerCheck.Step action, NextStep step, Findings all) {
     boolean zooKeeper =
         all.health().cluster().controllers().filter(Controllers::zooKeeper).isPresent();
-    Optional<String> command = Optional.of(Program.REPAIR.command(zooKeeper ? "check" : "quorum"));
+    Optional<String> command = Optional.of((zooKeeper ? Verb.CHECK : Verb.QUORUM).command());
     return switch (action) {
       case RESTORE_CONTROLLER ->
           new StepWords(

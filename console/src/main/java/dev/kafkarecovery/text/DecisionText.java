@@ -167,7 +167,7 @@ public final class DecisionText {
     risksOfReturn(decision, sentences);
     if (decision.start() == StartAdvice.Step.SAVE) {
       sentences.add(
-          "Salvage before you start %s (kafka-salvage collect): a start truncates records that are not saved."
+          "Salvage before you start %s (kafka-recovery save): a start truncates records that are not saved."
               .formatted(brokers));
     } else if (decision.returnsWhole()) {
       sentences.add(

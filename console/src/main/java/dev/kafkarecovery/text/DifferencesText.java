@@ -30,8 +30,8 @@ final class DifferencesText {
             "Save first: other replicas lack up to %s%s of %s. If Kafka elects one of those, the records are truncated."
                 .formatted(Words.count(offsets, "record"), size, Words.few(logs))),
         AdviceLine.command(
-            Program.SALVAGE.command(
-                "collect %s --differences %s"
+            Verb.SAVE.command(
+                "%s --differences %s"
                     .formatted(unsaved.directory().map(Words::path).orElse("DIR"), disks))),
         AdviceLine.detail(
             "Any directory with room will do. If you cannot save them or cannot wait, %s, at the risk of losing them."

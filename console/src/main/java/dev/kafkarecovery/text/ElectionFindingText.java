@@ -77,15 +77,11 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
           new StepWords(
               "save the stray logs",
               "While such a broker is stopped, with DISKS set to its log directories",
-              Optional.of(
-                  Program.SALVAGE.command(
-                      "collect stray-logs --whole-logs --log-dirs \"${DISKS:?}\"")));
+              Optional.of(Verb.SAVE.command("stray-logs --whole-logs --log-dirs \"${DISKS:?}\"")));
       case FIND_OLD_DISK -> new StepWords("find the old disk", "", Optional.empty());
       case REPORT ->
           new StepWords(
-              "tell the owners",
-              "For the topics' owners",
-              Optional.of(Program.REPAIR.command("report")));
+              "tell the owners", "For the topics' owners", Optional.of(Verb.REPORT.command()));
       case SET_OFFSETS -> new StepWords("tell the owners", "", Optional.empty());
     };
   }
@@ -103,12 +99,12 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
       return new StepWords(
           "hold, read the disk",
           "Hold %s at once, with the commands below the start verdict. Then".formatted(names),
-          Optional.of(Program.REPAIR.command("readers")));
+          Optional.of(Verb.READERS.command()));
     }
     return new StepWords(
         "keep down, read the disk",
         "Before %s may start, with DISKS set to the log directories".formatted(names),
-        Optional.of(Program.REPAIR.command("check --log-dirs \"${DISKS:?}\"")));
+        Optional.of(Verb.CHECK.command("--log-dirs \"${DISKS:?}\"")));
   }
 
   private static Description oldLeaders(Finding<OldLeader> finding, Findings all) {
@@ -189,7 +185,7 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
     }
     return new Description(
         "records not served",
-        "These folders may have the only copy of their records. A broker sets its logs aside when it starts under another ID, or when the controllers have lost their metadata. Save them with kafka-salvage collect --whole-logs. Once they are saved or not needed, move them out of the log directory.",
+        "These folders may have the only copy of their records. A broker sets its logs aside when it starts under another ID, or when the controllers have lost their metadata. Save them with kafka-recovery save --whole-logs. Once they are saved or not needed, move them out of the log directory.",
         lines);
   }
 
@@ -205,7 +201,7 @@ final class ElectionFindingText implements FamilyText<ElectionCheck.Step> {
     }
     return new Description(
         "loss unknown",
-        "The only in-sync replica returned with another log directory, and these began again at offset 0. Any earlier records are missing. If the old disk exists, save them with kafka-salvage collect --whole-logs.",
+        "The only in-sync replica returned with another log directory, and these began again at offset 0. Any earlier records are missing. If the old disk exists, save them with kafka-recovery save --whole-logs.",
         lines);
   }
 }

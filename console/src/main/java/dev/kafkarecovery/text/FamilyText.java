@@ -53,11 +53,10 @@ interface FamilyText<A extends NextStep.Action> {
   /** How to dismiss a finding, after a clause that says what for. */
   record Dismissal(String lead, Unfinished work) {
     String sentence(String connection) {
-      String arguments =
-          "dismiss %s %s".formatted(work.name().toLowerCase(Locale.ROOT), connection);
+      String arguments = work.name().toLowerCase(Locale.ROOT) + " " + connection;
       return connection.isEmpty()
           ? lead + ", press x."
-          : lead + ": " + Program.REPAIR.command(arguments);
+          : lead + ": " + Verb.DISMISS.command(arguments);
     }
   }
 
@@ -71,7 +70,7 @@ interface FamilyText<A extends NextStep.Action> {
   record StepWords(String label, String lead, Optional<String> command) {
     /** Without a repair, its command checks again. */
     StepWords(String label, String lead) {
-      this(label, lead, Optional.of(Program.REPAIR.command("check")));
+      this(label, lead, Optional.of(Verb.CHECK.command()));
     }
   }
 

@@ -96,28 +96,28 @@ final class FaultText {
       step = "Its reassignment will then complete, and delete that folder. " + step;
     }
 
-    String server =
-        Words.shell(health.cluster().broker(partition.leader()).orElseThrow().address());
     List<String> commands = new ArrayList<>();
     if (cancel) {
-      commands.add(reassign(server, partition.id(), order, "--cancel --preserve-throttles"));
+      commands.add(reassign(partition.id(), order, "--cancel --preserve-throttles"));
     }
     if (reorder) {
-      commands.add(reassign(server, partition.id(), order, "--execute --additional"));
+      commands.add(reassign(partition.id(), order, "--execute --additional"));
     }
     commands.add(
-        "kafka-leader-election.sh --bootstrap-server %s --election-type preferred --topic=%s --partition %d"
-            .formatted(server, Words.shell(partition.id().topic()), partition.id().partition()));
-    return "%s (on a host that reaches the brokers, with client properties if they need them): %s"
+        "kafka-leader-election.sh %s --election-type preferred --topic=%s --partition %d"
+            .formatted(
+                KafkaTools.CONNECTION,
+                Words.shell(partition.id().topic()),
+                partition.id().partition()));
+    return "%s (on a host that reaches the brokers): %s"
         .formatted(step, String.join(" && ", commands));
   }
 
-  private static String reassign(
-      String server, TopicPartition id, List<Integer> replicas, String action) {
+  private static String reassign(TopicPartition id, List<Integer> replicas, String action) {
     String json =
         "{\"partitions\":[{\"topic\":\"%s\",\"partition\":%d,\"replicas\":%s}]}"
             .formatted(id.topic(), id.partition(), replicas.toString().replace(" ", ""));
-    return "echo %s | kafka-reassign-partitions.sh --bootstrap-server %s --reassignment-json-file /dev/stdin %s"
-        .formatted(Words.shell(json), server, action);
+    return "echo %s | kafka-reassign-partitions.sh %s --reassignment-json-file /dev/stdin %s"
+        .formatted(Words.shell(json), KafkaTools.CONNECTION, action);
   }
 }

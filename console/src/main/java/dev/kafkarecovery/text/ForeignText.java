@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.Optional;
 
 /** Elections that others made, and where they were looked for. */
-final class ForeignText {
+public final class ForeignText {
 
   static final String COMMITS_DESTROYED =
       "Any group that was stored there has lost all its commits, and kafka-consumer-groups.sh --describe shows none for it. Its consumers start where auto.offset.reset says: by default at the end, which skips every record that they have not read. Set such a group's offsets with --reset-offsets before they start.";
@@ -130,10 +130,7 @@ final class ForeignText {
     List<String> read = new ArrayList<>();
     List<String> failed = new ArrayList<>();
     for (Searched one : sources) {
-      String name =
-          "the "
-              + name(one.source())
-              + (one.node() == ElectionTraces.NO_NODE ? "" : " of node " + one.node());
+      String name = name(one);
       if (!one.problem().isEmpty()) {
         failed.add("%s (%s)".formatted(name, one.problem()));
       }
@@ -149,6 +146,12 @@ final class ForeignText {
       sentences.add("Not searched, or not in full: %s.".formatted(Words.few(failed, 3)));
     }
     return sentences.isEmpty() ? Optional.empty() : Optional.of(String.join(" ", sentences));
+  }
+
+  public static String name(Searched source) {
+    return "the "
+        + name(source.source())
+        + (source.node() == ElectionTraces.NO_NODE ? "" : " of node " + source.node());
   }
 
   private static String reach(Searched one, Instant day) {

@@ -57,7 +57,7 @@ public final class MetadataLogText {
     }
     lines.add(
         "Do not copy it by hand: it may lack topics that the brokers have, and this ranking does not tell whether a node is safe to start. %s checks both."
-            .formatted(Program.REPAIR.command("quorum")));
+            .formatted(Verb.QUORUM.command()));
     new TreeMap<>(newest.voterDirectories())
         .forEach(
             (id, directory) ->

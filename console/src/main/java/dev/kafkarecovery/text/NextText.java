@@ -63,9 +63,7 @@ public record NextText(Advice advice, Step step) {
           lines.add("  " + optional.line(connection));
         }
       }
-      lines.add(
-          "No required step is left. For what was lost: "
-              + Program.REPAIR.command("report " + connection));
+      lines.add("No required step is left. For what was lost: " + Verb.REPORT.command(connection));
     }
     return lines;
   }

@@ -18,8 +18,7 @@ public final class OrderText {
         .formatted(
             mayBeRunning ? "An earlier run, or one still in progress," : "An earlier run",
             Words.count(partitions, "partition"),
-            Program.UNCLEAN_RECOVERY.command(
-                connectionOptions + " --restore-order " + Words.path(journal)));
+            Verb.ORDER.command(Words.path(journal) + " " + connectionOptions));
   }
 
   /** What would become of each order, by a dry run. */

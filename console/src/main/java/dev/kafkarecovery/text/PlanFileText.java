@@ -34,9 +34,7 @@ public final class PlanFileText {
   }
 
   public static String nextStep(String connectionOptions, Path planFile) {
-    return "Review it, then: "
-        + Program.ELECT_LEADERS.command(
-            connectionOptions + " --path-to-json-file " + Words.path(planFile));
+    return "Review it, then: " + Verb.APPLY.command(Words.path(planFile) + " " + connectionOptions);
   }
 
   /** What the console is about to write. */

@@ -96,7 +96,7 @@ public final class PodText {
     if (pod.needsReader()) {
       lines.add(
           AdviceLine.detail(
-              "To read its disk, add a reader: a container that mounts its volumes read-only (kafka-repair readers, or R in the console)."));
+              "To read its disk, add a reader: a container that mounts its volumes read-only (kafka-recovery brokers readers, or R in the console)."));
     } else if (advice.faulty() && pod.runs()) {
       lines.add(AdviceLine.detail("Its disk is judged between two starts: look again then."));
     }

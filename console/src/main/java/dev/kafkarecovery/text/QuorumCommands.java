@@ -155,8 +155,8 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
         AdviceLine.detail(
             "The disks that were read lack their records, so waiting does not help, whatever the review says. The ISRs are those of the copied log: the lost brokers may have accepted later writes, which no figure includes."),
         command(
-            Program.UNCLEAN_RECOVERY.command(
-                "--path-to-json-file %s --automated-recovery %s--salvage-dir %s %s"
+            Verb.ELECT.command(
+                "--path-to-json-file %s %s--salvage-dir %s %s"
                     .formatted(
                         Words.path(advice.toElect()),
                         gone.isEmpty() ? "" : "--lost-brokers " + list(gone) + " ",
@@ -202,7 +202,7 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
   }
 
   String again(QuorumChoices choices) {
-    StringBuilder options = new StringBuilder("quorum " + connection);
+    StringBuilder options = new StringBuilder(connection);
     choices
         .configs()
         .others()
@@ -217,7 +217,7 @@ record QuorumCommands(QuorumAdvice advice, String connection) {
       options.append(" --lost-nodes ").append(list(choices.lost()));
     }
     choices.keep().ifPresent(node -> options.append(" --keep-metadata-of ").append(node));
-    return Program.REPAIR.command(options.toString());
+    return Verb.QUORUM.command(options.toString());
   }
 
   private static String list(Collection<Integer> nodes) {

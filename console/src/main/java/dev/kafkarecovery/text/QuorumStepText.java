@@ -120,8 +120,8 @@ public final class QuorumStepText {
             "Save the logs of %s on node %d first: the metadata lacks them, so they are set aside."
                 .formatted(Words.few(topics, 20), node)),
         command(
-            Program.SALVAGE.command(
-                "collect %s --whole-logs=%s %s"
+            Verb.SAVE.command(
+                "%s --whole-logs=%s %s"
                     .formatted(
                         Words.path(advice.wholeLogs()),
                         Words.shell(String.join(",", topics)),
@@ -181,7 +181,7 @@ public final class QuorumStepText {
                 .formatted(QuorumText.nodes(missing.stream().map(Controllers.Member::id).toList()));
     return List.of(
         AdviceLine.of(rest + " Partitions and groups were not checked."),
-        action("Next", "esc", Program.REPAIR.command("check " + connection)));
+        action("Next", "esc", Verb.CHECK.command(connection)));
   }
 
   private List<AdviceLine> read(QuorumStep step) {
@@ -189,7 +189,7 @@ public final class QuorumStepText {
       return List.of(
           AdviceLine.of(
               "Add readers to the pods whose Kafka does not run: %s.".formatted(step.reason())),
-          action("Next", "esc, and then R", Program.REPAIR.command("readers " + connection)),
+          action("Next", "esc, and then R", Verb.READERS.command(connection)),
           verify("Q"));
     }
     List<AdviceLine> lines =
@@ -434,7 +434,7 @@ public final class QuorumStepText {
       lines.add(
           next(
               "Next, for its faults and their remedy: "
-                  + Program.REPAIR.command("check " + printed.withComparedDisks(node))));
+                  + Verb.CHECK.command(printed.withComparedDisks(node))));
     }
     if (verdict(node).has(StartRisk.Kind.LEADS_EMPTY)) {
       lines.add(

@@ -37,7 +37,7 @@ public final class QuorumText {
     lines.add(
         "%s, or Q in the console, reads the nodes and gives the steps%s."
             .formatted(
-                Program.REPAIR.command("quorum"),
+                Verb.QUORUM.command(),
                 quorum.lost() ? "" : ". Check the controllers' logs and their network too"));
     if (brokers.stream().anyMatch(Broker::serving)) {
       lines.addAll(GapText.unreachableLeaders(brokers, partitionsNamed));

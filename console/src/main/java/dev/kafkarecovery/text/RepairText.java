@@ -122,10 +122,7 @@ public final class RepairText {
     if (report.lastCheck().isPresent()) {
       facts.addAll(lastCheck(report, report.lastCheck().get(), named));
     } else {
-      facts.add(
-          "Not checked yet: "
-              + Program.REPAIR.command("check")
-              + " tells whether applications work.");
+      facts.add("Not checked yet: " + Verb.CHECK.command() + " tells whether applications work.");
     }
 
     return facts;

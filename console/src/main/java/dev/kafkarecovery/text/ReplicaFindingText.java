@@ -22,7 +22,7 @@ import java.util.Optional;
 /** The words for findings about leaders and replicas. */
 final class ReplicaFindingText implements FamilyText<Step> {
   private static final String MOVE_BEGUN =
-      "A move has begun. If no console or kafka-repair is running it any more, continue it: Kafka does not send its remaining steps or remove its throttle.";
+      "A move has begun. If no console or command is running it any more, continue it: Kafka does not send its remaining steps or remove its throttle.";
 
   @Override
   public List<Entry<?>> findings() {
@@ -92,12 +92,7 @@ final class ReplicaFindingText implements FamilyText<Step> {
   public StepWords words(Step action, NextStep step, Findings all) {
     return switch (action) {
       case ELECT ->
-          new StepWords(
-              "bring back, or elect",
-              "Run",
-              Optional.of(
-                  Program.UNCLEAN_RECOVERY.command(
-                      "--all-offline-partitions --show-replica-info")));
+          new StepWords("bring back, or elect", "Run", Optional.of(Verb.PARTITIONS.command()));
       case MOVE -> new StepWords("move replicas", "If %s will not come back".formatted(down(all)));
       case CONTINUE_MOVE -> new StepWords("continue the move", "Run");
       case LOWER_MIN_ISR -> new StepWords("lower min ISR", "Run");

@@ -191,7 +191,7 @@ public record ReportText(IncidentReport report, String cluster) {
     List<String> reminders = new ArrayList<>();
     if (net.needsRemoteCopy()) {
       reminders.add(
-          "copy the remote segments that kafka-salvage segments lists, before Kafka deletes them, and collect them.");
+          "copy the remote segments that kafka-recovery save segments lists, before Kafka deletes them, and save them.");
     }
     RepairText.lowered(report).ifPresent(reminders::add);
     return reminders;
@@ -322,7 +322,7 @@ public record ReportText(IncidentReport report, String cluster) {
   private List<String> notes() {
     List<String> notes = new ArrayList<>(List.of(TIMES));
     notes.add(
-        "A count with \"up to\" is of offsets, some of which may hold no record. kafka-repair report --output markdown adds tables of each partition and each repair.");
+        "A count with \"up to\" is of offsets, some of which may hold no record. kafka-recovery report --output markdown adds tables of each partition and each repair.");
     // Releases before 0.4.0 journalled a declaration only in the loss that it caused.
     Set<Integer> lost =
         new TreeSet<>(
@@ -371,7 +371,7 @@ public record ReportText(IncidentReport report, String cluster) {
             directory ->
                 notes.add(
                     "To see the saved records: "
-                        + Program.SALVAGE.command("list " + Words.path(Path.of(directory)))));
+                        + Verb.SAVED_LIST.command(Words.path(Path.of(directory)))));
     report.unread().forEach(what -> notes.add(notCovered(what)));
     report.journals().forEach(journal -> notes.add("Journal: " + Words.place(Path.of(journal))));
     return notes;

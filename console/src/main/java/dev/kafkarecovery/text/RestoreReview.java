@@ -42,7 +42,17 @@ public record RestoreReview(RestoreProposal proposal) {
   private static final int PREVIEW_ROWS = 200;
 
   private static final Map<Fate, String> INCLUDING =
-      Map.of(Fate.REMOVED_SINCE, "--again", Fate.POSSIBLY_DELETED, "--with-possibly-deleted");
+      Map.of(
+          Fate.REMOVED_SINCE,
+          "--again",
+          Fate.POSSIBLY_DELETED,
+          "--with-possibly-deleted",
+          Fate.ABANDONED,
+          "--with-abandoned",
+          Fate.POSSIBLY_RESENT,
+          "--with-possibly-resent",
+          Fate.OPEN_TRANSACTION,
+          "--with-open-transactions");
   private static final Map<Fate, String> EXCLUDING =
       Map.of(
           Fate.ABANDONED,
@@ -52,10 +62,17 @@ public record RestoreReview(RestoreProposal proposal) {
           Fate.OPEN_TRANSACTION,
           "--skip-open-transactions");
 
-  /** Without a preview: the output of a command ends up in logs, where records do not belong. */
-  public Review withOptions(Function<Cause, String> advice) {
+  /**
+   * Without a preview: the output of a command ends up in logs, where records do not belong.
+   *
+   * @param skipOptions whether the command restores doubtful records unless it is told to skip them
+   */
+  public Review withOptions(Function<Cause, String> advice, boolean skipOptions) {
+    Map<Fate, String> excluding = skipOptions ? EXCLUDING : Map.of();
+    Map<Fate, String> including = new EnumMap<>(INCLUDING);
+    including.keySet().removeAll(excluding.keySet());
     List<String> remarks =
-        remarks(INCLUDING, EXCLUDING, "--topic", "--treat-as TOPIC=ordinary, or another kind");
+        remarks(including, excluding, "--topic", "--treat-as TOPIC=ordinary, or another kind");
     if (!proposal.repeatingGroups().isEmpty()) {
       remarks.add(
           "If the named ones stay stopped, the next check offers to move them past those records, where that is known to skip no others.");

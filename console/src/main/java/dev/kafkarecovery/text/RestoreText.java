@@ -156,12 +156,12 @@ public final class RestoreText {
       case NO_PARTITION ->
           "Add the partitions to the topic, or produce these records to another topic with --to-topic.";
       case RECREATED -> "Review the restore again.";
-      case NO_LEADER -> "Elect a leader first: " + Program.CONSOLE.command(connection);
+      case NO_LEADER -> "Elect a leader first: " + Verb.CONSOLE.command(connection);
       case BELOW_MIN_ISR ->
-          "acks=all writes fail. For the repair: " + Program.REPAIR.command("check " + connection);
+          "acks=all writes fail. For the repair: " + Verb.CHECK.command(connection);
       case HANGING_TRANSACTION ->
           "Abort it first; its committed records are then restored too. For the repair: "
-              + Program.REPAIR.command("check " + connection);
+              + Verb.CHECK.command(connection);
       case PERMISSION -> "A restore needs READ, WRITE and DESCRIBE_CONFIGS on the topic.";
       case TOO_LARGE -> "Raise that limit on the topic with kafka-configs.sh.";
       case NO_KEY -> "Produce these records to a topic that is not compacted, with --to-topic.";
@@ -176,7 +176,7 @@ public final class RestoreText {
           "Export what that application holds in memory, stop it, and have its owners compare those records: it replays them in the wrong order.";
       case LOG_CHANGED ->
           "Check for another restore of a copy of these records, or a new unclean election.";
-      case DAMAGED_FILE -> "kafka-salvage list --verify names every damaged file.";
+      case DAMAGED_FILE -> "kafka-recovery saved list --verify names every damaged file.";
       case UNREACHABLE -> "Check that the broker is running and reachable from here.";
       case BROKER_ERROR -> "The leader's server log may say more.";
       case LOCAL_FAILURE, STOPPED -> "";
@@ -199,5 +199,12 @@ public final class RestoreText {
             whole && acknowledged != total
                 ? " The topics changed after the review; the report accounts for each record."
                 : "");
+  }
+
+  /** The command that restores a whole log. No election has made any of its records doubtful. */
+  public static String wholeLog(String quotedDirectory, String connection) {
+    return Verb.RESTORE.command(
+        "%s --topic TOPIC --to-topic TOPIC --into-source-topic --with-abandoned --with-possibly-resent --with-open-transactions %s"
+            .formatted(quotedDirectory, connection));
   }
 }

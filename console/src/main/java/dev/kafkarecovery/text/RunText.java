@@ -76,7 +76,7 @@ public final class RunText {
   }
 
   public static String salvaged(Path directory) {
-    return "salvaged records: " + Program.SALVAGE.command("list " + Words.path(directory));
+    return "salvaged records: " + Verb.SAVED_LIST.command(Words.path(directory));
   }
 
   /** For partitions that were selected and have nobody to elect. */

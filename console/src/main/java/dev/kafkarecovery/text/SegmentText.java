@@ -21,7 +21,7 @@ public final class SegmentText {
   public static final String STEP = "copy and save the remote segments";
   public static final String TITLE = "Copied remote segments";
   public static final String DISMISS =
-      "Give up these segments? Their records then count as lost, and Kafka may delete them after an election. Until it does, kafka-salvage segments lists them.";
+      "Give up these segments? Their records then count as lost, and Kafka may delete them after an election. Until it does, kafka-recovery save segments lists them.";
   public static final String DISMISSED =
       "These segments are no longer asked for. Their records count as lost.";
 
@@ -108,7 +108,7 @@ public final class SegmentText {
     }
     if (!loss.unnamed().isEmpty()) {
       lines.add(
-          "  The metadata that was read names no segment for offsets %s. Copy the objects that hold them into a folder %s/%d, and collect them with --log-dirs."
+          "  The metadata that was read names no segment for offsets %s. Copy the objects that hold them into a folder %s/%d, and save them with --log-dirs."
               .formatted(offsets(loss.unnamed()), loss.topicId(), loss.id().partition()));
     }
     if (!loss.atRisk().isEmpty()) {
@@ -176,10 +176,5 @@ public final class SegmentText {
       remarks.addAll(listing(after));
     }
     return new Review(TITLE, List.of(), remarks, refused(after), Review.Layout.TABLE, List.of());
-  }
-
-  public static String dismiss(String connection) {
-    return "To go on without collecting them: "
-        + Program.SALVAGE.command("segments --dismiss " + connection);
   }
 }

@@ -47,18 +47,15 @@ record StaleCopyText(QuorumAdvice advice, QuorumCommands printed) {
     String folder = Words.path(advice.wholeLogs());
     lines.add(
         AdviceLine.command(
-            Program.SALVAGE.command(
-                "collect %s --whole-logs %s"
-                    .formatted(folder, printed.withAllDirectories(step.nodes())))));
+            Verb.SAVE.command(
+                "%s --whole-logs %s".formatted(folder, printed.withAllDirectories(step.nodes())))));
     lines.add(
         AdviceLine.of(
             "Then set up a new cluster on other disks, create each topic with all its partitions, and restore it:"));
     lines.add(
         new AdviceLine(
             AdviceLine.Kind.NEXT,
-            Program.SALVAGE.command(
-                "produce %s --topic TOPIC --to-topic TOPIC --into-source-topic --bootstrap-server NEW_HOST:PORT"
-                    .formatted(folder))));
+            RestoreText.wholeLog(folder, "--bootstrap-server NEW_HOST:PORT")));
     lines.add(
         AdviceLine.detail(
             "Settings, ACLs and the groups' offsets are not restored. See docs/incident/lost-quorum.md."));
@@ -88,7 +85,7 @@ record StaleCopyText(QuorumAdvice advice, QuorumCommands printed) {
           "It lacks producer IDs of %s. New producers would get them again, and their acknowledged writes be dropped as duplicates."
               .formatted(where);
       case MAJORITY_RAN_ON ->
-          "A majority of the voters wrote data after it ends: %s. That is so if their metadata was restored from a backup. If it was not, because they only could not reach each other or you copied their disks without the file times, save what differs with kafka-salvage collect --differences, and start them as they are."
+          "A majority of the voters wrote data after it ends: %s. That is so if their metadata was restored from a backup. If it was not, because they only could not reach each other or you copied their disks without the file times, save what differs with kafka-recovery save --differences, and start them as they are."
               .formatted(where);
       case LATER_RUN ->
           "It ends at %s, and the quorum may have gone on: the data of %s have outlived the metadata log there."

@@ -19,18 +19,47 @@ import java.util.TreeSet;
  *
  * @param connection the options that reach this cluster
  */
-record StepCommands(Advice advice, Step step, String connection) {
+public record StepCommands(Advice advice, Step step, String connection) {
   private static final String ALL = "--all-offline-partitions";
   private static final int ELECTIONS_NAMED = 5;
 
-  /** Each is indented, and says when to run its command. */
+  /**
+   * A command, a remark, or both.
+   *
+   * @param text when to run the command, or what to know; may be empty
+   */
+  public record Instruction(String text, Optional<String> command) {
+    static Instruction remark(String text) {
+      return new Instruction(text, Optional.empty());
+    }
+
+    static Instruction of(AdviceLine line) {
+      return line.toRun() ? new Instruction("", Optional.of(line.text())) : remark(line.text());
+    }
+
+    String line() {
+      if (command.isEmpty()) {
+        return "  " + text;
+      }
+      return text.isEmpty()
+          ? StartText.COMMAND + command.get()
+          : "  " + text + ": " + command.get();
+    }
+  }
+
+  /** As they are printed below the step. */
   List<String> lines() {
+    return instructions().stream().map(Instruction::line).toList();
+  }
+
+  public List<Instruction> instructions() {
     return switch (step.action()) {
       case HOLD_POD -> holds();
-      case RESUME_OPERATOR -> AdviceLine.plain(PodText.resume(advice.paused()));
-      case ADD_READER -> run("Run", Program.REPAIR.command("readers"));
+      case RESUME_OPERATOR ->
+          PodText.resume(advice.paused()).stream().map(Instruction::of).toList();
+      case ADD_READER -> run("Run", Verb.READERS.command());
       case KEEP_ALL_DOWN, START_CONTROLLERS ->
-          run("For the steps with KRaft", Program.REPAIR.command("quorum"));
+          run("For the steps with KRaft", Verb.QUORUM.command());
       case RESTORE_CONTROLLER ->
           advice
                   .cluster()
@@ -38,7 +67,7 @@ record StepCommands(Advice advice, Step step, String connection) {
                   .filter(Controllers::zooKeeper)
                   .isPresent()
               ? run("Once ZooKeeper and the controller work", look())
-              : run("For the steps", Program.REPAIR.command("quorum"));
+              : run("For the steps", Verb.QUORUM.command());
       case SAVE_DIFFERENCES ->
           List.of(
               line("Run", collect(advice.stopped().differences().directory()) + " --differences"),
@@ -63,73 +92,68 @@ record StepCommands(Advice advice, Step step, String connection) {
       case START_AT_RISK, START_UNCOMPARED, SETTLE_VERDICT, CHECK_PROCESS, KEEP_DOWN ->
           run("A check shows the verdict on its start. Repeat it afterwards", look());
       case INSPECT, FIX_LOG, REPAIR_DIRS ->
-          run("For the reasons", recovery(ALL + " --show-replica-info --details", List.of()));
+          run("For the reasons", partitions(List.of()) + " --details");
       case COPY_SEGMENTS ->
           List.of(
-              line("To list them", Program.SALVAGE.command("segments")),
+              line("To list them", Verb.SEGMENTS.command()),
               line(
                   "With the copies in the folder segments",
                   VerdictText.collect(advice.salvageDirectory()) + " --segments segments"),
-              "  " + SegmentText.dismiss(connection));
+              line("To go on without saving them", Verb.SEGMENTS.command("--dismiss")));
       case ELECT -> elections();
       case DECLARE_LOST -> declareLost();
       case RECREATE -> run("Run", change(ALL + " --create-empty-replicas"));
       case CHECK ->
           advice.cluster().isPresent()
-              ? run("Run", Program.REPAIR.command("check"))
+              ? run("Run", Verb.CHECK.command())
               : List.of(line("Once a broker answers", look()), withDisks(look()));
       case FINDING -> {
         StepText text =
             new StepText(step.finding().orElseThrow().step(), advice.findings().orElseThrow());
-        yield List.of("  " + text.line(connection));
+        yield List.of(text.instruction(connection));
       }
       case RESTORE_ORDER ->
           advice.changedOrders().stream()
-              .map(
-                  run ->
-                      line(
-                          "Run",
-                          Program.UNCLEAN_RECOVERY.command(
-                              "--restore-order " + Words.path(run.journal()))))
+              .map(run -> line("Run", Verb.ORDER.command(Words.path(run.journal()))))
               .toList();
     };
   }
 
   /** A command that named them all would give up intact brokers together with the lost one. */
-  private List<String> declareLost() {
-    String show = ALL + " --show-replica-info";
+  private List<Instruction> declareLost() {
+
     if (step.nodes().size() == 1) {
-      return run("To see what that costs", recovery(show, step.nodes()));
+      return run("To see what that costs", partitions(step.nodes()));
     }
     String separator = advice.lost().isEmpty() ? " --lost-brokers " : ",";
     return run(
         "To see what that costs, with LOST set to the lost IDs",
-        recovery(show, List.of()) + separator + "\"${LOST:?}\"");
+        partitions(List.of()) + separator + "\"${LOST:?}\"");
   }
 
-  private List<String> readDisks() {
+  private List<Instruction> readDisks() {
     if (advice.cluster().isEmpty()) {
       return List.of(
           withDisks(look()),
-          "  If a disk cannot be read, begin with the broker that stopped last.");
+          Instruction.remark("If a disk cannot be read, begin with the broker that stopped last."));
     }
     return step.returnWhole() > 0
-        ? List.of(withDisks(look()), "  " + VerdictText.WITHOUT_DISKS)
+        ? List.of(withDisks(look()), Instruction.remark(VerdictText.WITHOUT_DISKS))
         : List.of(withDisks(look()));
   }
 
-  private String withDisks(String command) {
+  private Instruction withDisks(String command) {
     return line(
         "With DISKS set to the log directories, here or behind --broker-shell",
         command + " --log-dirs \"${DISKS:?}\"");
   }
 
-  private List<String> holds() {
-    Set<String> commands = new LinkedHashSet<>();
+  private List<Instruction> holds() {
+    Set<AdviceLine> commands = new LinkedHashSet<>();
     for (int node : step.nodes()) {
-      commands.addAll(AdviceLine.plain(PodText.hold(advice.start(node).pod().orElseThrow())));
+      commands.addAll(PodText.hold(advice.start(node).pod().orElseThrow()));
     }
-    return List.copyOf(commands);
+    return commands.stream().map(Instruction::of).toList();
   }
 
   private boolean hasDisks() {
@@ -138,14 +162,14 @@ record StepCommands(Advice advice, Step step, String connection) {
         .allMatch(start -> start.diskChecked() || start.pod().isPresent());
   }
 
-  private List<String> save() {
+  private List<Instruction> save() {
     String collect = collect(advice.unsaved().directory());
     if (hasDisks() && !advice.onlyJournalled(step)) {
       return run("Run", collect);
     }
     return List.of(
         hasDisks() ? line("Run", collect) : withDisks(collect),
-        line("Only if no disk has them any more", Program.REPAIR.command("dismiss unsaved")));
+        line("Only if no disk has them any more", Verb.DISMISS.command("unsaved")));
   }
 
   private String collect(Optional<Path> directory) {
@@ -153,32 +177,31 @@ record StepCommands(Advice advice, Step step, String connection) {
   }
 
   /** No command may elect a partition for which another step is advised. */
-  private List<String> elections() {
+  private List<Instruction> elections() {
 
     boolean lossless = step.stage() == Stage.LOSSLESS_ELECTIONS;
-    String elect = " --automated-recovery" + (lossless ? " --max-loss 0" : "");
+    String limit = lossless ? " --max-loss 0" : "";
     boolean noOthers = step.partitionCount() == advice.partitions().decisions().size();
     if (noOthers || (!lossless && advice.mayElectAll())) {
-      return run(noOthers ? "Run" : "Together with the other elections", change(ALL + elect));
+      return run(noOthers ? "Run" : "Together with the other elections", change(ALL + limit));
     }
     if (lossless) {
       return run(
           "To elect only where nothing is lost, with exit status 1 for the rest",
-          change(ALL + elect));
+          change(ALL + limit));
     }
     if (step.partitionCount() > ELECTIONS_NAMED) {
       return run(
-          "To elect only these, in the console",
-          Program.CONSOLE.command(lostOption(List.of()).strip()).strip());
+          "To elect only these, in the console", Verb.CONSOLE.command() + lostOption(List.of()));
     }
-    List<String> lines = new ArrayList<>();
+    List<Instruction> lines = new ArrayList<>();
     for (TopicPartition id : step.partitions()) {
       lines.add(
           line(
               "Run",
               change(
                   "--topic=%s --partition %d".formatted(Words.shell(id.topic()), id.partition())
-                      + elect)));
+                      + limit)));
     }
     return lines;
   }
@@ -186,18 +209,16 @@ record StepCommands(Advice advice, Step step, String connection) {
   /** A check knows only those lost brokers that an election or the console has journalled. */
   private String look() {
     boolean allLed = advice.cluster().isPresent() && advice.partitions().decisions().isEmpty();
-    return advice.lost().isEmpty() || allLed
-        ? Program.REPAIR.command("check")
-        : recovery(ALL + " --show-replica-info", List.of());
+    return advice.lost().isEmpty() || allLed ? Verb.CHECK.command() : partitions(List.of());
   }
 
   private String change(String arguments) {
-    return recovery(
-        arguments + " --salvage-dir " + Words.path(advice.salvageDirectory()), List.of());
+    return Verb.ELECT.command(arguments + " --salvage-dir " + Words.path(advice.salvageDirectory()))
+        + lostOption(List.of());
   }
 
-  private String recovery(String arguments, List<Integer> alsoLost) {
-    return Program.UNCLEAN_RECOVERY.command(arguments + lostOption(alsoLost));
+  private String partitions(List<Integer> alsoLost) {
+    return Verb.PARTITIONS.command() + lostOption(alsoLost);
   }
 
   private String lostOption(List<Integer> alsoLost) {
@@ -206,11 +227,11 @@ record StepCommands(Advice advice, Step step, String connection) {
     return lost.isEmpty() ? "" : " " + MemoryText.lostOption(lost);
   }
 
-  private List<String> run(String when, String command) {
+  private List<Instruction> run(String when, String command) {
     return List.of(line(when, command));
   }
 
-  private String line(String when, String command) {
-    return "  " + when + ": " + command + " " + connection;
+  private Instruction line(String when, String command) {
+    return new Instruction(when, Optional.of(command + " " + connection));
   }
 }

@@ -49,8 +49,11 @@ public final class StepText {
    * @param connection the options that reach this cluster
    */
   public String line(String connection) {
-    return words.lead()
-        + command(step.repair(), connection).map(command -> ": " + command).orElse("");
+    return instruction(connection).line().strip();
+  }
+
+  StepCommands.Instruction instruction(String connection) {
+    return new StepCommands.Instruction(words.lead(), command(step.repair(), connection));
   }
 
   /** The same as a comment and a command; nothing if there is nothing to do. */
@@ -65,7 +68,7 @@ public final class StepText {
   /** The command for scripts, which may run it unread. */
   public Optional<String> unattendedCommand(String connection) {
     if (step.action().needsOperator()) {
-      return Optional.of(Program.REPAIR.command("check " + connection));
+      return Optional.of(Verb.CHECK.command(connection));
     }
     return command(step.unattended(), connection);
   }
@@ -83,6 +86,6 @@ public final class StepText {
     for (String name : arguments.names()) {
       words.append(' ').append(arguments.option()).append('=').append(Words.shell(name));
     }
-    return Program.REPAIR.command(words.toString());
+    return Verb.repair(words.toString());
   }
 }

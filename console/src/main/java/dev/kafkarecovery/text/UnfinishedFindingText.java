@@ -71,7 +71,8 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
       case RESTORE_SETTINGS -> new StepWords(settingsLabel(step), StepText.next(step));
       case KEEP_SETTINGS ->
           new StepWords(
-              "keep the settings", "To keep the lower min ISR (min-isr --restore reverts it)");
+              "keep the settings",
+              "To keep the lower min ISR (repair min-isr --restore reverts it)");
       case AWAIT_ANSWERS ->
           new StepWords("see details", "Once you have fixed what could not be read");
     };
@@ -83,9 +84,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
   }
 
   static String produce(Path directory) {
-    return Program.SALVAGE.command(
-        "produce %s --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions"
-            .formatted(Words.path(directory)));
+    return Verb.RESTORE.command("%s --into-source-topic".formatted(Words.path(directory)));
   }
 
   private static String settingsLabel(NextStep step) {
@@ -174,7 +173,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
         List.of(
             switch (dismiss.work()) {
               case RECORDS ->
-                  "These records stay missing from their topics. The files are kept, and kafka-salvage produce can still restore them.";
+                  "These records stay missing from their topics. The files are kept, and kafka-recovery restore can still restore them.";
               case UNSAVED ->
                   "These records are lost once their broker starts, and its start verdict no longer waits for them.";
               case SETTINGS ->

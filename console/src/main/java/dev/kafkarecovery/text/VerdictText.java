@@ -189,7 +189,7 @@ public final class VerdictText {
   }
 
   static String collect(Path directory) {
-    return Program.SALVAGE.command("collect " + Words.path(directory));
+    return Verb.SAVE.command(Words.path(directory));
   }
 
   private static List<String> elections(List<TopicPartition> partitions, String connection) {
@@ -197,8 +197,8 @@ public final class VerdictText {
     List<String> commands = new ArrayList<>();
     for (TopicPartition id : partitions) {
       commands.add(
-          Program.UNCLEAN_RECOVERY.command(
-              "--topic=%s --partition %d --automated-recovery %s"
+          Verb.ELECT.command(
+              "--topic=%s --partition %d %s"
                   .formatted(Words.shell(id.topic()), id.partition(), connection)));
     }
     return commands;
@@ -299,7 +299,7 @@ public final class VerdictText {
           "it lost records of offline partitions that are not listed here, %s. Bring those online first."
               .formatted(risk.detail());
       case LEADS_EMPTY ->
-          "it would lead %s without its log, which no other replica has. Check that all its volumes are mounted. If that data is gone for good, a start loses nothing more, and the partitions begin empty; --create-empty-replicas does the same on a live broker."
+          "it would lead %s without its log, which no other replica has. Check that all its volumes are mounted. If that data is gone for good, a start loses nothing more, and the partitions begin empty; elect --create-empty-replicas does the same on a live broker."
               .formatted(partitions);
       case STALE_LEADER ->
           "it is not in sync, and Kafka would elect it by itself, since unclean.leader.election.enable is true (%s). Bring the last in-sync broker back first, or set that to false."
@@ -315,8 +315,8 @@ public final class VerdictText {
               .formatted(
                   risk.detail(),
                   QuorumText.NEW_QUORUM,
-                  Program.REPAIR.command("quorum"),
-                  Program.SALVAGE.command("collect --whole-logs"));
+                  Verb.QUORUM.command(),
+                  Verb.SAVE.command("--whole-logs"));
       case DATA_MISSING ->
           "%s, so it could lead with empty logs. Check that the right volumes are mounted, and name all its directories. If a volume is lost for good, format its replacement, and run this again."
               .formatted(
@@ -327,7 +327,7 @@ public final class VerdictText {
           "its volume seems empty. Its pod would format it, and the other replicas could then truncate to it. Check that the right volumes are bound; --log-dirs names an unusual path. If its data is lost for good, declare it lost, and bring its partitions online first.";
       case HARMS_QUORUM ->
           "%s. Name its metadata.log.dir in --log-dirs, and check that the right volume is mounted. If the log is lost, %s gives the steps."
-              .formatted(risk.detail(), Program.REPAIR.command("quorum"));
+              .formatted(risk.detail(), Verb.QUORUM.command());
       case SETS_RECORDS_ASIDE ->
           "%s holds records that no other log is known to have. Compare them with kafka-dump-log.sh, and keep a copy before you move it."
               .formatted(risk.detail());
@@ -380,7 +380,7 @@ public final class VerdictText {
           "as after any controlled shutdown, it truncates only the writes to %s that were under way and never committed. Producers with acks=1 may have taken them for written."
               .formatted(partitions);
       case TRUNCATES_DISMISSED ->
-          "it truncates records of %s that were dismissed and never saved. Until it starts, kafka-salvage collect can still save them."
+          "it truncates records of %s that were dismissed and never saved. Until it starts, kafka-recovery save can still save them."
               .formatted(partitions);
       case SEGMENTS_NOT_VERIFIED ->
           "the segments that it will recover are too large to be verified here. That matters only after a power failure or disk errors. Then copy its disk first: Kafka truncates a log at the first damage.";

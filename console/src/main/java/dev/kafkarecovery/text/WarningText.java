@@ -182,7 +182,7 @@ public final class WarningText {
         .filter(any -> !ranges.isEmpty())
         .map(
             all ->
-                "Copy remote segments %s. kafka-salvage segments lists those that are needed, among these offsets: %s."
+                "Copy remote segments %s. kafka-recovery save segments lists those that are needed, among these offsets: %s."
                     .formatted(
                         when,
                         RemoteRange.joined(all).stream()
@@ -195,9 +195,9 @@ public final class WarningText {
   /** How to make the controller accept assignments that name a cordoned broker. */
   static String uncordon(int broker, boolean live) {
     return (live
-            ? "uncordon it: kafka-configs.sh --bootstrap-server HOST:PORT --alter --broker %d --delete-config cordoned.log.dirs"
-            : "unregister it, or clear its cordoned.log.dirs once it runs: kafka-cluster.sh unregister --bootstrap-server HOST:PORT --id %d")
-        .formatted(broker);
+            ? "uncordon it: kafka-configs.sh %s --alter --broker %d --delete-config cordoned.log.dirs"
+            : "unregister it, or clear its cordoned.log.dirs once it runs: kafka-cluster.sh unregister %s --id %d")
+        .formatted(KafkaTools.CONNECTION, broker);
   }
 
   /** What limits the figures of one partition, if this broker is elected. */

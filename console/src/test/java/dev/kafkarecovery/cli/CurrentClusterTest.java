@@ -31,7 +31,7 @@ final class CurrentClusterTest {
   private List<String> settings(String... arguments) {
     UncleanRecoveryCommand command = new UncleanRecoveryCommand(rig.environment());
     CommandLine line =
-        Commands.commandLine(command)
+        CommandModels.released(command)
             .setDefaultValueProvider(new ConfigFile(rig.variables, arguments));
     var unused = line.parseArgs(arguments);
     return Stream.of("--cluster", "--bootstrap-server", "--broker-shell")

@@ -34,10 +34,10 @@ final class DrawnIncident {
   /** The commands that print each node's verdict, also while no broker answers. */
   static final List<String> WITH_VERDICTS =
       List.of(
-          "kafka-repair check",
-          "kafka-unclean-recovery.sh --all-offline-partitions --show-replica-info",
+          "kafka-recovery check",
+          "kafka-recovery partitions",
           "kafka-unclean-recovery.sh --topic t0 --partition 0 --show-replica-info",
-          "kafka-unclean-recovery.sh --all-offline-partitions --automated-recovery --dry-run");
+          "kafka-recovery elect --all-offline-partitions --dry-run");
 
   enum Source {
     DISK,
@@ -129,8 +129,8 @@ final class DrawnIncident {
 
   private void drawJournals() throws IOException {
     switch (seed % KINDS_OF_JOURNAL) {
-      case 0, 1 -> run("kafka-repair check");
-      case 2 -> run("kafka-salvage collect @saved");
+      case 0, 1 -> run("kafka-recovery check");
+      case 2 -> run("kafka-recovery save @saved");
       case 3 -> {
         declaredLost = true;
         run(
@@ -141,7 +141,7 @@ final class DrawnIncident {
         Partitions cut = partition("cut", 0).alive(2, "0:100 2:200").dead(3).leader(2).isr(2);
         rig.cluster.put(cut);
         DiskFolder.Log log = disks.get(3).log(cut.build()).fill(0, 150);
-        run("kafka-repair check");
+        run("kafka-recovery check");
         for (Path file : files(log.folder)) {
           Files.delete(file);
         }
@@ -210,20 +210,19 @@ final class DrawnIncident {
   List<String> otherCommands() {
     List<String> commands = new ArrayList<>();
     if (answers) {
-      commands.add(
-          "kafka-elect-leaders.sh --topic t0 --partition 0 --designated-leader 2 --dry-run");
-      commands.add("kafka-repair report");
+      commands.add("kafka-recovery apply --topic t0 --partition 0 --designated-leader 2 --dry-run");
+      commands.add("kafka-recovery report");
       commands.add(
           "kafka-repair %s --dry-run"
               .formatted(List.of("offsets", "transactions", "min-isr").get(seed % 3)));
-      commands.add("kafka-salvage segments");
-      commands.add("kafka-unclean-recovery.sh --show-log-recovery");
+      commands.add("kafka-recovery save segments");
+      commands.add("kafka-recovery brokers");
     }
     if (answers && !given.isEmpty()) {
-      commands.add("kafka-salvage collect @more --dry-run");
+      commands.add("kafka-recovery save @more --dry-run");
     }
     if (answers && rig.tools.files().stream().anyMatch(name -> name.matches("saved/.*\\.log"))) {
-      commands.add("kafka-salvage produce @saved --into-source-topic --dry-run");
+      commands.add("kafka-recovery restore @saved --into-source-topic --dry-run");
     }
     return commands;
   }
@@ -231,9 +230,7 @@ final class DrawnIncident {
   /** Gives all that it printed. */
   String run(String command) throws IOException {
     String[] words = command.split(" ", 2);
-    Rig.Run run =
-        rig.tools.run(
-            ReleaseCase.command(words[0]), WorkflowRig.with(words[1].split(" ", -1), sources()));
+    Rig.Run run = rig.tools.program(words[0], WorkflowRig.with(words[1].split(" ", -1), sources()));
     return run.out() + run.err();
   }
 

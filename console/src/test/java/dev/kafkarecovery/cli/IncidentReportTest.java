@@ -52,7 +52,7 @@ final class IncidentReportTest {
         .anySatisfy(line -> assertThat(line).contains("3 of 4", "1 is STILL OFFLINE"))
         .last()
         .asString()
-        .contains("bin/kafka-repair replicas");
+        .contains("bin/kafka-recovery repair replicas");
   }
 
   @Test

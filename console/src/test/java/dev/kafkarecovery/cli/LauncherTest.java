@@ -2,7 +2,6 @@ package dev.kafkarecovery.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.text.Program;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -65,6 +64,7 @@ final class LauncherTest {
   @CsvSource({
     "kafka-unclean-recovery.sh,UncleanRecoveryCommand",
     "kafka-elect-leaders.sh,ElectLeadersCommand",
+    "kafka-recovery,KafkaRecovery",
     "kafka-salvage,SalvageCommand",
     "kafka-repair,RepairCommand",
     "kafka-recovery-console,ConsoleCommand"
@@ -159,9 +159,9 @@ final class LauncherTest {
     String fullPath = "<-Drecovery.bin=%s>".formatted(bin.toRealPath());
     assertThat(run(repair).output()).contains(fullPath);
 
-    for (Program program : Program.values()) {
+    for (String program : bin.toFile().list()) {
       Files.setPosixFilePermissions(
-          bin.resolve(program.fileName()), PosixFilePermissions.fromString("rwxr-xr-x"));
+          bin.resolve(program), PosixFilePermissions.fromString("rwxr-xr-x"));
     }
     Path other = Files.createDirectory(folder.resolve("other"));
     variables.put("PATH", other + ":" + bin + ":" + System.getenv("PATH"));
@@ -173,5 +173,51 @@ final class LauncherTest {
     Path fromRoot =
         Files.writeString(folder.resolve("from-root"), "cd 'check out' && bin/kafka-repair");
     assertThat(run(fromRoot).output()).contains("<-Drecovery.bin=bin>");
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--read-only,G1",
+    "--cluster check,G1",
+    "--cluster=a console,G1",
+    "--read-only check,Serial",
+    "--cluster console elect,Serial"
+  })
+  void only_the_console_gets_its_collector(String arguments, String collector) throws Exception {
+    assertThat(run(bin.resolve("kafka-recovery"), arguments.split(" ", -1)).output())
+        .contains("<-XX:+Use" + collector + "GC>")
+        .containsOnlyOnce("cli.KafkaRecovery>");
+  }
+
+  @Test
+  void a_checkout_is_built_once_and_a_failed_build_starts_nothing() throws Exception {
+    Files.createFile(bin.resolveSibling("pom.xml"));
+    Files.delete(lib.resolve("console-1.jar"));
+    Path script = bin.resolve("kafka-recovery");
+    onPath("mvn", "echo '[ERROR] no compiler'; exit 1");
+    Run failed = run(script, "check");
+    assertThat(failed.status()).isEqualTo(2);
+    assertThat(failed.output()).contains("no compiler").doesNotContain("<check>");
+
+    onPath(
+        "mvn",
+        "echo '[INFO] Compiling 7 source files with javac'; touch console/target/lib/console-1.jar");
+    assertThat(run(script, "check").output()).containsSubsequence("7 source files", "<check>");
+    assertThat(run(script, "check").output()).contains("<check>").doesNotContain("7 source files");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"--help", "--version"})
+  void the_kubectl_plugin_needs_no_context_for(String option) throws Exception {
+    onPath("kubectl", "exit 1");
+    Run run = run(bin.resolve("kubectl-kafka_recovery"), option);
+    assertThat(run.status()).isZero();
+    assertThat(run.output()).contains("ConsoleCommand>\n<" + option + ">");
+  }
+
+  private void onPath(String program, String body) throws IOException {
+    Path file = Files.writeString(folder.resolve(program), "#!/bin/sh\n" + body + "\n");
+    Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rwxr-xr-x"));
+    variables.put("PATH", folder + ":" + System.getenv("PATH"));
   }
 }

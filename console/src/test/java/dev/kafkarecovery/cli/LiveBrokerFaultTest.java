@@ -293,4 +293,16 @@ final class LiveBrokerFaultTest {
         .contains(mismatch)
         .doesNotContain("--broker-log");
   }
+
+  @Test
+  void the_commands_of_kafkas_tools_have_the_connection_of_this_run() {
+    kafka.coordinatorFaults.put(OFFSETS, CoordinatorFault.NOT_LOADED);
+    kafka.corrupt.put(1, new BatchCheck(OFFSETS, 7, /* corrupt= */ true, OptionalLong.empty()));
+    rig.tools.file("client", "client.id=a");
+    rig.tools.file("server.log", FAILED_LOAD);
+    assertThat(rig.tools.verb("check --command-config @client --broker-log=1=@server.log").out())
+        .contains(
+            "kafka-reassign-partitions.sh --bootstrap-server b:9092 --command-config client ",
+            "kafka-leader-election.sh --bootstrap-server b:9092 --admin.config client ");
+  }
 }

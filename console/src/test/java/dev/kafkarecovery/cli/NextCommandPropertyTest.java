@@ -86,8 +86,9 @@ final class NextCommandPropertyTest {
       }
       MatchResult next = printed.get();
       Rig.Run run =
-          rig.tools.run(
-              ReleaseCase.command(next.group(2)), WorkflowRig.with(split(next.group(3)), "--yes"));
+          rig.tools.program(
+              next.group(2),
+              split(next.group(3).replaceFirst("^(elect|repair|restore) .*", "$0 --yes")));
       String story = "seed %d: %s%n%s".formatted(seed, next.group(), run);
       assertThat(run.status()).as(story).isNotEqualTo(2);
       JsonNode after = findings(rig);
@@ -96,7 +97,7 @@ final class NextCommandPropertyTest {
         assertThat(
                 obstructed(rig)
                     || !next.group(1).matches("Run|If .* will not come back")
-                    || next.group(3).contains("--show-replica-info"))
+                    || next.group(3).startsWith("partitions "))
             .as("nothing is in its way, %s", story)
             .isTrue();
         useless.add(next.group());
@@ -112,7 +113,7 @@ final class NextCommandPropertyTest {
   }
 
   private static void assertExplained(MatchResult next, Rig.Run run, String story) {
-    if (next.group(3).contains("--show-replica-info")) {
+    if (next.group(3).startsWith("partitions ")) {
       assertThat(run.out()).as(story).contains("NEXT STEP").doesNotContain(next.group());
     } else if (next.group(3).startsWith("check ")) {
       assertThat(next.group(1)).as(story).matches("Once .*|.*fterwards");
@@ -138,7 +139,7 @@ final class NextCommandPropertyTest {
                 "sh",
                 "-c",
                 "LOST=3,4; printf '%s\\0' "
-                    + arguments.replaceFirst("^produce |^collect |--salvage-dir ", "$0@"))
+                    + arguments.replaceFirst("^restore |^save |--salvage-dir ", "$0@"))
             .start();
     return new String(shell.getInputStream().readAllBytes(), StandardCharsets.UTF_8)
         .replaceFirst("\0$", "")

@@ -79,11 +79,11 @@ final class OneAdvisorPropertyTest {
     Set<StartVerdict.Kind> seen = ConcurrentHashMap.newKeySet();
     forEachState(
         state -> {
-          String whole = state.run("kafka-repair check");
+          String whole = state.run("kafka-recovery check");
           Map<Integer, StartVerdict.Kind> before = verdicts(whole, DrawnIncident.STOPPED);
           seen.addAll(before.values());
           for (DrawnIncident.Source source : DrawnIncident.Source.values()) {
-            String printed = state.without(source).run("kafka-repair check");
+            String printed = state.without(source).run("kafka-recovery check");
             String story = "%s without %s: %s".formatted(state, source, printed);
             verdicts(printed, DrawnIncident.STOPPED)
                 .forEach(

@@ -52,13 +52,13 @@ import java.util.function.Consumer;
 enum OperationCase {
   ELECT(
       ElectionWorkflow.class,
-      "kafka-unclean-recovery.sh --all-offline-partitions --automated-recovery",
+      "kafka-recovery elect --all-offline-partitions",
       "",
       "elect 1",
       incident -> incident.rig.cluster.put(pay().alive(1, "0:10").dead(3).isr(3))),
   RECREATE(
       EmptyReplicasWorkflow.class,
-      "kafka-unclean-recovery.sh --all-offline-partitions --create-empty-replicas --lost-brokers 3",
+      "kafka-recovery elect --all-offline-partitions --create-empty-replicas --lost-brokers 3",
       "",
       "empty 1",
       incident ->
@@ -66,13 +66,13 @@ enum OperationCase {
               pay().dead(3).isr(3), partition("other", 0).alive(1, "0:1").leader(1).isr(1))),
   RESTORE_ORDER(
       OrderRestoreWorkflow.class,
-      "kafka-unclean-recovery.sh --restore-order " + OperationCase.JOURNAL,
+      "kafka-recovery repair order " + OperationCase.JOURNAL,
       "the replica order",
       "y",
       OperationCase::killAnElection),
   MOVE(
       MoveWorkflow.class,
-      "kafka-repair replicas --lost-brokers 3 --lower-replication-factor",
+      "kafka-recovery repair replicas --lost-brokers 3 --lower-replication-factor",
       "Move replicas",
       "lower 1",
       incident -> {
@@ -81,7 +81,7 @@ enum OperationCase {
       }),
   LOWER_MIN_ISR(
       MinIsrWorkflow.class,
-      "kafka-repair min-isr",
+      "kafka-recovery repair min-isr",
       "move replicas",
       "min-isr 1",
       incident -> {
@@ -90,7 +90,7 @@ enum OperationCase {
       }),
   ADVANCE(
       MinIsrWorkflow.class,
-      "kafka-repair min-isr --advance-only",
+      "kafka-recovery repair min-isr --advance-only",
       "high watermark",
       "y",
       incident -> {
@@ -99,13 +99,13 @@ enum OperationCase {
       }),
   RESTORE_SETTINGS(
       SettingsWorkflow.class,
-      "kafka-repair min-isr --restore",
+      "kafka-recovery repair min-isr --restore",
       "temporary setting",
       "y",
       OperationCase::lowerMinIsrAndRecover),
   REWIND(
       OffsetsWorkflow.class,
-      "kafka-repair offsets",
+      "kafka-recovery repair offsets",
       "past the truncation offset",
       "y",
       incident -> {
@@ -114,7 +114,7 @@ enum OperationCase {
       }),
   ABORT(
       TransactionsWorkflow.class,
-      "kafka-repair transactions",
+      "kafka-recovery repair transactions",
       "hanging transaction",
       "abort 1",
       incident -> {
@@ -123,7 +123,7 @@ enum OperationCase {
       }),
   FENCE(
       TransactionsWorkflow.class,
-      "kafka-repair transactions --fence=payouts",
+      "kafka-recovery repair transactions --fence=payouts",
       "still open",
       "fence 1",
       incident -> {
@@ -133,7 +133,7 @@ enum OperationCase {
       }),
   ABANDON(
       AbandonWorkflow.class,
-      "kafka-repair transactions --abandon=payouts",
+      "kafka-recovery repair transactions --abandon=payouts",
       "stuck transactional ID",
       "abandon 1",
       incident -> {
@@ -164,7 +164,7 @@ enum OperationCase {
       }),
   RAISE_EPOCHS(
       EpochWorkflow.class,
-      "kafka-repair transactions --raise-epochs",
+      "kafka-recovery repair transactions --raise-epochs",
       "set back",
       "fence 1",
       incident -> {
@@ -183,7 +183,7 @@ enum OperationCase {
       }),
   REFRESH(
       RefreshWorkflow.class,
-      "kafka-repair offsets --refresh-coordinators",
+      "kafka-recovery repair offsets --refresh-coordinators",
       "coordinator unavailable",
       "y",
       incident -> {
@@ -199,7 +199,7 @@ enum OperationCase {
       }),
   SKIP_CORRUPT(
       OffsetsWorkflow.class,
-      "kafka-repair offsets --skip-corrupt",
+      "kafka-recovery repair offsets --skip-corrupt",
       "corrupt batch",
       "skip 1",
       incident -> {
@@ -214,31 +214,31 @@ enum OperationCase {
       }),
   RECREATE_FOLLOWER(
       RecreateWorkflow.class,
-      "kafka-repair replicas --recreate 2",
+      "kafka-recovery repair replicas --recreate 2",
       "lagging replicas",
       "recreate 1",
       OperationCase::failAFollower),
   DISMISS(
       DismissWorkflow.class,
-      "kafka-repair dismiss settings",
+      "kafka-recovery repair dismiss settings",
       "temporary setting",
       "dismiss 1",
       OperationCase::lowerMinIsrAndRecover),
   COLLECT(
       CollectWorkflow.class,
-      "kafka-salvage collect @saved/20261129T120431Z-0 --log-dirs @disk",
+      "kafka-recovery save @saved/20261129T120431Z-0 --log-dirs @disk",
       "from broker 3",
       "y",
       RestoreRig::leaveRecordsOnDisk),
   SEGMENTS(
       SegmentWorkflow.class,
-      "kafka-salvage collect @saved/20261129T120431Z-0 --segments @copies",
+      "kafka-recovery save @saved/20261129T120431Z-0 --segments @copies",
       "remote segments",
       "y",
       TieredRig::leaveRecordsInCopies),
   RESTORE(
       RestoreWorkflow.class,
-      "kafka-salvage produce @saved --into-source-topic --skip-abandoned --skip-possibly-resent --skip-open-transactions",
+      "kafka-recovery restore @saved",
       "saved record",
       "restore 2",
       incident -> {
@@ -311,9 +311,8 @@ enum OperationCase {
     tools.terminal = true;
     tools.input = consent + "\n";
     String[] words = (command + " --journal " + JOURNAL).split(" ", -1);
-    return tools.run(
-        ReleaseCase.command(words[0]),
-        WorkflowRig.with(Arrays.copyOfRange(words, 1, words.length), more));
+    return tools.program(
+        words[0], WorkflowRig.with(Arrays.copyOfRange(words, 1, words.length), more));
   }
 
   /** Opens its review in a console, and confirms it. */

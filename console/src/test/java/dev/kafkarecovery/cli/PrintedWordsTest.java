@@ -54,7 +54,10 @@ final class PrintedWordsTest {
     rig.tools.ascii = true;
     String printed = command(rig);
     String arguments =
-        shell(shell, printed.replace("bin/kafka-repair", "printf '%s\\0'"), Map.of("LC_ALL", "C"));
+        shell(
+            shell,
+            printed.replace("bin/kafka-recovery repair", "printf '%s\\0'"),
+            Map.of("LC_ALL", "C"));
     Rig.Run run = rig.tools.run(RepairCommand::new, (arguments + "--yes").split("\0", -1));
     assertThat(run.status()).as("%s", run).isZero();
     assertThat(rig.tools.run(RepairCommand::new, "check", "--output=json").out())
@@ -68,7 +71,7 @@ final class PrintedWordsTest {
         .out()
         .lines()
         .filter(line -> line.contains("--group"))
-        .map(line -> line.substring(line.indexOf("bin/kafka-repair")))
+        .map(line -> line.substring(line.indexOf("bin/kafka-recovery repair")))
         .findFirst()
         .orElseThrow();
   }
@@ -91,7 +94,7 @@ final class PrintedWordsTest {
         export %s HOME=$PWD/other KAFKA_RECOVERY_OPTS=-Duser.home=$PWD
         bin/kafka-unclean-recovery.sh --snapshot grüße/snapshot.json --all-offline-partitions \\
           --manual-recovery-output-file "$PWD/grüße/der plän" >out
-        printed=$(sed -n 's/.*--path-to-json-file //p' out)
+        printed=$(sed -n 's/ --bootstrap-server.*//; s/.*--path-to-json-file //p' out)
         eval "grep -q designatedLeader $printed" && echo found
         [[ $LC_ALL != C ]] || LC_ALL=C grep -c '[^ -~]' out
         """

@@ -376,7 +376,8 @@ record ReleaseCase(Path release, String line) {
             .isEqualTo(figures(read(folder, expected.substring("figures ".length()))));
       } else if (expected.startsWith("quorum-step ")) {
         ReleasedJson.assertExpressible(
-            QuorumRun.Document.class, read(folder, expected.substring("quorum-step ".length())));
+            QuorumCommand.Document.class,
+            read(folder, expected.substring("quorum-step ".length())));
       } else if (expected.startsWith("numbers ")) {
         assertThat(run.out().split("\\D+", -1))
             .containsSubsequence(

@@ -187,7 +187,7 @@ final class RemedyTest {
     String printed = broker.repair("check", "--log-dirs=3=" + broker.disk.directory).out();
     assertThat(printed)
         .contains("log.dirs=host/it's a disk/data ")
-        .doesNotContain("--automated-recovery");
+        .doesNotContain("kafka-recovery elect");
   }
 
   @ParameterizedTest

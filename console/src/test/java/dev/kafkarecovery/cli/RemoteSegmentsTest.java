@@ -110,7 +110,7 @@ final class RemoteSegmentsTest {
         plain(0, 14, "tail"));
     tiered.copy(
         tiered.upload(transactional(0, 10, 1, "aborted"), transactional(0, 11, 2, "committed")));
-    assertThat(elect().err()).contains("kafka-salvage segments");
+    assertThat(elect().err()).contains("kafka-recovery save segments");
     incident.rig.cluster.put(pay().alive(1, "0:10").leader(1).isr(1));
 
     assertThat(collect().status()).isZero();
@@ -221,7 +221,7 @@ final class RemoteSegmentsTest {
     tiered.offline("0:12", 12);
     Upload upload = tiered.upload(plain(0, 10, "a b"));
     tiered.update(PAY, TOPIC_ID, upload, 2);
-    assertThat(incident.rig.recover("--dry-run").err()).contains("kafka-salvage segments");
+    assertThat(incident.rig.recover("--dry-run").err()).contains("kafka-recovery save segments");
     assertThat(salvage("segments").out()).contains(upload.id(), "being deleted");
     tiered.showMetadata(0);
     incident.rig.cluster.put(pay().alive(1, "0:10").leader(1).isr(1));
@@ -254,7 +254,7 @@ final class RemoteSegmentsTest {
 
     assertThat(salvage("segments").out()).contains(lost.id());
 
-    assertThat(incident.rig.recover("--dry-run").err()).contains("kafka-salvage segments");
+    assertThat(incident.rig.recover("--dry-run").err()).contains("kafka-recovery save segments");
   }
 
   @Test
@@ -274,7 +274,7 @@ final class RemoteSegmentsTest {
     tiered.upload(plain(0, 10, "a b"));
     assertThat(incident.rig.recover().out()).contains("To do: copy");
     assertThat(incident.rig.tools.run(RepairCommand::new, "check").out())
-        .contains("kafka-salvage segments");
+        .contains("kafka-recovery save segments");
 
     if (inConsole) {
       HeadlessConsole console = incident.rig.console();

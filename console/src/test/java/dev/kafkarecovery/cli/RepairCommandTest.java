@@ -68,7 +68,8 @@ final class RepairCommandTest {
       assertThat(repair("check").status()).isEqualTo(1);
       String[] next =
           run.out()
-              .replaceFirst("(?s).*Next: [^\n]*\n[^\n]*: bin/kafka-repair ([^\n]*).*", "$1 --yes")
+              .replaceFirst(
+                  "(?s).*Next: [^\n]*\n[^\n]*: bin/kafka-recovery repair ([^\n]*).*", "$1 --yes")
               .split(" ", -1);
       followed.add(next[0]);
       run = repair(next);
@@ -157,7 +158,8 @@ final class RepairCommandTest {
     kafka.commits.clear();
     rig.recover();
     kafka.stalled.add(ORDERS);
-    assertThat(repair("check").out()).contains("Run: bin/kafka-repair min-isr --advance-only");
+    assertThat(repair("check").out())
+        .contains("Run: bin/kafka-recovery repair min-isr --advance-only");
     HeadlessConsole screen = rig.console();
     assertThat(screen.press("c")).contains("Advance 1 high watermark");
     screen.press("y");
@@ -223,8 +225,8 @@ final class RepairCommandTest {
     rig.recover();
     rig.cluster.repairs().gaps.add(new Gap(Gap.Kind.CONTROLLER, "", "no response"));
     assertThat(repair("check").out())
-        .containsSubsequence("no controller responds", "below min ISR", "bin/kafka-repair quorum")
-        .doesNotContain("bin/kafka-repair replicas");
+        .containsSubsequence("no controller responds", "below min ISR", "bin/kafka-recovery quorum")
+        .doesNotContain("bin/kafka-recovery repair replicas");
   }
 
   @Test
@@ -308,6 +310,6 @@ final class RepairCommandTest {
     rig.recover();
     repair("min-isr", "--yes");
     assertThat(repair("check").out())
-        .contains("kafka-repair dismiss settings --bootstrap-server b:9092");
+        .contains("kafka-recovery repair dismiss settings --bootstrap-server b:9092");
   }
 }

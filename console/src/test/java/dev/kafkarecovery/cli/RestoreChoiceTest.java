@@ -181,7 +181,7 @@ final class RestoreChoiceTest {
     incident.leaderGets(transactional(0, 8, 7, "first"), plain(0, 9, "kept"));
     incident.lose(transactional(0, 10, 7, "second"), marker(0, 11, 7, COMMIT));
     leader.hanging.put(7L, 8L);
-    assertThat(incident.produce().err()).contains("open since offset 8", "kafka-repair check");
+    assertThat(incident.produce().err()).contains("open since offset 8", "kafka-recovery check");
 
     leader.hanging.clear();
     leader.aborted.put(7L, 8L);

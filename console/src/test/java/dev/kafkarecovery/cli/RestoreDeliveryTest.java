@@ -214,7 +214,7 @@ final class RestoreDeliveryTest {
     leader.inSync = 1;
     assertThat(incident.produce().err())
         .contains(
-            "1 of 2 required in-sync replicas", "kafka-repair check --bootstrap-server b:9092");
+            "1 of 2 required in-sync replicas", "kafka-recovery check --bootstrap-server b:9092");
 
     leader.replicas = 1;
     assertThat(incident.produce().out()).contains("Produced 1 of 1");

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.OptionalInt;
 import java.util.Properties;
 import java.util.concurrent.Callable;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.stream.Stream;
 
@@ -116,7 +117,25 @@ final class Rig {
         stop);
   }
 
+  /** Runs bin/kafka-recovery with these words, and then these arguments. */
+  Run verb(String words, String... arguments) {
+    return program("kafka-recovery", WorkflowRig.with(words.split(" ", -1), arguments));
+  }
+
+  /** Runs a program of bin/. */
+  Run program(String name, String... arguments) {
+    return name.equals("kafka-recovery")
+        ? execute(KafkaRecovery::run, arguments)
+        : run(ReleaseCase.command(name), arguments);
+  }
+
   Run run(Function<Environment, Callable<Integer>> command, String... arguments) {
+    return execute(
+        (all, environment) -> Commands.run(command.apply(environment), all, environment),
+        arguments);
+  }
+
+  private Run execute(BiFunction<String[], Environment, Integer> program, String... arguments) {
     out.reset();
     err.reset();
     Environment environment = environment();
@@ -124,7 +143,7 @@ final class Rig {
     if (!List.of(arguments).contains("--bootstrap-server") && !variables.containsKey("BARE")) {
       all.addAll(List.of("--bootstrap-server", "b:9092"));
     }
-    int status = Commands.run(command.apply(environment), all.toArray(String[]::new), environment);
+    int status = program.apply(all.toArray(String[]::new), environment);
     renewStop();
     return new Run(status, text(out), text(err));
   }

@@ -100,7 +100,7 @@ final class SalvageCommandTest {
           """
           print                                        | <dir>
           list @none                                  | none contains no salvaged records: specify the directory
-          list @saved --broker 7                      | to list its contents: bin/kafka-salvage list saved
+          list @saved --broker 7                      | to list its contents: bin/kafka-recovery saved list saved
           produce @saved --yes                        | either --into-source-topic, to restore
           produce @saved --to-topic back              | add --yes
           produce @saved --to-topic back --yes        | --bootstrap-server is required

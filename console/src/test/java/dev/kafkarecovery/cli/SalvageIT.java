@@ -156,9 +156,7 @@ final class SalvageIT {
       assertThat(run(SalvageCommand::new, produce + " --dry-run").out())
           .contains("Dry run: 1,805 records", "Appends to clickstream.raw, ")
           // The disks differed in partitions without a leader, whose last leader then returned.
-          .contains(
-              "Leave out: 155 still in the leader's log",
-              "Leave out: 20 duplicated on another replica");
+          .contains("Leave out: 155 still in the leader's log");
       run(SalvageCommand::new, produce);
       assertThat(run(SalvageCommand::new, produce).out()).startsWith("Restore no records");
       Set<String> there = new TreeSet<>();

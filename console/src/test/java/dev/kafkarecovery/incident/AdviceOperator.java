@@ -22,8 +22,7 @@ import java.util.regex.Pattern;
 final class AdviceOperator {
   private static final int ROUNDS = 8;
   private static final Pattern SALVAGE =
-      Pattern.compile(
-          "(?:--salvage-dir[ =]|kafka-salvage collect )('[^']*'|\"[^\"]*\"|[^-\\s]\\S*)");
+      Pattern.compile("(?:--salvage-dir[ =]|kafka-recovery save )('[^']*'|\"[^\"]*\"|[^-\\s]\\S*)");
 
   private final Path product;
   private final AdviceDraw draw;
@@ -129,7 +128,8 @@ final class AdviceOperator {
 
   private String check() throws Exception {
     int id = cluster.id;
-    String command = "bin/kafka-repair check --bootstrap-server " + cluster.lab.bootstrapServers();
+    String command =
+        "bin/kafka-recovery check --bootstrap-server " + cluster.lab.bootstrapServers();
     List<String> directories = new ArrayList<>();
     if (waiting.contains(id)) {
       command += " --broker-log %d=%s".formatted(id, cluster.node.log());
@@ -188,7 +188,7 @@ final class AdviceOperator {
       while (named.find()) {
         salvage.add(product.resolve(named.group(1).replaceAll("['\"]", "")));
       }
-      boolean elects = command.startsWith("bin/kafka-unclean-recovery.sh");
+      boolean elects = command.startsWith("bin/kafka-recovery elect");
       boolean confirm = elects && !command.contains(" --yes");
       Tool.Run run = inProduct(confirm ? command + " --yes" : command);
       steps.add(

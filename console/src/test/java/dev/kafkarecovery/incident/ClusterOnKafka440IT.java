@@ -143,7 +143,7 @@ final class ClusterOnKafka440IT extends ClusterContract {
     }
     try (DirectoryStream<Path> reports = Files.newDirectoryStream(folder, "report-*.md")) {
       assertThat(Tool.text(reports.iterator().next()))
-          .containsPattern("## payments.settlement\n[^#]*\\| 3 \\|.* broker 1 elected");
+          .containsPattern("## payments.settlement\n[^#]*Partition 3: .* broker 1 .* broker 2");
     }
     leads(new TopicPartition("payments.settlement", 3), 1);
   }

@@ -42,13 +42,13 @@ final class ControllerFindings {
     String saved =
         operator
             .shell(
-                "bin/kafka-salvage collect '%s-saved' --whole-logs=forgotten --log-dirs '%1$s'"
+                "bin/kafka-recovery save '%s-saved' --whole-logs=forgotten --log-dirs '%1$s'"
                     .formatted(disk))
             .out();
     TopicPartition again = cluster.create("forgotten", 1);
     String restore =
         saved
-            .substring(saved.indexOf("bin/kafka-salvage produce"))
+            .substring(saved.indexOf("bin/kafka-recovery restore"))
             .strip()
             .replace("TOPIC", "forgotten")
             .replace("HOST:PORT", lab.address(1));

@@ -29,7 +29,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class KubernetesIT {
   private static final int BROKEN = 3;
   private static final Pattern COMMENTED = Pattern.compile("(?m)^    # (kubectl .* annotate .*)$");
-  private static final Pattern NEXT = Pattern.compile("(?m)^  Run: (bin/kafka-repair readers .*)$");
+  private static final Pattern NEXT =
+      Pattern.compile("(?m)^  Run: (bin/kafka-recovery brokers readers .*)$");
   private static final Pattern AGAIN =
       Pattern.compile("(?m)^  (?:Then, to verify it and get the next step|If so): (.*)$");
 
@@ -123,11 +124,12 @@ final class KubernetesIT {
       pods.awaitPod(
           BROKEN, "jsonpath={.status.containerStatuses[0].lastState.terminated.exitCode}=1");
 
-      Tool.Run refused = operator.shell("bin/kafka-repair readers --yes" + PodOperator.OPTION);
+      Tool.Run refused =
+          operator.shell("bin/kafka-recovery brokers readers --yes" + PodOperator.OPTION);
       assertThat(refused.status()).isEqualTo(1);
       assertThat(refused.out()).contains("ephemeralcontainers");
       Tool.Run printed =
-          operator.shell("bin/kafka-repair readers --read-only" + PodOperator.OPTION);
+          operator.shell("bin/kafka-recovery brokers readers --read-only" + PodOperator.OPTION);
       assertThat(operator.helpers()).isEmpty();
 
       bind(pods, "kafka-recovery-change");
@@ -147,7 +149,8 @@ final class KubernetesIT {
               pods.kubectl(
                   "get", "pod", model.pod(BROKEN), "--output=jsonpath={.spec.containers[0].image}"))
           .doesNotContain("held");
-      unused = operator.succeed("bin/kafka-repair readers --stop --yes" + PodOperator.OPTION);
+      unused =
+          operator.succeed("bin/kafka-recovery brokers readers --stop --yes" + PodOperator.OPTION);
       ClusterContract.soon(() -> assertThat(operator.helpers()).isEmpty());
     }
   }
@@ -208,10 +211,10 @@ final class KubernetesIT {
       String hold = PodOperator.commands(operator.checkUntil("set image"));
       assertThat(elected.err()).contains(hold.lines().toList());
       var unused = operator.succeed(hold);
-      unused = operator.succeed(next(operator, "kafka-repair readers") + " --yes");
-      String collect = next(operator, "kafka-salvage collect") + " --yes";
+      unused = operator.succeed(next(operator, "kafka-recovery brokers readers") + " --yes");
+      String collect = next(operator, "kafka-recovery save");
       unused = operator.succeed(collect);
-      unused = operator.succeed(collect.replace(" collect ", " produce --into-source-topic "));
+      unused = operator.succeed(collect.replace(" save ", " restore --yes "));
 
       assertThat(operator.records()).containsAllEntriesOf(written);
     }
@@ -246,7 +249,7 @@ final class KubernetesIT {
       unused = Shell.sh(route.formatted("del"));
       Folders.delete(volume.resolve("data"));
       Folders.delete(volume.resolve("metadata"));
-      unused = operator.succeed(next(operator, "kafka-repair readers") + " --yes");
+      unused = operator.succeed(next(operator, "kafka-recovery brokers readers") + " --yes");
 
       String checked =
           operator.shell("bin/kafka-repair check --output json" + PodOperator.OPTION).out();
@@ -265,7 +268,7 @@ final class KubernetesIT {
     Pattern step = Pattern.compile("(?m)^  .*: (bin/%s .*)$".formatted(command));
     String printed = "";
     for (int attempt = 0; attempt < 10 && !step.matcher(printed).find(); attempt++) {
-      printed = operator.shell("bin/kafka-repair check" + PodOperator.OPTION).out();
+      printed = operator.shell("bin/kafka-recovery check" + PodOperator.OPTION).out();
     }
     assertThat(printed).containsPattern(step);
     return step.matcher(printed).results().findFirst().orElseThrow().group(1);
@@ -356,7 +359,7 @@ final class KubernetesIT {
       Folders.delete(pods.volume(Lab.CONTROLLER_ID).resolve("metadata"));
 
       StringBuilder transcript = new StringBuilder();
-      String command = "bin/kafka-repair quorum" + PodOperator.OPTION;
+      String command = "bin/kafka-recovery quorum" + PodOperator.OPTION;
       for (int step = 0;
           step < 25 && !transcript.toString().contains("Controller 100 leads");
           step++) {

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Destroys the disks of voters, and follows only what {@code kafka-repair quorum} prints. */
+/** Destroys the disks of voters, and follows only what {@code kafka-recovery quorum} prints. */
 final class LostQuorumIT {
   @TempDir private Path folder;
 
@@ -46,7 +46,7 @@ final class LostQuorumIT {
           new QuorumOperator(cluster.lab, folder, QuorumOperator.allNodes(cluster.lab));
       operator.finish();
       cluster.assertWorks("fresh");
-      assertThat(operator.shell("bin/kafka-repair report --from-journals").out())
+      assertThat(operator.shell("bin/kafka-recovery report --from-journals").out())
           .contains("The KRaft quorum had no leader", "rebuild nodes 2 and 3");
     }
   }
@@ -169,7 +169,7 @@ final class LostQuorumIT {
       for (int node : List.of(1, 2, 3)) {
         cluster.lab.stopBroker(node);
         Tool.Run check =
-            operator.shell("bin/kafka-repair check --bootstrap-server " + cluster.lab.address(4));
+            operator.shell("bin/kafka-recovery check --bootstrap-server " + cluster.lab.address(4));
         assertThat(check.status()).as(check.out()).isZero();
         cluster.start(node);
         operator.finish();
@@ -314,7 +314,7 @@ final class LostQuorumIT {
       String restore =
           refusal
               .lines()
-              .filter(line -> line.contains("kafka-salvage produce"))
+              .filter(line -> line.contains("kafka-recovery restore"))
               .findFirst()
               .orElseThrow()
               .replace("TOPIC", "orders")

@@ -141,9 +141,9 @@ final class MetadataIncident {
     operator.finish();
     assertThat(
             operator
-                .shell("bin/kafka-repair check --bootstrap-server " + lab.bootstrapServers())
+                .shell("bin/kafka-recovery check --bootstrap-server " + lab.bootstrapServers())
                 .out())
-        .contains("kafka-salvage produce");
+        .contains("kafka-recovery restore");
     operator.restoreSaved();
     assertThat(clients.read(Map.of(id, 0L)).get(id)).hasSize(2 * RECORDS);
     assertThat(clients.read(Map.of(kept, 0L)).get(kept))

@@ -38,7 +38,7 @@ record PodOperator(KubernetesLab pods, Path folder) {
   String checkUntil(String command) throws Exception {
     String printed = "";
     for (int attempt = 0; attempt < 30 && !commands(printed).contains(command); attempt++) {
-      printed = shell("bin/kafka-repair check" + OPTION).out();
+      printed = shell("bin/kafka-recovery check" + OPTION).out();
     }
     assertThat(commands(printed)).as(printed).contains(command);
     return printed;

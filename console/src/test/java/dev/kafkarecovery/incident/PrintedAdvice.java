@@ -7,7 +7,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What an operator can follow in the output of {@code kafka-repair check}, for one stopped broker.
+ * What an operator can follow in the output of {@code kafka-recovery check}, for one stopped
+ * broker.
  *
  * @param commands those of the printed steps that save its records, or elect while it stays down
  * @param verdict the first one that is printed for the broker
@@ -22,7 +23,7 @@ record PrintedAdvice(
   private static final String SCRIPT = "    ";
 
   private static final Pattern COMMAND =
-      Pattern.compile(": (bin/kafka-(?:salvage collect|.* --automated-recovery) .*)");
+      Pattern.compile(": (bin/kafka-recovery (?:save(?! segments)|elect(?!.* --create-empty)) .*)");
 
   /** A remedy, and the user that its heading names. */
   record Script(Optional<String> user, String text) {}

@@ -35,12 +35,12 @@ final class PrintedAdviceTest {
             """
             Save first: broker 3 would truncate 50 records.
             Next: save up to 50 records before brokers 2 and 3 start.
-              Run: bin/kafka-salvage collect saved
+              Run: bin/kafka-recovery save saved
             Then: move replicas.
-              If broker 3 will not come back: bin/kafka-repair replicas --lost-brokers 3
+              If broker 3 will not come back: bin/kafka-recovery repair replicas --lost-brokers 3
             """,
             3);
-    assertThat(advice.commands()).containsExactly("bin/kafka-salvage collect saved");
+    assertThat(advice.commands()).containsExactly("bin/kafka-recovery save saved");
     assertThat(advice.start()).isFalse();
   }
 

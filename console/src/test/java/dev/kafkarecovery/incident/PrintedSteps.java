@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
-/** An operator who runs the commands that {@code kafka-repair check} prints, and no others. */
+/** An operator who runs the commands that {@code kafka-recovery check} prints, and no others. */
 final class PrintedSteps {
   private static final Pattern COMMAND =
-      Pattern.compile("(?m)^ *(?:Next|Once).*?: bin/(kafka-\\S+) (.*)$");
+      Pattern.compile("(?m)^(?:Next|Then): .*\\n  .*?: bin/(kafka-\\S+) (.*)$");
 
   private final Path folder;
   private final Lab lab;
@@ -59,7 +59,7 @@ final class PrintedSteps {
           COMMAND
               .matcher(check.out())
               .results()
-              .filter(one -> !one.group(2).startsWith("dismiss"))
+              .filter(one -> !one.group(2).startsWith("repair dismiss"))
               .findFirst();
       if (next.isEmpty()) {
         return check.out();
@@ -77,7 +77,7 @@ final class PrintedSteps {
         COMMAND
             .matcher(check.out())
             .results()
-            .filter(one -> one.group(2).startsWith("dismiss applications"))
+            .filter(one -> one.group(2).startsWith("repair dismiss applications"))
             .findFirst()
             .orElseThrow());
     assertThat(new RepairTools(folder, lab).run(0, "check").get("finished").asBoolean()).isTrue();
@@ -89,8 +89,7 @@ final class PrintedSteps {
   }
 
   private void follow(MatchResult command) throws Exception {
-    List<String> arguments = new ArrayList<>(List.of(command.group(2).split(" ")));
-    arguments.add("--yes");
+    List<String> arguments = List.of(Tool.confirmed(command.group(2)).split(" ", -1));
     assertThat(run(command.group(1), arguments).status()).as(transcript()).isIn(0, 1);
   }
 

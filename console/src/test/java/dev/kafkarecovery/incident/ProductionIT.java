@@ -23,8 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /**
- * Recovers the scenario {@code production} with the dead brokers' disks. By default only the tools
- * on 4.4.0 run; {@code -Drecovery.long=true} adds the console, SSH and 3.9.2.
+ * Recovers the scenario {@code production} with the dead brokers' disks. By default only the
+ * runbook on 4.4.0 runs; {@code -Drecovery.long=true} adds the worked incident, the console, SSH
+ * and 3.9.2.
  */
 final class ProductionIT {
   @TempDir private Path folder;
@@ -35,6 +36,61 @@ final class ProductionIT {
 
   @ParameterizedTest
   @MethodSource("releases")
+  void the_runbook_brings_every_record_back(String release) throws Exception {
+    try (Shell shell = new Shell(folder);
+        Lab lab = start(release);
+        RepairTruth repair = new RepairTruth(lab)) {
+      ProductionTruth truth = new ProductionTruth(lab);
+      Path segments = folder.resolve("segments");
+      Runbook runbook =
+          new Runbook(
+              shell,
+              folder,
+              Map.of(
+                  "BOOTSTRAP",
+                  lab.bootstrapServers(),
+                  "DISKS",
+                  deadDisks(lab),
+                  "SALVAGE",
+                  folder.resolve("salvage").toString(),
+                  "SEGMENTS",
+                  segments.toString(),
+                  "METADATA",
+                  lab.metadataLog(1).toString()));
+
+      // Its command names hosts that are only examples.
+      runbook.skip("--bootstrap-server");
+      runbook.run("brokers", 0);
+      runbook.run("partitions", 0);
+      runbook.run("elect", 1);
+      RemoteObjects.copy(lab, RemoteObjects.named(runbook.run("save segments", 0)), segments);
+      runbook.run("save", 0);
+      runbook.run("elect", 0);
+      assertReport(truth);
+      truth.assertLeaders();
+      runbook.run("save", 0);
+      runbook.run("check", 1);
+      runbook.run("repair replicas", 0);
+      runbook.run("repair offsets", 0);
+      runbook.run("repair replicas", 0);
+      truth.assertRecords();
+      runbook.run("repair transactions", 0);
+      runbook.run("restore", 0);
+      runbook.run("check", 0);
+      runbook.run("report", 0);
+      runbook.run("check", 0);
+      runbook.run("save", 0);
+      runbook.assertAllWereRun();
+
+      RestoredProduction.check(lab, folder);
+      repair.resumeApplications();
+      repair.assertRepaired(folder);
+    }
+  }
+
+  @ParameterizedTest
+  @MethodSource("releases")
+  @EnabledIfSystemProperty(named = "recovery.long", matches = "true")
   void tools_count_the_loss_and_make_applications_work(String release) throws Exception {
     try (Lab lab = start(release);
         RepairTruth repair = new RepairTruth(lab)) {

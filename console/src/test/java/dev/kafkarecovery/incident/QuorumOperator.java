@@ -20,7 +20,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Does what {@code kafka-repair quorum} prints, and nothing else, until it is done or has no step.
+ * Does what {@code kafka-recovery quorum} prints, and nothing else, until it is done or has no
+ * step.
  */
 final class QuorumOperator {
   private static final int MOST_STEPS = 60;
@@ -28,8 +29,8 @@ final class QuorumOperator {
   private static final Pattern STOP = Pattern.compile("(?m)^Stop nodes? ([\\d, and]+): ");
   private static final Pattern RESTART = Pattern.compile("and then restart node (\\d+)");
   private static final Pattern NEXT =
-      Pattern.compile("(?m)^  Next(?:, [^:]*)?: (bin/kafka-(?:salvage|unclean).*)$");
-  private static final Pattern COLLECT = Pattern.compile("\\$ bin/kafka-salvage collect (\\S+)");
+      Pattern.compile("(?m)^  Next(?:, [^:]*)?: (bin/kafka-recovery (?:save|elect) .*)$");
+  private static final Pattern COLLECT = Pattern.compile("\\$ bin/kafka-recovery save (\\S+)");
   private static final Pattern AGAIN =
       Pattern.compile("(?m)^  (?:Then, to verify it and get the next step|If so): (.*)$");
 
@@ -49,7 +50,7 @@ final class QuorumOperator {
     this.lab = lab;
     this.folder = folder;
     command =
-        "bin/kafka-repair quorum --bootstrap-server %s %s"
+        "bin/kafka-recovery quorum --bootstrap-server %s %s"
             .formatted(lab.bootstrapServers(), options);
     Properties layout = new Properties();
     layout.load(new StringReader(Files.readString(lab.dir().resolve("lab.properties"))));
@@ -107,7 +108,7 @@ final class QuorumOperator {
     for (MatchResult collect : COLLECT.matcher(transcript()).results().toList()) {
       Tool.Run run =
           shell(
-              "bin/kafka-salvage produce %s --into-source-topic --yes --bootstrap-server %s"
+              "bin/kafka-recovery restore %s --into-source-topic --yes --bootstrap-server %s"
                   .formatted(collect.group(1), lab.bootstrapServers()));
       assertThat(run.status()).as(transcript()).isZero();
     }
@@ -121,14 +122,14 @@ final class QuorumOperator {
             .filter(line -> line.matches(StartText.COMMAND + "[^# ].*"))
             .map(String::strip)
             .collect(Collectors.joining("\n"));
-    if (script.contains("--automated-recovery")) {
+    if (script.contains("kafka-recovery elect ")) {
       // It fails for partitions of which no replica is left, and elects the others.
       var unused = shell(script + " --yes");
     } else if (!script.isEmpty()) {
       assertThat(shell(script).status()).as(transcript()).isZero();
     }
     for (MatchResult next : NEXT.matcher(printed).results().toList()) {
-      var unused = shell(next.group(1) + " --yes");
+      var unused = shell(Tool.confirmed(next.group(1)));
     }
     // The quorum lists a killed voter for a few seconds more, so the step can come twice.
     nodes(STOP).stream().filter(lab::isRunning).forEach(lab::killBroker);

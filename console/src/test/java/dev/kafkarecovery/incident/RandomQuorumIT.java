@@ -16,8 +16,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * The random operator test for controllers: each voter draws a fault, or the metadata a gap, and an
- * operator does what {@code kafka-repair quorum} prints. No record with a surviving replica may be
- * lost, and no healthy node may die. {@code -Dquorum.seed} and {@code -Dquorum.incidents} choose
+ * operator does what {@code kafka-recovery quorum} prints. No record with a surviving replica may
+ * be lost, and no healthy node may die. {@code -Dquorum.seed} and {@code -Dquorum.incidents} choose
  * the incidents.
  */
 @EnabledIfSystemProperty(named = "recovery.long", matches = "true")

@@ -63,7 +63,7 @@ final class RemoteSegmentsIT {
                       cluster,
                       "--metadata-log=" + lab.metadataLog(3))
                   .out())
-          .contains("kafka-salvage segments");
+          .contains("kafka-recovery save segments");
       List<String> named = RemoteObjects.named(run(0, "segments", cluster));
       Path copies = RemoteObjects.copy(lab, named, folder.resolve("segments"));
       try (Stream<Path> files = Files.list(copies)) {
@@ -81,7 +81,7 @@ final class RemoteSegmentsIT {
           .filteredOn(line -> line.contains("\"transaction\":\"open\""))
           .hasSize(2);
       assertThat(Tool.run(folder, "kafka-repair", "check", cluster).out())
-          .doesNotContain("kafka-salvage segments");
+          .doesNotContain("kafka-recovery save segments");
       JsonNode report =
           new ObjectMapper()
               .readTree(Tool.run(folder, "kafka-repair", "report", cluster, "--output=json").out());

@@ -31,7 +31,7 @@ record RepairTools(Path folder, Lab lab) {
             "--yes"));
     Tool.Run run = Tool.run(folder, ClusterContract.RECOVERY, arguments.toArray(String[]::new));
     assertThat(run.status()).as(run.err() + run.out()).isZero();
-    assertThat(run.err() + run.out()).as("the next command").contains("kafka-repair");
+    assertThat(run.err() + run.out()).as("the next command").contains("bin/kafka-recovery ");
   }
 
   Tool.Running start(String... command) throws IOException {

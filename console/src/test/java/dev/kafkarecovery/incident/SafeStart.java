@@ -28,7 +28,7 @@ final class SafeStart {
     assertThat(verdicts).as("%s%s", run.out(), run.err()).containsEntry(broker, "SAFE");
     // Another stopped broker may have to wait for this one, or be saved.
     if (verdicts.size() == 1) {
-      assertThat(run.out()).doesNotContain("UNSAVED_RECORDS", "kafka-salvage collect");
+      assertThat(run.out()).doesNotContain("UNSAVED_RECORDS", "kafka-recovery save");
     }
     try (Stream<Path> files = Files.walk(tools.folder())) {
       assertThat(files.map(file -> file.getFileName().toString()))

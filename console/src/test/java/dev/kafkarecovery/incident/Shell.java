@@ -17,7 +17,7 @@ import java.util.function.Predicate;
  * Closing it checks that the shell has the terminal back as it was, so that no test can forget to.
  */
 final class Shell implements AutoCloseable {
-  static final String CONSOLE = Tool.BIN.resolve("kafka-recovery-console").toString();
+  static final String CONSOLE = Tool.BIN.resolve("kafka-recovery").toString();
 
   private static final Duration LIMIT = Duration.ofSeconds(60);
 

@@ -12,7 +12,6 @@ import dev.kafkarecovery.lab.Progress;
 import dev.kafkarecovery.lab.Topics;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
@@ -46,7 +45,8 @@ final class StreamsIT {
   private static final List<String> INTERNAL = List.of("__consumer_offsets", "__transaction_state");
   private static final Duration LIMIT = Duration.ofSeconds(90);
   private static final Duration REPAIR_LIMIT = Duration.ofMinutes(3);
-  private static final Pattern STEP = Pattern.compile("(?m): bin/kafka-repair (.*)$");
+  private static final Pattern STEP =
+      Pattern.compile("(?m): bin/kafka-recovery ((?:repair|check) .*)$");
 
   @TempDir private Path folder;
   private final ScheduledExecutorService traffic = Executors.newSingleThreadScheduledExecutor();
@@ -213,12 +213,11 @@ final class StreamsIT {
             .findValuesAsText("kind");
     if (command.contains("--abandon")) {
       application.renewTransactionalIds();
-    } else if (command.startsWith("offsets") || command.startsWith("transactions")) {
+    } else if (command.startsWith("repair offsets") || command.startsWith("repair transactions")) {
       application.close();
     }
-    List<String> arguments = new ArrayList<>(List.of(command.split(" ")));
-    arguments.add("--yes");
-    Tool.Run run = Tool.run(folder, "kafka-repair", arguments.toArray(String[]::new));
+
+    Tool.Run run = Tool.run(folder, "kafka-recovery", Tool.confirmed(command).split(" ", -1));
     assertThat(run.status()).as("%s: %s%s", command, run.out(), run.err()).isIn(0, 1);
     return kinds;
   }

@@ -87,4 +87,11 @@ final class Tool {
       throw new AssertionError(e);
     }
   }
+
+  /** A printed command, with {@code --yes} if its verb would ask. */
+  static String confirmed(String command) {
+    return command.matches("(bin/kafka-recovery )?(elect|apply|repair|restore) .*")
+        ? command + " --yes"
+        : command;
+  }
 }

@@ -28,6 +28,7 @@ import dev.kafkarecovery.terminal.Key;
 import dev.kafkarecovery.terminal.Size;
 import dev.kafkarecovery.terminal.Theme;
 import dev.kafkarecovery.terminal.Traits;
+import dev.kafkarecovery.text.KafkaTools;
 import dev.kafkarecovery.time.Backoff;
 import dev.kafkarecovery.time.Deadline;
 import dev.kafkarecovery.ui.App;
@@ -136,6 +137,7 @@ class ConsoleRig implements Display {
             Optional.empty(),
             "b1:9092",
             () -> "--bootstrap-server b1:9092",
+            new KafkaTools(() -> "b1:9092", Optional.empty()),
             "prod-eu-1",
             Optional.of(readOnly).filter(why -> !why.isEmpty()),
             Set.of(),

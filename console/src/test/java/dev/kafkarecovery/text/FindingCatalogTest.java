@@ -35,7 +35,7 @@ final class FindingCatalogTest {
       """
       # Findings
 
-      [`kafka-repair check`](repair.md#check) and the console list these in this order, which is the order in which their repairs are safe.
+      [`kafka-recovery check`](repair.md#check) and the console list these in this order, which is the order in which their repairs are safe.
 
       | Severity | Meaning | Exit status of `check` |
       | --- | --- | --- |

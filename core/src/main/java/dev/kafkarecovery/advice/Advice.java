@@ -89,6 +89,13 @@ public final class Advice {
     return steps;
   }
 
+  /** Whether nothing blocks applications and nothing is unknown, by findings that are current. */
+  public boolean applicationsWork() {
+    return findings().filter(Findings::applicationsWork).isPresent()
+        && partitions.decisions().isEmpty()
+        && steps.stream().noneMatch(step -> step.action() == Action.CHECK);
+  }
+
   /** The nodes of all steps with one of these actions, in the order of the steps. */
   public List<Integer> nodesTo(Action... actions) {
     List<Action> wanted = List.of(actions);
@@ -316,21 +323,12 @@ public final class Advice {
     return evidence.journals().asOptional().map(JournalState::changedOrders).orElse(List.of());
   }
 
-  /** The parts of a tiered log share a directory, so that one restore has them all in order. */
+  /** Where to save records. */
   public Path salvageDirectory() {
-    List<Path> used =
-        evidence
-            .salvage()
-            .filter(ledger -> !ledger.tiered().isEmpty())
-            .map(SalvageLedger::directories)
-            .orElse(List.of());
-    if (!used.isEmpty()) {
-      return used.get(used.size() - 1);
-    }
     return evidence
-        .journals()
-        .asOptional()
-        .flatMap(JournalState::newDirectory)
+        .salvage()
+        .flatMap(SalvageLedger::sharedDirectory)
+        .or(() -> evidence.journals().asOptional().flatMap(JournalState::newDirectory))
         .orElse(Path.of("salvage"));
   }
 }

@@ -206,14 +206,14 @@ public final class SalvageLedger {
     return Stream.concat(
             collecting.stream()
                 .map(
-                    "the end of the salvage of broker %d, which was killed or is still running. Repeat kafka-salvage collect"
+                    "the end of the salvage of broker %d, which was killed or is still running. Repeat kafka-recovery save"
                         ::formatted),
             partitions.values().stream()
                 .filter(one -> one.untracked().isPresent())
                 .limit(1)
                 .map(
                     any ->
-                        "what a release before 0.3.0 saved and restored. kafka-salvage produce counts the records of its salvage directory"))
+                        "what a release before 0.3.0 saved and restored. kafka-recovery restore counts the records of its salvage directory"))
         .toList();
   }
 
@@ -414,5 +414,11 @@ public final class SalvageLedger {
   public long optionalRecords() {
     Map<Fate, Long> totals = totals();
     return Fate.OPTIONAL.stream().mapToLong(fate -> totals.getOrDefault(fate, 0L)).sum();
+  }
+
+  /** The parts of a tiered log share a directory, so that one restore has them all in order. */
+  public Optional<Path> sharedDirectory() {
+    List<Path> used = tiered().isEmpty() ? List.of() : directories();
+    return used.isEmpty() ? Optional.empty() : Optional.of(used.get(used.size() - 1));
   }
 }

@@ -93,7 +93,7 @@ public final class QuorumPlanner {
     unread.removeAll(evidence.read());
     if (unread.isEmpty() && !evidence.files().isEmpty()) {
       return QuorumStep.refuse(
-          "no node that was read has a metadata log with topics. Start none of them. Name any other broker's directory, or a backup, with --log-dirs. Without one, kafka-salvage collect --whole-logs saves the records");
+          "no node that was read has a metadata log with topics. Start none of them. Name any other broker's directory, or a backup, with --log-dirs. Without one, kafka-recovery save --whole-logs saves the records");
     }
     return new QuorumStep(Kind.READ, unread, "their metadata logs decide what to do");
   }

@@ -10,7 +10,7 @@ import java.util.stream.Collectors;
 /**
  * Salvaged records that are still missing from their topics.
  *
- * @param directory what to give {@code kafka-salvage produce}
+ * @param directory what to give {@code kafka-recovery restore}
  * @param records each counted once. Until a restore has compared them with the leader's log, they
  *     include records that turn out to be resent or outdated
  */

@@ -52,7 +52,7 @@ public record LogSources(PerBroker files, PerBroker commands) {
   }
 
   /** Whether a file or a command is given for this node. */
-  boolean covers(int node) {
+  public boolean covers(int node) {
     return files.of(node).isPresent() || commands.of(node).isPresent();
   }
 

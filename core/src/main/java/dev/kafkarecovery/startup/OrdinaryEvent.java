@@ -7,7 +7,7 @@ import java.util.Optional;
 enum OrdinaryEvent {
   OFFLINE(
       "partitions without a leader",
-      "Its log tells of partitions that had no leader. Run kafka-repair check with --bootstrap-server: it shows which are still offline, and which broker to bring back.",
+      "Its log tells of partitions that had no leader. Run kafka-recovery check with --bootstrap-server: it shows which are still offline, and which broker to bring back.",
       "Failed to elect leader for partition",
       "from OfflinePartition to OnlinePartition",
       "NoReplicaOnlineException",
@@ -19,13 +19,13 @@ enum OrdinaryEvent {
       "-> -1, leaderEpoch"),
   TOO_FEW_IN_SYNC(
       "too few replicas in sync",
-      "Its log tells of replicas that were out of sync. Run kafka-repair check with --bootstrap-server: it shows which partitions refuse writes, and why.",
+      "Its log tells of replicas that were out of sync. Run kafka-recovery check with --bootstrap-server: it shows which partitions refuse writes, and why.",
       "NotEnoughReplicas",
       "NOT_ENOUGH_REPLICAS",
       "Shrinking ISR"),
   TRUNCATION(
       "a truncation",
-      "Its log tells of a truncation, which is usual after a change of leader, but removes acknowledged records after an unclean election. Before you start a stopped broker, run kafka-repair check with --bootstrap-server and this log: it looks for such elections.",
+      "Its log tells of a truncation, which is usual after a change of leader, but removes acknowledged records after an unclean election. Before you start a stopped broker, run kafka-recovery check with --bootstrap-server and this log: it looks for such elections.",
       "Truncating to ",
       "Truncating partition",
       "Truncating log",
@@ -33,14 +33,14 @@ enum OrdinaryEvent {
       "Truncate and start at offset"),
   OTHER_BROKER(
       "the connection to a leader",
-      "Its log tells of a leader that it could not fetch from. Run kafka-repair check with --bootstrap-server: it shows which brokers are down.",
+      "Its log tells of a leader that it could not fetch from. Run kafka-recovery check with --bootstrap-server: it shows which brokers are down.",
       "Error in response for fetch request",
       "Error sending fetch request",
       "NotLeaderOrFollowerException",
       "NotLeaderForPartitionException"),
   SHUTDOWN(
       "a shutdown",
-      "Its log tells of a shutdown. The lines before it, or its service manager, say why. Before you start it, run kafka-repair check with --bootstrap-server and its disk.",
+      "Its log tells of a shutdown. The lines before it, or its service manager, say why. Before you start it, run kafka-recovery check with --bootstrap-server and its disk.",
       "controlled shutdown",
       "Controlled shutdown",
       "] shutting down",

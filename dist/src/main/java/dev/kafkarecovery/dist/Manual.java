@@ -1,79 +1,51 @@
 package dev.kafkarecovery.dist;
 
-import dev.kafkarecovery.cli.ClustersCommand;
-import dev.kafkarecovery.cli.Commands;
-import dev.kafkarecovery.cli.ConsoleCommand;
-import dev.kafkarecovery.cli.ElectLeadersCommand;
-import dev.kafkarecovery.cli.RepairCommand;
-import dev.kafkarecovery.cli.SalvageCommand;
-import dev.kafkarecovery.cli.UncleanRecoveryCommand;
-import dev.kafkarecovery.text.Program;
+import dev.kafkarecovery.cli.CommandModels;
+import dev.kafkarecovery.cli.VerbHelp;
+import dev.kafkarecovery.text.Verb;
 import java.io.IOException;
-import java.lang.reflect.Constructor;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Locale;
-import picocli.AutoComplete;
+import java.util.Map;
 import picocli.CommandLine;
 import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Model.OptionSpec;
 
-/**
- * Writes a man page for each command, and one file with the completion of all for bash and zsh.
- * Arguments: a folder, the version.
- */
+/** Writes the man pages and the files for completion. Arguments: a folder, the version. */
 public final class Manual {
-  private static final List<Class<?>> COMMANDS =
-      List.of(
-          UncleanRecoveryCommand.class,
-          ElectLeadersCommand.class,
-          SalvageCommand.class,
-          RepairCommand.class,
-          ConsoleCommand.class,
-          ClustersCommand.class);
-
-  /** Completes the names of configured clusters, and leaves the rest to picocli's function. */
-  private static final String CLUSTER_NAMES =
-      """
-
-      _names_%1$s() {
-        case ${COMP_WORDS[COMP_CWORD-1]} in
-          --cluster | --use)
-            COMPREPLY=($(compgen -W "$(kafka-recovery-clusters --names 2>/dev/null | grep -x '[[:alnum:]_.-]*')" -- "${COMP_WORDS[COMP_CWORD]}")) ;;
-          *) _complete_%1$s ;;
-        esac
-      }
-      complete -F _names_%1$s -o default %1$s %1$s.sh
-      """;
-
   private Manual() {}
 
-  public static void main(String[] arguments) throws IOException, ReflectiveOperationException {
+  public static void main(String[] arguments) throws IOException {
     // Whoever has the man pages has the commands on the PATH.
-    System.setProperty(Program.DIRECTORY_PROPERTY, "");
+    System.setProperty(Verb.DIRECTORY_PROPERTY, "");
     Path folder = Path.of(arguments[0]);
     Path pages = Files.createDirectories(folder.resolve("man/man1"));
-    StringBuilder completion = new StringBuilder();
-    for (Class<?> type : COMMANDS) {
-      Constructor<?> constructor = type.getDeclaredConstructors()[0];
-      constructor.setAccessible(true);
-      // It is only looked at, so it needs no environment.
-      CommandLine command =
-          Commands.commandLine(
-              constructor.newInstance(new Object[constructor.getParameterCount()]));
-      String name = command.getCommandName();
-      String page = page(command, arguments[1]);
-      Files.writeString(pages.resolve(name + ".1"), page);
-      for (Program program : Program.values()) {
-        if (program.fileName().equals(name + ".sh")) {
-          Files.writeString(pages.resolve(program.fileName() + ".1"), page);
-        }
-      }
-      completion.append(AutoComplete.bash(name, command));
-      completion.append(CLUSTER_NAMES.formatted(name));
+    Files.writeString(pages.resolve(Verb.PROGRAM + ".1"), verbs(arguments[1]));
+    for (Map.Entry<String, CommandLine> program : CommandModels.releasedPrograms().entrySet()) {
+      String page = page(program.getValue(), arguments[1]);
+      Files.writeString(pages.resolve(program.getKey() + ".1"), page);
+      Files.writeString(pages.resolve(program.getValue().getCommandName() + ".1"), page);
     }
-    Files.writeString(folder.resolve("completion.bash"), completion);
+    Files.writeString(folder.resolve("completion.bash"), Completion.bash());
+    Files.writeString(folder.resolve("completion.fish"), Completion.fish());
+  }
+
+  private static String verbs(String version) {
+    StringBuilder page = new StringBuilder(".TH KAFKA-RECOVERY 1 \"\" \"%s\"\n".formatted(version));
+    page.append(".SH NAME\nkafka\\-recovery \\- recovers Kafka partitions that have no leader\n");
+    section(page, "synopsis", VerbHelp.OVERVIEW);
+    section(page, "options", VerbHelp.options());
+    for (Verb verb : Verb.values()) {
+      section(page, verb.words(), VerbHelp.of(verb));
+    }
+    return page.toString();
+  }
+
+  private static void section(StringBuilder page, String title, String help) {
+    page.append(".SH %s\n.in 0\n.nf\n".formatted(title.toUpperCase(Locale.ROOT)));
+    help.lines().forEach(line -> page.append(plain(line)).append('\n'));
+    page.append(".fi\n");
   }
 
   private static String page(CommandLine command, String version) {

@@ -2,35 +2,41 @@ package dev.kafkarecovery.dist;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabSpec;
+import dev.kafkarecovery.lab.Prerequisite;
+import dev.kafkarecovery.lab.SecuredAccess;
 import dev.kafkarecovery.lab.incident.Scenario;
+import dev.kafkarecovery.text.Verb;
 import java.io.File;
+import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The archive as in a strict pod: unpacked into a folder that nobody can write, a Java with few
- * modules, no home, no standard input, and, if root runs the tests, a user without a name.
+ * The archive with its own runtime, as in a strict pod: unpacked into a folder that nobody can
+ * write, no other Java, no home, no standard input, and, if root runs the tests, a user without a
+ * name.
  */
 final class InstallationIT {
   private static final Path ARCHIVE = Path.of(System.getProperty("installation"));
-
-  /** As in docs/setup/install.md. */
-  private static final String MODULES =
-      "java.base,java.management.rmi,java.naming,java.security.jgss,java.security.sasl,java.xml,jdk.crypto.ec,jdk.security.auth,jdk.security.jgss,jdk.unsupported";
 
   @TempDir private static Path folder;
   private static Path home;
@@ -43,10 +49,24 @@ final class InstallationIT {
     home = folder.resolve(ARCHIVE.getFileName().toString().replace(".tar.gz", ""));
     work = Files.createDirectory(folder.resolve("work"));
     Files.createDirectory(folder.resolve("tmp"));
+    linkAllProgramsButJava();
     String unpack =
-        "cd '%s' && tar -xzf '%s' && chmod -R a-w '%s' && chmod 755 . && chmod 777 work tmp";
-    assertThat(run("sh", "-c", unpack.formatted(folder, ARCHIVE, home)))
+        "cd '%s' && tar -xzf '%s'/*.tar.gz && chmod -R a-w '%s' && chmod 755 . && chmod 777 work tmp";
+    assertThat(run("sh", "-c", unpack.formatted(folder, ARCHIVE.resolveSibling("with-java"), home)))
         .isEqualTo(new Run(0, "", ""));
+  }
+
+  private static void linkAllProgramsButJava() throws IOException {
+    Path links = Files.createDirectory(folder.resolve("path"));
+    Set<String> taken = new HashSet<>(Set.of("java"));
+    for (String directory : System.getenv("PATH").split(":", -1)) {
+      for (File program :
+          Objects.requireNonNullElse(new File(directory).listFiles(), new File[0])) {
+        if (taken.add(program.getName())) {
+          Files.createSymbolicLink(links.resolve(program.getName()), program.toPath());
+        }
+      }
+    }
   }
 
   private static Run tool(String name, String... arguments) throws Exception {
@@ -69,12 +89,10 @@ final class InstallationIT {
   private static Run run(String... command) throws Exception {
     ProcessBuilder builder = new ProcessBuilder(command).directory(work.toFile());
     Map<String, String> variables = builder.environment();
-    variables.keySet().retainAll(List.of("PATH"));
-    variables.put("JAVA_HOME", System.getProperty("java.home"));
+    variables.clear();
+    variables.put("PATH", folder.resolve("path").toString());
     // Without a home the journal goes there.
-    variables.put(
-        "KAFKA_RECOVERY_OPTS",
-        "--limit-modules=%s -Djava.io.tmpdir=%s/tmp".formatted(MODULES, folder));
+    variables.put("KAFKA_RECOVERY_OPTS", "-Djava.io.tmpdir=%s/tmp".formatted(folder));
     Process process = builder.start();
     String out = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     String err = new String(process.getErrorStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -138,29 +156,77 @@ final class InstallationIT {
             });
   }
 
-  @Test
-  void the_names_of_clusters_are_completed() throws Exception {
+  @ParameterizedTest
+  @CsvSource({
+    "rest,restore",
+    "repair off,offsets",
+    "repair replicas --thr,--throttle",
+    "check --cluster pr,prod",
+    "clusters use pr,prod",
+    "check --ye,''"
+  })
+  void each_shell_completes(String typed, String completed) throws Exception {
     Path settings = Files.createDirectories(folder.resolve("tmp/config/kafka-recovery-console"));
     Files.writeString(
         settings.resolve("config.properties"),
         "cluster.prod.kubernetes=kafka\ncluster.test.bootstrap-server=b:9092\n");
-    String script =
-        """
-        export XDG_CONFIG_HOME=$1 PATH=$0/bin:$PATH
-        source "$0/completion.bash"
-        COMP_WORDS=(kafka-repair check --cluster pr) COMP_CWORD=3
-        $(complete -p kafka-repair | cut -d' ' -f5)
-        echo "${COMPREPLY[@]}"
-        """;
+    Map<String, String> scripts =
+        Map.of(
+            "bash",
+                """
+      source "$INSTALLED/completion.bash"
+      COMP_WORDS=($COMP_LINE)
+      COMP_CWORD=$((${#COMP_WORDS[@]} - 1))
+      $(complete -p kafka-recovery | cut -d' ' -f5)
+      echo "${COMPREPLY[@]}"
+      """,
+            // Its completion runs only in a terminal. The line is printed once it is completed.
+            "zsh",
+                """
+      zmodload zsh/zpty
+      zpty shell zsh -f -i
+      zpty -w shell 'source $INSTALLED/completion.bash; show() { print "<$BUFFER>"; }; zle -N show; bindkey % show; echo ready$?'
+      zpty -r shell seen '*ready0*'
+      zpty -w -n shell "$COMP_LINE"$'\\t%'
+      zpty -r shell seen '*<kafka*>*'
+      line=${${seen##*<}%%>*}
+      [[ $line == $COMP_LINE ]] || print -- ${${=line}[-1]}
+      """,
+            "fish", "source $INSTALLED/completion.fish; complete -C $COMP_LINE");
+    for (String shell : scripts.keySet()) {
+      if (new Prerequisite(shell, "command -v timeout && command -v " + shell).isMet()) {
+        Run run =
+            run(
+                "timeout",
+                "60",
+                "env",
+                "INSTALLED=" + home,
+                "HOME=" + folder.resolve("tmp"),
+                "KAFKA_RECOVERY_CLASS_ARCHIVE=off",
+                "XDG_CONFIG_HOME=" + settings.getParent(),
+                "PATH=" + home + "/bin:" + folder.resolve("path"),
+                "COMP_LINE=kafka-recovery " + typed,
+                shell,
+                "-c",
+                scripts.get(shell));
+        assertThat(run.out().strip()).as("%s: %s", shell, run).isEqualTo(completed);
+      }
+    }
+  }
 
-    assertThat(run("bash", "-c", script, home.toString(), settings.getParent().toString()))
-        .isEqualTo(new Run(0, "prod\n", ""));
+  @Test
+  void the_man_page_has_every_verb() {
+    for (Verb verb : Verb.values()) {
+      assertThat(home.resolve("man/man1/kafka-recovery.1"))
+          .content()
+          .contains(("Usage: kafka-recovery " + verb.words()).replace("-", "\\-"));
+    }
   }
 
   @Test
   void class_archive_covers_an_election_that_has_not_run_yet() throws Exception {
     String cache = "XDG_CACHE_HOME=" + folder.resolve("tmp/cache");
-    Run prepared = tool(List.of(cache), "kafka-recovery-prepare");
+    Run prepared = tool(List.of(cache), "kafka-recovery", "prepare");
     assertThat(prepared.status()).as(prepared.err()).isZero();
     Run archive =
         tool(
@@ -171,8 +237,7 @@ final class InstallationIT {
   }
 
   @Test
-  void documented_modules_include_kerberos() throws Exception {
-    assertThat(home.resolve("docs/setup/install.md")).content().contains(MODULES);
+  void the_runtime_has_kerberos() throws Exception {
     Path client =
         Files.writeString(
             folder.resolve("kerberos.properties"),
@@ -198,38 +263,53 @@ final class InstallationIT {
   }
 
   @Test
-  void incident_is_looked_at_planned_and_recovered() throws Exception {
-    LabSpec spec = LabSpec.defaults().withOneJvm(true);
+  void incident_is_recovered_over_tls_with_a_login_and_jmx() throws Exception {
+    assertThat(run("sh", "-c", "command -v java").out()).isEmpty();
+    LabSpec spec = LabSpec.defaults().withSecured(true).withDir(folder.resolve("lab"));
     try (Lab lab = Lab.start(spec, Scenario.LOST_ISR, line -> {})) {
-      String servers = "--bootstrap-server=" + lab.bootstrapServers();
+      SecuredAccess access = lab.secured().orElseThrow();
+      run("chmod", "-R", "a+rX", lab.dir().toString());
+      String servers = "--bootstrap-server=" + access.servers();
+      String login = "--command-config=" + access.clientProperties("admin");
+
+      Run gauges =
+          tool("kafka-recovery", "brokers", "--jmx=1=127.0.0.1:" + lab.jmxPort(1), "--output=json");
+      assertThat(new ObjectMapper().readTree(gauges.out()).at("/result/recovery/0/state").asText())
+          .as("%s", gauges)
+          .isEqualTo("SERVING");
+
       Files.writeString(
           work.resolve("in.json"),
           "{\"partitions\":[{\"topic\":\"payments.settlement\",\"partitions\":[0,1]}]}");
       Run planned =
           tool(
-              "kafka-unclean-recovery.sh",
+              "kafka-recovery",
               servers,
+              login,
+              "plan",
+              "plan.json",
               "--path-to-json-file=in.json",
-              "--show-replica-info",
-              "--manual-recovery-output-file=plan.json");
+              "--details");
       assertThat(planned.status()).as(planned.err()).isZero();
       assertThat(planned.out()).contains("payments.settlement-1");
       Run elected =
           tool(
-              "kafka-elect-leaders.sh",
+              "kafka-recovery",
               servers,
-              "--path-to-json-file=plan.json",
+              login,
+              "apply",
+              "plan.json",
               "--salvage-dir=saved",
               "--yes");
       assertThat(elected.status()).as(elected.err()).isZero();
       assertThat(elected.out()).contains("2 elected");
-      Run saved = tool("kafka-salvage", "list", "saved", "--verify");
+      Run saved = tool("kafka-recovery", "saved", "list", "saved", "--verify");
       assertThat(saved.status()).as(saved.err()).isZero();
       assertThat(saved.out()).contains("payments.settlement");
-      Run checked = tool("kafka-repair", "check", servers);
+      Run checked = tool("kafka-recovery", "check", servers, login);
       assertThat(checked.status()).as(checked.err()).isEqualTo(1);
       assertThat(checked.out()).contains("offline");
-      Run console = tool("kafka-recovery-console", servers);
+      Run console = tool("kafka-recovery", servers);
       assertThat(console.status()).isEqualTo(2);
       assertThat(console.err()).contains("needs a terminal");
     }

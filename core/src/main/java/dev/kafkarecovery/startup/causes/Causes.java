@@ -50,7 +50,7 @@ public final class Causes {
           .retriedSign("voters=[]", "()Completed transition to .*\\bepoch=[1-9].* from null")
           .traits(Trait.OF_CONTROLLER)
           .advice(
-              "Neither its settings nor its metadata log name any. A static quorum needs controller.quorum.voters on every controller, and controller.quorum.bootstrap.servers does not replace it. Put back the list that it last ran with, unchanged. If it never had one, run kafka-repair quorum.")
+              "Neither its settings nor its metadata log name any. A static quorum needs controller.quorum.voters on every controller, and controller.quorum.bootstrap.servers does not replace it. Put back the list that it last ran with, unchanged. If it never had one, run kafka-recovery quorum.")
           .warning(Warnings.KEEP_META);
 
   public static final Cause NO_QUORUM =
@@ -64,7 +64,7 @@ public final class Causes {
           .retriedSign("still don't know the high water mark")
           .traits(Trait.SIDE_EFFECT, Trait.NEEDS_CONTROLLER)
           .advice(
-              "Its log does not show whether the controllers are down or this node cannot find them: kafka-repair quorum reads them and their settings. If a majority is down, bring it back. Otherwise correct this node's controller.quorum.*, DNS or TLS.")
+              "Its log does not show whether the controllers are down or this node cannot find them: kafka-recovery quorum reads them and their settings. If a majority is down, bring it back. Otherwise correct this node's controller.quorum.*, DNS or TLS.")
           .warning(Warnings.KEEP_META);
 
   /** The other nodes may hold the only metadata that is left, so none of them may start either. */
@@ -74,7 +74,7 @@ public final class Causes {
           .sign("is different from the voter set read from the state file")
           .traits(Trait.HARMFUL_START)
           .advice(
-              "The controllers were formatted again or restored from an older copy, or controller.quorum.voters was changed. The running quorum may be new and empty, and this node may have the only copy of the metadata. kafka-repair quorum compares the nodes and gives the steps.")
+              "The controllers were formatted again or restored from an older copy, or controller.quorum.voters was changed. The running quorum may be new and empty, and this node may have the only copy of the metadata. kafka-recovery quorum compares the nodes and gives the steps.")
           .warning(
               "Do not restart it, and do not remove its metadata log or quorum-state: it would join that quorum, and set its topics aside.");
 

@@ -36,19 +36,19 @@ final class ClusterCauses {
               .signs("is not one of the voters")
               .traits(Trait.HARMFUL_START)
               .advice(
-                  "The quorum's leader is not in this node's controller.quorum.voters. Give it the list that the running controllers have. If voters were added to a static quorum, run kafka-repair quorum first: they may have formed a new, empty one.")
+                  "The quorum's leader is not in this node's controller.quorum.voters. Give it the list that the running controllers have. If voters were added to a static quorum, run kafka-recovery quorum first: they may have formed a new, empty one.")
               .warning(Warnings.KEEP_META),
           new Cause("metadata-histories", "its metadata log joins two histories")
               .signs("Found duplicate TopicRecord")
               .traits(Trait.HARMFUL_START)
               .advice(
-                  "Two quorums have written this metadata, as after voters were added to a static quorum or formatted again. Keep it down, and copy every node's metadata log. kafka-repair quorum shows which history holds the topics.")
+                  "Two quorums have written this metadata, as after voters were added to a static quorum or formatted again. Keep it down, and copy every node's metadata log. kafka-recovery quorum shows which history holds the topics.")
               .warning(Warnings.KEEP_META),
           new Cause(
                   "ahead-of-leader", "it has more records than the leader, and refuses to truncate")
               .signs("because log truncation is not allowed")
               .advice(
-                  "Its disk may hold the only copy of those records. Keep it down, and copy that partition's folder, or save the records with kafka-salvage collect.")
+                  "Its disk may hold the only copy of those records. Keep it down, and copy that partition's folder, or save the records with kafka-recovery save.")
               .warning(
                   "Do not enable unclean.leader.election.enable to get it started before they are saved: it then truncates them."),
           new Cause("migration", "its settings do not fit the migration from ZooKeeper")
@@ -68,7 +68,7 @@ final class ClusterCauses {
           new Cause("same-address", "it gets the controller's requests for another broker")
               .incidentalSigns("larger than current broker epoch")
               .advice(
-                  "Two brokers probably advertise one address: kafka-repair check shows whether they do. Give each its own in advertised.listeners."),
+                  "Two brokers probably advertise one address: kafka-recovery check shows whether they do. Give each its own in advertised.listeners."),
           new Cause("plugin-topic", "a plugin cannot create or read its topic")
               .incidentalSigns("Failed to start license store", "InvalidReplicationFactorException")
               .advice(
@@ -125,7 +125,7 @@ final class ClusterCauses {
               .sign("Unable to apply", "()Unable to apply \\w+ record")
               .traits(Trait.SIDE_EFFECT)
               .advice(
-                  "Copy the metadata log of every controller first. If all nodes fail on this record, it is a fault of this Kafka release: look for the error in its issue tracker, and upgrade. If only this one does, kafka-repair quorum gives the steps.")
+                  "Copy the metadata log of every controller first. If all nodes fail on this record, it is a fault of this Kafka release: look for the error in its issue tracker, and upgrade. If only this one does, kafka-recovery quorum gives the steps.")
               .warning(Warnings.KEEP_META));
 
   private ClusterCauses() {}

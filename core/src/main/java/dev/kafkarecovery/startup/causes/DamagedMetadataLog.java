@@ -66,7 +66,7 @@ record DamagedMetadataLog(Path path, Optional<String> damage) implements DiskFau
     }
     if (evidence.voter().get()) {
       return Fix.unclear(
-          "This node is a controller. kafka-repair quorum gives the steps that replace its log with the newest copy (docs/incident/lost-quorum.md).");
+          "This node is a controller. kafka-recovery quorum gives the steps that replace its log with the newest copy (docs/incident/lost-quorum.md).");
     }
     if (evidence.cluster().filter(view -> !view.snapshot().has(Gap.Kind.CONTROLLER)).isEmpty()) {
       return Fix.unclear(

@@ -156,7 +156,7 @@ public final class HostCauses {
                   "CorruptSnapshotException")
               .traits(Trait.SIDE_EFFECT, Trait.BLAMES_FILE)
               .advice(
-                  "Copy the partition's folder that the error names, and save its records with kafka-salvage collect. If another broker leads that partition, you can then move the folder out of the log directory, so that it is fetched again. Run this again before you start it: a broker without a log can make other replicas truncate.")
+                  "Copy the partition's folder that the error names, and save its records with kafka-recovery save. If another broker leads that partition, you can then move the folder out of the log directory, so that it is fetched again. Run this again before you start it: a broker without a log can make other replicas truncate.")
               .warning(Warnings.KEEP_LOGS),
           new Cause("missing-file", "a file that it needs is missing")
               .incidentalSigns(

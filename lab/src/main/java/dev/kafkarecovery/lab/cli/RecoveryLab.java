@@ -108,7 +108,7 @@ public final class RecoveryLab implements Callable<Integer> {
             List.of(
                 consoleCommand != null
                     ? consoleCommand
-                    : KafkaDistribution.home().resolve("bin/kafka-recovery-console").toString(),
+                    : KafkaDistribution.home().resolve("bin/kafka-recovery").toString(),
                 "--bootstrap-server",
                 secured.map(SecuredAccess::servers).orElseGet(lab::bootstrapServers)));
     secured.ifPresent(

@@ -31,22 +31,21 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/** Produces saved records: a picocli mixin with the options of it. */
-final class ProduceRun {
-
-  @Spec(Spec.Target.MIXEE)
-  private @Nullable CommandSpec command;
+@Command(
+    customSynopsis = "<dir>",
+    description = "Restores each saved record once, to its source partition or to another topic.",
+    footer = "incident-42 --bootstrap-server b1:9092")
+final class RestoreCommand extends VerbCommand {
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
   @Option(
       names = "--into-source-topic",
-      description = "Restore each record to its source topic and partition.")
+      description = "Restore to the source partitions, or let --to-topic name a source topic.")
   private boolean intoSource;
 
   @Option(
@@ -67,6 +66,21 @@ final class ProduceRun {
       names = "--with-possibly-deleted",
       description = "In compacted topics, include keys whose tombstone may have been cleaned.")
   private boolean withPossiblyDeleted;
+
+  @Option(
+      names = "--with-abandoned",
+      description = "Include records that an earlier election had dropped.")
+  private boolean withAbandoned;
+
+  @Option(
+      names = "--with-possibly-resent",
+      description = "Include records that their producer may have sent again.")
+  private boolean withPossiblyResent;
+
+  @Option(
+      names = "--with-open-transactions",
+      description = "Include records of transactions without a commit or abort.")
+  private boolean withOpen;
 
   @Option(
       names = "--skip-abandoned",
@@ -115,14 +129,37 @@ final class ProduceRun {
       description = "Record it in this journal, for the incident report.")
   private @Nullable Path journal;
 
-  /** Does it; gives the exit status. */
-  int call(Environment environment, Salvage salvage, OptionalInt broker, Set<String> named)
-      throws InterruptedException {
+  @Mixin private final SavedRecordsOptions choice = new SavedRecordsOptions();
+
+  RestoreCommand(Environment environment) {
+    super(environment);
+  }
+
+  @Override
+  List<String> notInVerb() {
+    return List.of(
+        "--skip-abandoned",
+        "--skip-possibly-resent",
+        "--skip-open-transactions",
+        "--plain",
+        "--resume-after");
+  }
+
+  @Override
+  List<String> notReleased() {
+    return List.of("--with-abandoned", "--with-possibly-resent", "--with-open-transactions");
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+
     Output output = new Output(environment, Output.Format.table);
+    Salvage salvage = choice.withAllBrokers(environment);
     change.checkMayChange(environment, "producing records");
     checkOptions(salvage);
     connection.properties();
-    RestoreOptions options = options(broker, legacy.resumeAfter(salvage), choices(salvage, named));
+    RestoreOptions options =
+        options(choice.broker(), legacy.resumeAfter(salvage), choices(salvage, choice.topics()));
     try (Cluster cluster = connection.open(environment, new BrokerDisks(List.of()))) {
       OperationRunner runner = change.runner(environment, output);
       Contexts contexts = change.contexts(environment, journal);
@@ -133,7 +170,7 @@ final class ProduceRun {
 
       RestoreProposal proposal = review(context, salvage, options, runner, output);
       if (partOfRecovery) {
-        CommandAdvice.separately(environment, connection, ConfigFile.of(command), contexts, output)
+        CommandAdvice.separately(environment, connection, config(), contexts, output)
             .ifPresent(
                 advice ->
                     NextText.warnings(advice, advice.before(Stage.RESTORE)).forEach(output::error));
@@ -165,15 +202,14 @@ final class ProduceRun {
               new RestoreWorkflow(context, proposal),
               new Presenter(proposal, context.log(), environment.stop(), output));
       if (partOfRecovery) {
-        CommandAdvice.printNextSeparately(
-            environment, connection, ConfigFile.of(command), contexts, output);
+        CommandAdvice.printNextSeparately(environment, connection, config(), contexts, output);
       }
       return runner.status();
     }
   }
 
   private void checkOptions(Salvage salvage) {
-    if (!intoSource && topic == null) {
+    if (environment.released() && !intoSource && topic == null) {
       throw new UsageException(
           "specify either --into-source-topic, to restore the records to their source"
               + " partitions, or --to-topic");
@@ -207,7 +243,7 @@ final class ProduceRun {
       if (salvage.ranges().stream()
           .noneMatch(saved -> saved.range().partition().topic().equals(name))) {
         throw new UsageException(
-            "--treat-as: none of the chosen records is of the topic '%s'; kafka-salvage list shows the topics"
+            "--treat-as: none of the chosen records is of the topic '%s'; kafka-recovery saved list shows the topics"
                 .formatted(name));
       }
       choices = choices.correcting(name, kind.get());
@@ -223,9 +259,10 @@ final class ProduceRun {
     included.put(Fate.ABORTED, withAborted);
     included.put(Fate.NEWER_VALUE, anyValue);
     included.put(Fate.POSSIBLY_DELETED, anyValue || withPossiblyDeleted);
-    included.put(Fate.ABANDONED, !skipAbandoned);
-    included.put(Fate.POSSIBLY_RESENT, !skipPossiblyResent);
-    included.put(Fate.OPEN_TRANSACTION, !skipOpen);
+    included.put(Fate.ABANDONED, environment.released() ? !skipAbandoned : withAbandoned);
+    included.put(
+        Fate.POSSIBLY_RESENT, environment.released() ? !skipPossiblyResent : withPossiblyResent);
+    included.put(Fate.OPEN_TRANSACTION, environment.released() ? !skipOpen : withOpen);
     included.values().removeIf(wanted -> !wanted);
     RestoreOptions.Timestamps original =
         keepTimestamps ? RestoreOptions.Timestamps.KEEP : RestoreOptions.Timestamps.CHECK;
@@ -259,12 +296,12 @@ final class ProduceRun {
                 .formatted(obstacle.detail()));
       }
     }
-    runner.show(new RestoreReview(proposal).withOptions(this::advice));
+    runner.show(new RestoreReview(proposal).withOptions(this::advice, environment.released()));
     return proposal;
   }
 
   private String advice(Obstacle.Cause cause) {
-    return RestoreText.advice(cause, connection.asTyped());
+    return RestoreText.advice(cause, connection.withAllSources(journal));
   }
 
   private final class Presenter

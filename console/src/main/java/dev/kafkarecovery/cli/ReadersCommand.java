@@ -13,17 +13,18 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/**
- * {@code kafka-repair readers}: adds readers to the pods whose Kafka does not run, or ends them.
- */
-final class ReadersRun {
-  @Spec(Spec.Target.MIXEE)
-  private @Nullable CommandSpec command;
+@Command(
+    customSynopsis = "",
+    description = {
+      "On Kubernetes, adds a read-only reader to each pod whose Kafka does not run.",
+      "With --read-only it prints the kubectl commands instead."
+    },
+    footer = "--kubernetes kafka")
+final class ReadersCommand extends VerbCommand {
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
@@ -38,15 +39,20 @@ final class ReadersRun {
 
   @Mixin private final ChangeOptions change = new ChangeOptions();
 
-  /** Gives the exit status. */
-  int call(Environment environment) throws InterruptedException {
+  ReadersCommand(Environment environment) {
+    super(environment);
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+
     KubernetesCluster cluster =
         connection
             .kubernetes()
             .orElseThrow(() -> new UsageException("readers needs --kubernetes NAMESPACE"));
     Output output = new Output(environment, Output.Format.table);
     Contexts contexts = change.contexts(environment, journal);
-    Optional<String> readOnly = contexts.readOnly().apply(clusterId(environment));
+    Optional<String> readOnly = contexts.readOnly().apply(clusterId());
     if (readOnly.isEmpty()) {
       change.checkMayChange(environment, "changing pods");
     }
@@ -75,8 +81,7 @@ final class ReadersRun {
     }
     if (!stop && !change.dryRun()) {
       cluster.lookAgain();
-      CommandAdvice.printNextSeparately(
-          environment, connection, ConfigFile.of(command), contexts, output);
+      CommandAdvice.printNextSeparately(environment, connection, config(), contexts, output);
     }
     return runner.status();
   }
@@ -84,7 +89,7 @@ final class ReadersRun {
   /**
    * Only for a cluster that is read-only by its ID. Empty if there is none, or no broker answers.
    */
-  private String clusterId(Environment environment) throws InterruptedException {
+  private String clusterId() throws InterruptedException {
     if (ConfigFile.withoutCluster(environment.variables()).byCluster("read-only").isEmpty()) {
       return "";
     }

@@ -8,10 +8,10 @@ import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.text.CollectText;
-import dev.kafkarecovery.text.Program;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.SalvageText;
 import dev.kafkarecovery.text.SegmentText;
+import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.IncidentLog;
 import dev.kafkarecovery.workflow.RecoveryContext;
@@ -28,16 +28,19 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
+import picocli.CommandLine.Parameters;
 
-/** Saves records from the disks of stopped brokers: a picocli mixin with the options of it. */
-final class CollectRun {
-
-  @Spec(Spec.Target.MIXEE)
-  private @Nullable CommandSpec command;
+@Command(
+    customSynopsis = "<dir>",
+    description = {
+      "Saves the records on stopped brokers' disks that the leaders lack.",
+      "Run it before such a broker starts: it truncates them on startup. It asks nothing, and never changes the cluster."
+    },
+    footer = "incident-42 --log-dirs /mnt/broker-3 --bootstrap-server b1:9092")
+final class SaveCommand extends VerbCommand {
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
@@ -77,8 +80,21 @@ final class CollectRun {
   @Option(names = "--yes", description = "Has no effect: collecting asks no question.")
   private boolean yes;
 
-  /** Does it; gives the exit status. */
-  int call(Environment environment, Path directory) throws InterruptedException {
+  @Parameters(paramLabel = "<dir>", description = "A new or existing salvage directory.")
+  private Path directory = Path.of("");
+
+  SaveCommand(Environment environment) {
+    super(environment);
+  }
+
+  @Override
+  List<String> notInVerb() {
+    return List.of("--yes");
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+
     Output output = new Output(environment, Output.Format.table);
     if (differences) {
       if (wholeLogs != null || segments != null) {
@@ -97,7 +113,7 @@ final class CollectRun {
     }
     connection.properties();
     BrokerDisks disks = connection.disks(environment);
-    boolean mayBeSaved = ConfigFile.of(command).anyClusterHasShell();
+    boolean mayBeSaved = config().anyClusterHasShell();
     if (!mayBeSaved) {
       requireDisks(disks);
     }
@@ -105,10 +121,7 @@ final class CollectRun {
 
     try (Cluster cluster = connection.open(environment, disks)) {
       if (mayBeSaved) {
-        var unused =
-            connection
-                .hosts()
-                .select(ConfigFile.of(command), cluster.clusterId(DiskComparison.LOOK));
+        var unused = connection.hosts().select(config(), cluster.clusterId(DiskComparison.LOOK));
         requireDisks(disks);
       }
       if (connection.reachesDisks()) {
@@ -119,7 +132,7 @@ final class CollectRun {
         throw new UsageException(
             connection.kubernetes().isPresent()
                 ? "no disk of a stopped broker could be read. Hold its pod, and add a reader: "
-                    + Program.REPAIR.command("readers " + connection.asTyped(journal))
+                    + Verb.READERS.command(connection.asTyped(journal))
                 : "no disk of a stopped broker was found behind --broker-shell");
       }
       ClusterSnapshot snapshot = cluster.snapshot(Targets.of(Set.of()), DiskComparison.LOOK);
@@ -149,8 +162,7 @@ final class CollectRun {
         tiered |= proposal.offloaded();
       }
       CommandAdvice advice =
-          CommandAdvice.of(
-              environment, connection, ConfigFile.of(command), disks, journal, context, output);
+          CommandAdvice.of(environment, connection, config(), disks, journal, context, output);
       if (!tiered || environment.stop().requested()) {
         advice.printNext();
         return status;
@@ -165,7 +177,7 @@ final class CollectRun {
         runner.show(SegmentText.review(survey, directory));
       }
       runner
-          .run(workflow, SegmentText.TITLE, CollectRun::gauge)
+          .run(workflow, SegmentText.TITLE, SaveCommand::gauge)
           .ifPresent(collected -> print(collected, context.log(), directory, output));
       advice.printNext();
       return segments == null ? status : Math.max(status, runner.status());

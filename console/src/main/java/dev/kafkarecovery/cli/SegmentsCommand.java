@@ -12,15 +12,18 @@ import dev.kafkarecovery.workflow.salvage.RemoteSurvey;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/** Names the remote segments to copy: a picocli mixin with the options of it. */
-final class SegmentsRun {
-  @Spec(Spec.Target.MIXEE)
-  private @Nullable CommandSpec command;
+@Command(
+    customSynopsis = "",
+    description = {
+      "Lists the remote segments with records that the (next) leaders lack.",
+      "Copy them before the election, and save their folder with --segments."
+    },
+    footer = "--bootstrap-server b1:9092")
+final class SegmentsCommand extends VerbCommand {
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
@@ -35,15 +38,20 @@ final class SegmentsRun {
       description = "Stop asking for these segments; their records stay missing.")
   private boolean dismiss;
 
-  /** Does it; gives the exit status. */
-  int call(Environment environment) throws InterruptedException {
+  SegmentsCommand(Environment environment) {
+    super(environment);
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+
     Output output = new Output(environment, Output.Format.table);
     connection.properties();
     BrokerDisks disks = connection.disks(environment);
     try (Cluster cluster = connection.open(environment, disks)) {
       RecoveryContext context =
           Contexts.of(environment, journal, Optional.empty()).neverReadOnly().connect(cluster);
-      if (connection.hosts().select(ConfigFile.of(command), context.log().clusterId())
+      if (connection.hosts().select(config(), context.log().clusterId())
           || connection.reachesDisks()) {
         // It finds the disks behind the shells.
         var unused = cluster.snapshot(Targets.ALL_OFFLINE, DiskComparison.LOOK);
@@ -57,8 +65,7 @@ final class SegmentsRun {
       if (dismiss && !survey.open().isEmpty()) {
         output.line(SegmentText.DISMISSED);
       }
-      CommandAdvice.of(
-              environment, connection, ConfigFile.of(command), disks, journal, context, output)
+      CommandAdvice.of(environment, connection, config(), disks, journal, context, output)
           .printNext();
       return survey.unread().isEmpty() && survey.uncompared().isEmpty()
           ? ExitStatus.FINE

@@ -21,13 +21,18 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
-/** Prints the next step for a KRaft quorum: a picocli mixin with the options of it. */
-final class QuorumRun {
+@Command(
+    customSynopsis = "",
+    description = {
+      "Gives the next step that brings back a KRaft quorum or a voter.",
+      "Changes nothing. Run it again after each step. Exits with 0 once every voter follows a leader."
+    },
+    footer = "--bootstrap-server b1:9092 --broker-shell 'ssh {host}'")
+final class QuorumCommand extends VerbCommand {
   /**
    * The document of {@code --output json}.
    *
@@ -41,9 +46,6 @@ final class QuorumRun {
       List<Integer> nodes,
       List<String> commands,
       List<String> text) {}
-
-  @Spec(Spec.Target.MIXEE)
-  private @Nullable CommandSpec command;
 
   @Mixin private final ConnectionOptions connection = new ConnectionOptions();
 
@@ -83,14 +85,19 @@ final class QuorumRun {
       description = "Format of standard output.")
   private Output.Format format = Output.Format.table;
 
-  /** Gives the exit status. */
-  int call(Environment environment) throws InterruptedException {
+  QuorumCommand(Environment environment) {
+    super(environment);
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+
     Output output = new Output(environment, format);
     var unused = connection.properties();
     QuorumChoices choices = choices();
     BrokerDisks disks = connection.disksOfAnyNode(environment);
-    if (ConfigFile.of(command).anyClusterHasShell()) {
-      selectSavedShell(environment);
+    if (config().anyClusterHasShell()) {
+      selectSavedShell();
     }
     Contexts contexts =
         Contexts.of(
@@ -108,8 +115,30 @@ final class QuorumRun {
             && advice.evidence().controllers().orElseThrow().missing().isEmpty();
     int status = whole ? ExitStatus.FINE : ExitStatus.FAILED;
     output.document(
-        () -> new Document(1, status, step.kind(), step.nodes(), text.commands(), lines));
+        () ->
+            new Document(
+                1,
+                status,
+                step.kind(),
+                step.nodes(),
+                text.commands().stream().map(environment::named).toList(),
+                environment.withNames(lines)));
+    if (format == Output.Format.json && !environment.released()) {
+      askAdvisor(advice, disks, contexts, output);
+    }
     return status;
+  }
+
+  /** For the JSON envelope, which has the advisor's steps beside those for the quorum. */
+  private void askAdvisor(QuorumAdvice quorum, BrokerDisks disks, Contexts contexts, Output output)
+      throws InterruptedException {
+    if (quorum.evidence().cluster().isPresent()) {
+      var unused = CommandAdvice.separately(environment, connection, config(), contexts, output);
+    } else {
+      var unused =
+          new CommandAdvice(environment, connection, disks, journal, output, Set.of())
+              .withoutCluster();
+    }
   }
 
   private QuorumChoices choices() {
@@ -127,12 +156,9 @@ final class QuorumRun {
     }
   }
 
-  private void selectSavedShell(Environment environment) throws InterruptedException {
+  private void selectSavedShell() throws InterruptedException {
     try (Cluster cluster = connection.open(environment, new BrokerDisks(List.of()))) {
-      var unused =
-          connection
-              .hosts()
-              .select(ConfigFile.of(command), cluster.clusterId(Collector.READ_LIMIT));
+      var unused = connection.hosts().select(config(), cluster.clusterId(Collector.READ_LIMIT));
     } catch (ClusterException e) {
       // Without a broker the options alone lead to the nodes, and the advice says what is missing.
       DebugLog.failure("asking for the cluster ID", e);

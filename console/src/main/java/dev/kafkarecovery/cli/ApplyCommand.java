@@ -1,0 +1,168 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.files.PlanFile;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.progress.RecoveryWatch;
+import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.LostBrokerText;
+import dev.kafkarecovery.text.ProposalText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.workflow.election.BrokerWait;
+import dev.kafkarecovery.workflow.election.ElectionWorkflow;
+import dev.kafkarecovery.workflow.election.Proposal;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.ArgGroup;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    customSynopsis = "<file>",
+    description = {
+      "Elects the leaders that a plan designates, and verifies each.",
+      "It first saves the records that they truncate. An election cannot be undone."
+    },
+    footer = "plan.json --bootstrap-server b1:9092")
+class ApplyCommand extends VerbCommand {
+  private static final Duration LOOK = Duration.ofSeconds(10);
+
+  @Mixin private final ConnectionOptions connection = new ConnectionOptions();
+
+  @Parameters(
+      arity = "0..1",
+      paramLabel = "<file>",
+      converter = StandardInput.class,
+      description = "The plan; - for standard input. Or name one election with the options below.")
+  @Nullable Path file;
+
+  @ArgGroup(exclusive = false)
+  private @Nullable OneElection one;
+
+  /** One partition with its new leader. */
+  static final class OneElection extends OnePartition {
+    @Option(
+        names = "--designated-leader",
+        required = true,
+        paramLabel = "<id>",
+        description = "Its new leader.")
+    private int leader;
+
+    PlannedElection election() {
+      return new PlannedElection(id(), leader, Optional.empty(), /* note= */ "");
+    }
+  }
+
+  @Mixin private final RunOptions options = new RunOptions();
+
+  ApplyCommand(Environment environment) {
+    super(environment);
+  }
+
+  @Override
+  List<String> notReleased() {
+    return List.of("<file>");
+  }
+
+  private RecoveryPlan plan() {
+    if (file != null && one == null) {
+      return PlanFile.read(file);
+    }
+    if (file == null && one != null) {
+      return new RecoveryPlan(
+          Optional.empty(), Optional.empty(), Set.of(), List.of(one.election()));
+    }
+    throw new UsageException(
+        "specify either %s, or --topic, --partition and --designated-leader"
+            .formatted(environment.released() ? "--path-to-json-file" : "a plan file"));
+  }
+
+  @Override
+  @SuppressWarnings("try") // WaitingNotice works by itself.
+  public Integer call() throws InterruptedException {
+    options.checkMayChange(environment, "the elections");
+    connection.properties();
+    RecoveryPlan plan = plan();
+    Output output = new Output(environment, options.format());
+    JsonReport report = new JsonReport("kafka-elect-leaders", options, environment);
+    ElectionOutput elections = new ElectionOutput(environment, connection, options, output, report);
+    if (plan.elections().isEmpty()) {
+      output.line("The plan is empty: nothing to do.");
+      return elections.finish();
+    }
+    BrokerDisks disks = connection.disks(environment);
+    CommandAdvice sources =
+        new CommandAdvice(
+            environment, connection, disks, options.journal(), output, plan.declaredLost());
+    try (Cluster cluster = connection.open(environment, disks);
+        WaitingNotice waiting = new WaitingNotice(cluster, environment)) {
+      Targets targets =
+          Targets.of(
+              plan.elections().stream().map(PlannedElection::id).collect(Collectors.toSet()));
+      if (config().anyClusterHasShell()) {
+        var unused = connection.hosts().select(config(), cluster.clusterId(LOOK));
+      }
+      ClusterSnapshot seen =
+          SlowBrokers.await(cluster, cluster.snapshot(targets, LOOK), targets, LOOK, output);
+      if (plan.clusterId().filter(id -> !id.equals(seen.clusterId())).isPresent()) {
+        throw new UsageException(
+            "%s is a plan for cluster %s, but this is %s"
+                .formatted(file, plan.clusterId().get(), seen.clusterId()));
+      }
+      RecoveryContext context = elections.admit(options.context(environment, cluster, seen));
+      context.log().witness().learn(plan);
+      var unused = sources.selectSavedSources(config(), seen.clusterId());
+      boolean atOnce = options.yes() && !options.dryRun();
+      // A pod has to be held even then, and Kubernetes has told of it already.
+      boolean readsNodes = !atOnce || connection.kubernetes().isPresent();
+      ElectionBasis basis;
+      try (RecoveryWatch watch = readsNodes ? sources.watch(known -> {}) : null) {
+        ElectionBasis.Reading reading =
+            atOnce ? ElectionBasis.Reading.AT_ONCE : ElectionBasis.Reading.ALL;
+        basis = ElectionBasis.read(sources, context, seen, targets, watch, reading, output);
+      }
+      ClusterSnapshot snapshot = basis.snapshot();
+      List<Decision> decisions = basis.advice().partitions().decide(snapshot, plan.declaredLost());
+      report.seen(snapshot, decisions, basis.advice().recovery());
+      report.planned(plan);
+      elections.hasPlan();
+      GapText.sentences(snapshot).forEach(output::error);
+      environment
+          .withNames(Journals.leftUndone(basis.advice(), options.journal(), connection))
+          .forEach(output::error);
+      elections.warn(Journals.notices(context.log(), basis.history()));
+      ElectionWorkflow workflow =
+          ElectionWorkflow.propose(
+                  context, plan, snapshot, decisions, options.maxLoss(), BrokerWait.NONE)
+              .reviewed(basis.choices());
+      elections.record(basis);
+      Proposal proposal = workflow.withClients();
+      if (!proposal.plan().elections().isEmpty()) {
+        output.title(
+            "%s on %s%s"
+                .formatted(
+                    Words.count(proposal.plan().elections().size(), "election"),
+                    snapshot.clusterId(),
+                    plan.created().map(at -> ", planned " + Words.moment(at)).orElse("")));
+        output.table(new ProposalText(proposal, basis.advice()).table());
+      }
+      elections.warn(LostBrokerText.warnings(plan.declaredLost(), snapshot));
+      elections.run(basis, workflow, BrokerWait.NONE);
+      elections.conclude(sources, basis);
+    }
+    return elections.finish();
+  }
+}

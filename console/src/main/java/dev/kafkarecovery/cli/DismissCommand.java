@@ -1,0 +1,59 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.check.unfinished.DismissWorkflow;
+import dev.kafkarecovery.repair.Unfinished;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+@Command(
+    customSynopsis = "<work>",
+    description = "Leaves unfinished work as it is, so that check stops listing it.",
+    footer = "applications --bootstrap-server b1:9092")
+final class DismissCommand extends VerbCommand {
+  /** What {@code dismiss} takes. */
+  enum Work {
+    records,
+    unsaved,
+    settings,
+    journals,
+    applications
+  }
+
+  @Parameters(
+      paramLabel = "<work>",
+      description =
+          "records (not restored), unsaved (records on brokers), settings (temporary), journals (damaged), or applications (whose steps are done).")
+  private Work work = Work.records;
+
+  @Option(
+      names = "--only",
+      paramLabel = "<name>",
+      description =
+          "A salvage directory, topic, broker ID, journal, application or connector. Can be repeated.")
+  private @Nullable Set<String> only;
+
+  @Mixin private final RepairTool run = new RepairTool();
+
+  DismissCommand(Environment environment) {
+    super(environment);
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    return run.repair(
+        environment,
+        Optional.of("dismissing findings"),
+        Optional.empty(),
+        new DismissWorkflow.Request(
+            Unfinished.valueOf(work.name().toUpperCase(Locale.ROOT)), RepairTool.given(only)),
+        (repair, found, output) ->
+            RepairTool.warnUnmatched(
+                only, any -> repair.planned() > 0, "No finding is about '%s'.", output));
+  }
+}

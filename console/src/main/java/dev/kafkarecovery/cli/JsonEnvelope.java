@@ -1,0 +1,242 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.RecordsAtRisk;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.history.NetResult;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.startup.LogSources;
+import dev.kafkarecovery.text.NetText;
+import dev.kafkarecovery.text.NextText;
+import dev.kafkarecovery.text.StepCommands;
+import dev.kafkarecovery.text.Verb;
+import dev.kafkarecovery.text.VerdictText;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/**
+ * The document that every verb prints with {@code --output json} (docs/output.schema.json). It is
+ * filled while the verb runs, and printed when that ends. What is unknown is left out.
+ */
+final class JsonEnvelope {
+  record Document(
+      int version,
+      String verb,
+      int exitStatus,
+      Optional<String> error,
+      Optional<String> clusterId,
+      Optional<List<StepRow>> steps,
+      Optional<List<StoppedNode>> stoppedNodes,
+      Optional<Net> netResult,
+      Optional<Object> result) {}
+
+  record StepRow(
+      Action action,
+      Optional<String> finding,
+      List<Integer> nodes,
+      String text,
+      List<StepCommands.Instruction> instructions) {}
+
+  /**
+   * @param causes empty if nothing that was read could show one
+   */
+  record StoppedNode(
+      int node,
+      boolean declaredLost,
+      Optional<List<Cause>> causes,
+      StartVerdict.Kind verdict,
+      String explanation,
+      Optional<FindingsOutput.Script> remedy) {}
+
+  record Cause(String code, String text, List<String> advice) {}
+
+  /**
+   * @param complete whether nothing can be missing from the counts
+   */
+  record Net(String text, boolean complete, boolean upperBound, Counted counted) {}
+
+  record Counted(
+      long atRisk,
+      long saved,
+      long putBack,
+      long leftOut,
+      long lost,
+      long lostInInternalTopics,
+      long notJournalled) {}
+
+  private final Verb verb;
+  private final Output output;
+  private boolean due;
+  private Optional<Advice> advice = Optional.empty();
+  private Supplier<String> connection = () -> "";
+  private Optional<IncidentReport> report = Optional.empty();
+  private Optional<Object> result = Optional.empty();
+
+  /**
+   * @param bare an environment without this envelope
+   */
+  JsonEnvelope(Verb verb, Environment bare) {
+    this.verb = verb;
+    output = new Output(bare, Output.Format.json);
+  }
+
+  /** The options ask for JSON. */
+  synchronized void request() {
+    due = true;
+  }
+
+  /**
+   * @param options that the steps' commands need
+   */
+  synchronized void advised(Advice latest, Supplier<String> options) {
+    advice = Optional.of(latest);
+    connection = options;
+  }
+
+  /** A change begins, after which the earlier steps and verdicts may be wrong. */
+  synchronized void forgetAdvice() {
+    advice = Optional.empty();
+  }
+
+  synchronized void reported(IncidentReport whole) {
+    report = Optional.of(whole);
+  }
+
+  synchronized void result(Object own) {
+    result = Optional.of(own);
+  }
+
+  /** Prints the document, if it was requested and is not printed yet. */
+  synchronized void print(int status, Optional<String> error) {
+    if (due) {
+      output.document(() -> document(status, error));
+    }
+  }
+
+  /** Prints one of many documents in its place; false once nobody reads them. */
+  synchronized boolean printLine(Object own, int status, Optional<String> error) {
+    due = false;
+    result(own);
+    if (error.isPresent()) {
+      forgetAdvice();
+    }
+    return output.jsonLine(document(error.isPresent() ? ExitStatus.FAILED : status, error));
+  }
+
+  private Document document(int status, Optional<String> error) {
+    Optional<IncidentReport> incident =
+        report.or(() -> advice.flatMap(Advice::findings).flatMap(Findings::report));
+    Optional<String> clusterId =
+        advice
+            .flatMap(Advice::cluster)
+            .map(ClusterSnapshot::clusterId)
+            .or(() -> incident.map(IncidentReport::clusterId));
+    return new Document(
+        1,
+        verb.words(),
+        status,
+        error,
+        clusterId,
+        advice.map(this::steps),
+        advice.map(JsonEnvelope::stoppedNodes),
+        incident.map(this::net),
+        result);
+  }
+
+  /** Only the steps that the text prints have instructions: the later ones depend on them. */
+  private List<StepRow> steps(Advice known) {
+    boolean hasPlan = verb == Verb.PLAN || verb == Verb.APPLY;
+    List<Step> upcoming = known.upcoming();
+    List<StepRow> rows = new ArrayList<>();
+    for (Step step : known.outline()) {
+      boolean instructed = upcoming.contains(step) && !(hasPlan && step.action() == Action.ELECT);
+      rows.add(
+          new StepRow(
+              step.action(),
+              step.finding().map(finding -> finding.kind().code()),
+              step.nodes(),
+              new NextText(known, step).sentence(),
+              instructed
+                  ? new StepCommands(known, step, connection.get()).instructions()
+                  : List.of()));
+    }
+    return rows;
+  }
+
+  private static List<StoppedNode> stoppedNodes(Advice known) {
+    List<StoppedNode> rows = new ArrayList<>();
+    for (StartAdvice node : known.nodes().values()) {
+      rows.add(
+          new StoppedNode(
+              node.node(),
+              known.lost().contains(node.node()),
+              causes(known.start(node.node())),
+              node.verdict().kind(),
+              VerdictText.sentence(node),
+              node.remedy().map(FindingsOutput.Script::of)));
+    }
+    if (known.recovery().containsKey(LogSources.UNNAMED)
+        && !known.nodes().containsKey(LogSources.UNNAMED)) {
+      rows.add(
+          new StoppedNode(
+              LogSources.UNNAMED,
+              /* declaredLost= */ false,
+              causes(known.start(LogSources.UNNAMED)),
+              StartVerdict.Kind.UNKNOWN,
+              "The log does not name its node.",
+              Optional.empty()));
+    }
+    return rows;
+  }
+
+  private static Optional<List<Cause>> causes(BrokerStart start) {
+    List<Cause> causes = new ArrayList<>();
+    for (StartFault fault : start.faults()) {
+      List<String> sentences = new ArrayList<>(fault.advice());
+      if (!fault.warning().isEmpty()) {
+        sentences.add(fault.warning());
+      }
+      causes.add(new Cause(fault.cause(), fault.clause(), sentences));
+    }
+    return causes.isEmpty() && !start.diskChecked() ? Optional.empty() : Optional.of(causes);
+  }
+
+  private Net net(IncidentReport incident) {
+    NetResult net = incident.net();
+    NetResult internal = NetResult.of(incident.topics(/* internal= */ true));
+    boolean anyOffline = net.open() || internal.open();
+    RecordsAtRisk offline =
+        advice
+            .map(Advice::atRisk)
+            .orElse(new RecordsAtRisk(0, 0, 0, /* upperBound= */ false, /* unknown= */ anyOffline));
+    boolean complete =
+        !net.unknown()
+            && !internal.unknown()
+            && !offline.unknown()
+            && net.allSeen()
+            && internal.allSeen()
+            && !net.interrupted()
+            && incident.unread().isEmpty();
+    return new Net(
+        new NetText(net).brief(internal, offline),
+        complete,
+        net.upperBound() || internal.upperBound() || offline.upperBound(),
+        new Counted(
+            net.atRisk() + offline.unsaved(),
+            net.restorable() + offline.saved(),
+            net.restored(),
+            net.leftOut() + offline.leftOut(),
+            net.lost(),
+            internal.truncated(),
+            net.untracked()));
+  }
+}

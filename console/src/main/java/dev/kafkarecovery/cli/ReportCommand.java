@@ -1,0 +1,151 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.history.IncidentReport;
+import dev.kafkarecovery.text.ReportText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.workflow.IncidentLog;
+import dev.kafkarecovery.workflow.RecoveryContext;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    customSynopsis = "[--from-journals]",
+    description = "Prints the incident report, with the repairs and a new check.",
+    footer = "--topic payments --bootstrap-server b1:9092")
+final class ReportCommand extends VerbCommand {
+
+  @Option(
+      names = "--topic",
+      paramLabel = "<topic>",
+      description = "Print only this topic's summary, for its owners.")
+  private @Nullable String topic;
+
+  @Option(
+      names = "--from-journals",
+      arity = "0..1",
+      fallbackValue = "",
+      paramLabel = "<cluster-id>",
+      description =
+          "Ask no cluster, as without --bootstrap-server. The ID is needed if the journals have incidents of several.")
+  private @Nullable String fromJournals;
+
+  @Mixin private final RepairTool run = new RepairTool();
+
+  ReportCommand(Environment environment) {
+    super(environment);
+  }
+
+  @Override
+  List<String> notInVerb() {
+    return List.of("--yes", "--dry-run");
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (fromJournals != null || !run.connection.namesCluster()) {
+      refuse("on a report from the journals alone", ConnectionOptions.namesOfSources());
+      Contexts contexts = run.change.contexts(environment, run.journal);
+      IncidentLog log =
+          Journals.withIncident(contexts.journals(), fromJournals == null ? "" : fromJournals);
+      run.clusterId = log.clusterId();
+      Journals.notices(log).forEach(new Output(environment, run.format)::error);
+      return print(log, log.report(), contexts.readOnly().apply(run.clusterId).isEmpty());
+    }
+    Output output = new Output(environment, run.format);
+    BrokerDisks disks = run.connection.disksIncludingRunning(environment);
+    try (Cluster cluster = run.connection.open(environment, disks)) {
+      CommandAdvice sources =
+          new CommandAdvice(environment, run.connection, disks, run.journal, output, Set.of());
+      RecoveryContext context =
+          sources.connect(
+              run.context(environment, cluster, sources, Optional.empty(), output),
+              /* throughShells= */ true);
+      Advice advice = sources.readAll(Collector.Scope.CONFIRMED);
+      Findings found = advice.findings().orElseThrow();
+      run.recall(context, found, found.health().downBrokers(), output);
+      Optional<IncidentReport> report = context.report().map(one -> one.checked(found.asCheck()));
+      int status = print(context.log(), report, context.readOnly().isEmpty());
+      if (!advice.steps().isEmpty()) {
+        sources.next(advice).forEach(output::error);
+      }
+      return status;
+    } catch (ClusterException e) {
+      throw new ClusterException(
+          e.kind(),
+          e.getMessage()
+              + ". For the report as of the last check, use --from-journals in place of the connection options.",
+          e);
+    }
+  }
+
+  private int print(IncidentLog log, Optional<IncidentReport> report, boolean write) {
+    Output output = new Output(environment, run.format);
+    if (report.isEmpty()) {
+      String finding =
+          log.history().unreadable().isEmpty()
+              ? "No incident of %s is in this user's journals."
+              : "It is unknown whether %s had an incident, because a journal could not be read.";
+      String error = finding.formatted(run.name()) + " Name a journal with --journal.";
+      output.error(error);
+      environment.stop().sayLastWords(error, ExitStatus.FAILED);
+      return ExitStatus.FAILED;
+    }
+    environment.envelope().ifPresent(json -> json.reported(report.get()));
+    if (topic != null) {
+      return reportOn(topic, report.get());
+    }
+    ReportText text = new ReportText(report.get(), run.name());
+    switch (run.format) {
+      case table -> output.lines(text.summary(List.of()));
+      case markdown ->
+          new Output(environment, Output.Format.table)
+              .lines(Stream.concat(text.markdown().lines(), text.details().stream()).toList());
+      case json -> output.rawDocument(report.get().json());
+    }
+    if (write) {
+      Journals.writeReport(
+          log,
+          report.get(),
+          run.connection,
+          run.format == Output.Format.table ? output : Output.withoutResults(environment));
+    }
+    return ExitStatus.FINE;
+  }
+
+  private int reportOn(String topic, IncidentReport whole) {
+    IncidentReport report =
+        whole
+            .only(topic)
+            .orElseThrow(
+                () ->
+                    new UsageException(
+                        "--topic: the incident did not concern '%s'. It concerned: %s"
+                            .formatted(
+                                topic,
+                                Words.few(
+                                    whole.topics().stream()
+                                        .map(IncidentReport.Topic::topic)
+                                        .toList(),
+                                    20))));
+    Output output = new Output(environment, Output.Format.table);
+    if (run.format == Output.Format.json) {
+      output.rawDocument(report.json());
+    } else {
+      output.lines(
+          new ReportText(report, run.name()).forOwners(run.format == Output.Format.markdown));
+    }
+    return ExitStatus.FINE;
+  }
+}

@@ -1,0 +1,78 @@
+package dev.kafkarecovery.cli;
+
+import dev.kafkarecovery.check.transactions.AbandonWorkflow;
+import dev.kafkarecovery.check.transactions.EpochWorkflow;
+import dev.kafkarecovery.check.transactions.TransactionCheck;
+import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+
+@Command(
+    customSynopsis = "",
+    description = "Aborts hanging transactions.",
+    footer = "--bootstrap-server b1:9092")
+final class TransactionsCommand extends VerbCommand {
+
+  @Option(
+      names = "--fence",
+      paramLabel = "<transactional-id>",
+      description = "Also abort this Ongoing transaction, whose producer is gone. Can be repeated.")
+  private @Nullable Set<String> fence;
+
+  @Option(
+      names = "--abandon",
+      paramLabel = "<transactional-id>",
+      description = "Only record that this stuck ID is no longer used. Can be repeated.")
+  private @Nullable Set<String> abandon;
+
+  @Option(
+      names = "--raise-epochs",
+      description = "Only fence the IDs that were rolled back, until their producers can write.")
+  private boolean raise;
+
+  @Mixin private final RepairTool run = new RepairTool();
+
+  TransactionsCommand(Environment environment) {
+    super(environment);
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (raise) {
+      RepairTool.alone("--raise-epochs", fence != null || abandon != null);
+      return run.repair(
+          environment,
+          Optional.of("fencing producers"),
+          Optional.empty(),
+          new EpochWorkflow.Request(),
+          (repair, found, output) -> {});
+    }
+    if (fence != null && abandon != null) {
+      throw new UsageException(
+          "--fence and --abandon cannot be combined: run them one after the other");
+    }
+    return run.repair(
+        environment,
+        Optional.of("aborting transactions"),
+        Optional.empty(),
+        abandon == null
+            ? new TransactionsWorkflow.Request(RepairTool.given(fence))
+            : new AbandonWorkflow.Request(abandon),
+        (repair, found, output) -> {
+          RepairTool.warnUnmatched(
+              abandon,
+              found.subjects(TransactionCheck.STUCK_IDS)::contains,
+              "'%s' is not listed as stuck.",
+              output);
+          RepairTool.warnUnmatched(
+              fence,
+              id -> found.openTransactions().stream().anyMatch(one -> one.name().equals(id)),
+              "'%s' has no open transaction in any partition, and is not fenced.",
+              output);
+        });
+  }
+}

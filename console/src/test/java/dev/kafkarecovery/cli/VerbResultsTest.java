@@ -1,0 +1,183 @@
+package dev.kafkarecovery.cli;
+
+import static dev.kafkarecovery.cli.RestoreRig.pay;
+import static dev.kafkarecovery.cli.RestoreRig.plain;
+import static dev.kafkarecovery.cli.RestoreRig.transactional;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.fasterxml.jackson.databind.JsonNode;
+import com.networknt.schema.JsonSchema;
+import com.networknt.schema.JsonSchemaFactory;
+import com.networknt.schema.SpecVersion;
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.fake.FakeCluster;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Where the verbs differ from the released programs: defaults, exit statuses and JSON. */
+final class VerbResultsTest {
+  private static final String ELECT = "elect --all-offline-partitions --lost-brokers 3 --yes";
+  private static final JsonSchema SCHEMA =
+      JsonSchemaFactory.getInstance(SpecVersion.VersionFlag.V202012)
+          .getSchema(
+              Path.of(System.getProperty("recovery.home"), "docs", "output.schema.json").toUri());
+
+  private final Path folder;
+  private final RestoreRig incident;
+  private final Rig rig;
+
+  VerbResultsTest(@TempDir Path folder) throws IOException {
+    this.folder = folder;
+    incident = new RestoreRig(folder);
+    rig = incident.rig.tools;
+    incident.holds(3, plain(0, 10, "a b"), transactional(0, 12, 7, "open"));
+    rig.fake.put(pay().alive(1, "0:10").onDisk(3, "0:13").isr(3));
+  }
+
+  private JsonNode json(String words) {
+    return valid(rig.verb(words, "--output=json"));
+  }
+
+  private static JsonNode valid(Rig.Run run) {
+    assertThat(SCHEMA.validate(run.tree())).as("%s", run).isEmpty();
+    assertThat(run.tree().get("exitStatus").asInt()).isEqualTo(run.status());
+    return run.tree();
+  }
+
+  private void restore(String... options) {
+    Rig.Run run =
+        rig.verb("restore --yes @state/kafka-recovery-console/salvage/" + FakeCluster.ID, options);
+    assertThat(run.status()).as("%s", run).isZero();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {ELECT, "apply --topic pay --partition 0 --designated-leader 1 --yes"})
+  void an_election_saves_and_a_restore_leaves_doubtful_records_out(String election) {
+    rig.verb(election);
+    restore();
+    assertThat(incident.restored()).isEqualTo("a b");
+    restore("--with-open-transactions");
+    assertThat(incident.restored()).isEqualTo("a b open");
+  }
+
+  @Test
+  void the_released_tool_saves_nothing_unasked() {
+    assertThat(incident.rig.recover().status()).isZero();
+    assertThat(rig.files()).noneMatch(name -> name.contains("salvage"));
+  }
+
+  @Test
+  void recreating_elects_no_existing_replica() {
+    assertThat(rig.verb(ELECT, "--create-empty-replicas").status()).isZero();
+    assertThat(rig.nothingSent()).isTrue();
+  }
+
+  @Test
+  void check_goes_from_1_over_3_to_0_with_the_net_result() {
+    assertThat(json("check").get("exitStatus").asInt()).isEqualTo(1);
+    rig.verb(ELECT);
+    rig.verb("repair replicas --lost-brokers 3 --lower-replication-factor --yes");
+
+    JsonNode saved = json("check");
+    assertThat(saved.get("exitStatus").asInt()).isEqualTo(3);
+    assertThat(saved.get("steps").findValuesAsText("finding")).containsExactly("NOT_RESTORED");
+    assertThat(rig.run(RepairCommand::new, "check").status()).isZero();
+
+    restore();
+    JsonNode done = json("check");
+    assertThat(done.get("exitStatus").asInt()).isZero();
+    assertThat(done.get("steps")).isEmpty();
+    assertThat(done.at("/netResult/complete").asBoolean()).isTrue();
+    assertThat(
+            Stream.of("saved", "putBack", "leftOut", "lost")
+                .map(term -> done.at("/netResult/counted/" + term).asInt(-1)))
+        .containsExactly(0, 2, 1, 0);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {"--broker-log=1=@none.log", "--broker-shell=false", "--journal=@none.jsonl"})
+  void a_named_source_that_cannot_be_read_fails_the_check(String source) {
+    rig.fake.put(pay().alive(1, "0:10").leader(1).isr(1));
+    assertThat(rig.verb("check").status()).isZero();
+    assertThat(rig.verb("check", source).status()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "partitions",
+        "brokers",
+        "quorum",
+        "report",
+        "plan @plan --all-offline-partitions",
+        "elect --all-offline-partitions --dry-run",
+        "repair offsets --dry-run"
+      })
+  void every_verb_has_the_steps_and_nodes_of_the_check(String verb) {
+    JsonNode check = json("check");
+    JsonNode other = json(verb);
+    assertThat(other.get("steps").findValues("action"))
+        .isNotEmpty()
+        .isEqualTo(check.get("steps").findValues("action"));
+    assertThat(other.get("stoppedNodes")).isEqualTo(check.get("stoppedNodes"));
+    assertThat(other.get("result")).isNotEmpty();
+  }
+
+  @Test
+  void an_unread_disk_gives_no_cause_and_an_incomplete_count() {
+    rig.fake.put(pay().alive(1, "0:10").dead(3).isr(3));
+    JsonNode elected = json(ELECT);
+    assertThat(elected.at("/netResult/complete").asBoolean(true)).isFalse();
+    assertThat(elected.at("/stoppedNodes/0/verdict").asText()).isEqualTo("UNKNOWN");
+    assertThat(elected.at("/stoppedNodes/0").has("causes")).isFalse();
+  }
+
+  @Test
+  void a_stopped_node_has_its_cause() throws IOException {
+    StoppedDisk node = new StoppedDisk(folder);
+    node.put(pay().alive(1, "0:10").onDisk(3, "0:10").isr(3)).fill(0, 10);
+    Files.createDirectory(node.file("lost+found"));
+    JsonNode brokers =
+        valid(node.rig.verb("brokers --output=json", "--log-dirs=3=" + node.disk.directory));
+    assertThat(brokers.get("stoppedNodes").findValuesAsText("code"))
+        .containsExactly("foreign-folder");
+  }
+
+  @Test
+  void steps_from_before_an_interrupted_change_are_left_out() {
+    rig.fake.before(FakeCluster.Call.SERVED, () -> rig.stop.received("INT", 2));
+    JsonNode stopped = json(ELECT);
+    assertThat(stopped.get("exitStatus").asInt()).isEqualTo(130);
+    assertThat(stopped.fieldNames())
+        .toIterable()
+        .contains("result")
+        .doesNotContain("steps", "stoppedNodes");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"check", "report", "partitions"})
+  void a_failure_has_a_document_without_steps(String verb) {
+    rig.clusters =
+        (client, addOns, disks, clock) -> {
+          throw new ClusterException(ClusterException.Kind.CONNECTION, "silence");
+        };
+    JsonNode failed = json(verb);
+    assertThat(failed.get("error").asText()).contains("silence");
+    assertThat(failed.has("steps")).isFalse();
+  }
+
+  @Test
+  void the_schema_has_every_action() {
+    assertThat(SCHEMA.getSchemaNode().at("/properties/steps/items/properties/action/enum"))
+        .map(action -> Action.valueOf(action.asText()))
+        .containsExactly(Action.values());
+  }
+}
