@@ -20,6 +20,7 @@ import dev.kafkarecovery.workflow.election.Proposal;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -78,21 +79,19 @@ class ApplyCommand extends VerbCommand {
   }
 
   private RecoveryPlan plan() {
-    if (file != null && one == null) {
-      return PlanFile.read(file);
-    }
-    if (file == null && one != null) {
-      return new RecoveryPlan(
-          Optional.empty(), Optional.empty(), Set.of(), List.of(one.election()));
-    }
-    throw new UsageException(
-        "specify either %s, or --topic, --partition and --designated-leader"
-            .formatted(environment.released() ? "--path-to-json-file" : "a plan file"));
+    return one == null
+        ? PlanFile.read(Objects.requireNonNull(file))
+        : new RecoveryPlan(Optional.empty(), Optional.empty(), Set.of(), List.of(one.election()));
   }
 
   @Override
   @SuppressWarnings("try") // WaitingNotice works by itself.
   public Integer call() throws InterruptedException {
+    if ((file == null) == (one == null)) {
+      throw new UsageException(
+          "specify either %s, or --topic, --partition and --designated-leader"
+              .formatted(environment.released() ? "--path-to-json-file" : "a plan file"));
+    }
     options.checkMayChange(environment, "the elections");
     connection.properties();
     RecoveryPlan plan = plan();

@@ -2,6 +2,7 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
@@ -14,6 +15,7 @@ import dev.kafkarecovery.text.ForeignText;
 import dev.kafkarecovery.text.StartText;
 import dev.kafkarecovery.text.Words;
 import dev.kafkarecovery.workflow.RecoveryContext;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -83,48 +85,50 @@ final class CheckCommand extends VerbCommand {
       List<String> paused = run.connection.leftOnKubernetes();
       run.warnings.addAll(paused);
       output.verbatim(paused);
-      run.show(advice, output, /* details= */ true);
       Set<String> unread = environment.released() ? Set.of() : unreadSources(advice, disks);
       if (!unread.isEmpty()) {
-        String warning =
-            "This check is incomplete, and may have missed steps. Not read, or not in full: %s. Correct the option, or leave it out."
-                .formatted(Words.few(unread));
-        run.warnings.add(warning);
-        output.error(warning);
+        run.incomplete(
+            "This check is incomplete. Not read, or not in full: %s. Correct the option, or leave it out."
+                .formatted(Words.few(unread)));
+        environment.envelope().ifPresent(JsonEnvelope::sourceUnread);
+      } else if (!environment.released() && ElectionCheck.mayHideElections(found)) {
+        run.incomplete(
+            "This check is incomplete until it has searched for the other elections, with --metadata-log or --broker-shell.");
       }
-      int status =
-          status(advice, /* podsHeld= */ !paused.isEmpty(), /* allRead= */ unread.isEmpty());
+      run.show(advice, output, /* details= */ true);
+      int status = status(advice, /* podsHeld= */ !paused.isEmpty());
       return run.finish(output, environment.stop().status().orElse(status));
     }
   }
 
-  private int status(Advice advice, boolean podsHeld, boolean allRead) {
-    Findings found = advice.findings().orElseThrow();
-    if (environment.released()) {
-      return found.applicationsWork() ? ExitStatus.FINE : ExitStatus.FAILED;
-    }
-    if (!advice.applicationsWork() || !allRead) {
+  private int status(Advice advice, boolean podsHeld) {
+    if (!run.applicationsWork(advice, environment)) {
       return ExitStatus.FAILED;
     }
-    boolean finished = advice.steps().isEmpty() && found.finished() && !podsHeld;
-    return finished ? ExitStatus.FINE : ExitStatus.STEPS_REMAIN;
+    boolean finished = run.finished(advice, environment) && !podsHeld;
+    return finished || environment.released() ? ExitStatus.FINE : ExitStatus.STEPS_REMAIN;
   }
 
-  /** The sources that were named and could not be read. Those of lost brokers do not count. */
+  /** The sources that were named and could not be read. */
   private Set<String> unreadSources(Advice advice, BrokerDisks disks) {
+    // An option for all brokers cannot leave out the host of a lost one.
+    Set<Integer> excused = new HashSet<>(advice.lost());
+    excused.removeAll(run.connection.hosts().namedNodes());
+    excused.removeAll(disks.directories().values());
+
     Set<String> unread = new LinkedHashSet<>();
     for (ElectionTraces.Searched source : advice.findings().orElseThrow().searched()) {
+      boolean isLog = source.source() == ElectionTraces.Source.LOG;
+      boolean failed = !source.problem().isEmpty() || (isLog && source.since().isEmpty());
       // A shell does not promise that there is a log file behind it.
-      boolean named =
-          source.source() != ElectionTraces.Source.LOG
-              || run.connection.hosts().logs().covers(source.node());
-      if (named && !source.problem().isEmpty() && !advice.lost().contains(source.node())) {
+      boolean named = !isLog || run.connection.hosts().logs().covers(source.node());
+      if (named && failed && !excused.contains(source.node())) {
         unread.add(ForeignText.name(source));
       }
     }
     for (StartAdvice node : advice.nodes().values()) {
       int id = node.node();
-      if (advice.lost().contains(id)) {
+      if (excused.contains(id)) {
         continue;
       }
       boolean diskNamed = disks.hasShell(id) || disks.nodes().contains(id);

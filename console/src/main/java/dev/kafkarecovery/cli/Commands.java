@@ -102,7 +102,12 @@ public final class Commands {
   static void exit(ToIntFunction<Environment> program) {
     WatchedStream out = new WatchedStream(new FileOutputStream(FileDescriptor.out));
     Environment environment = Environment.system(out);
-    int status = program.applyAsInt(environment);
+    int status;
+    try {
+      status = program.applyAsInt(environment);
+    } catch (Error e) {
+      status = crashed(e, environment);
+    }
     environment.out().flush();
     if (out.failure().isPresent()) {
       environment.err().println("standard output cannot be written: " + out.failure().get());
@@ -349,6 +354,12 @@ public final class Commands {
         "unexpected failure, %s: %s%s"
             .formatted(failure.getClass().getSimpleName(), oneLine(failure), hint),
         environment);
+  }
+
+  /** Such as for a native library that cannot be loaded. The JSON document is due all the same. */
+  static int crashed(Error error, Environment environment) {
+    return failed(
+        "unexpected failure, %s; --debug-log has the stack trace".formatted(error), environment);
   }
 
   private static int failed(String sentence, Environment environment) {

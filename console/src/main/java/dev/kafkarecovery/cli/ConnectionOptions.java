@@ -80,7 +80,7 @@ final class ConnectionOptions {
 
   @Option(
       names = "--log-dirs",
-      paramLabel = "<dir,...>",
+      paramLabel = "<[id=]dir,...>",
       split = ",",
       hideParamSyntax = true,
       description =
@@ -209,7 +209,8 @@ final class ConnectionOptions {
 
   private String asTyped(boolean withLogs) {
     String named = cluster == null ? "" : "--cluster %s ".formatted(Words.shell(cluster));
-    String config = commandConfig == null ? "" : " --command-config " + Words.path(commandConfig);
+    String config =
+        commandConfig == null ? "" : " --command-config " + Words.clientProperties(commandConfig);
     List<String> stopped =
         logDirs.stream().filter(directory -> !inUse.contains(absolute(directory))).toList();
     String disks = stopped.isEmpty() ? "" : " --log-dirs " + Words.shell(String.join(",", stopped));

@@ -110,8 +110,12 @@ record FindingsOutput(Advice advice, Findings findings, String connection, Kafka
     return rows;
   }
 
-  /** The table, the verdict and the next command. */
-  void print(Output output, boolean details) {
+  /**
+   * The table, the verdict and the next command.
+   *
+   * @param incomplete why no all-clear may be printed
+   */
+  void print(Output output, boolean details, Optional<String> incomplete) {
     List<FindingText> texts = texts();
     if (!texts.isEmpty()) {
       TextTable table =
@@ -132,14 +136,19 @@ record FindingsOutput(Advice advice, Findings findings, String connection, Kafka
       }
     }
     boolean otherStepsLeft = findings.finished() && !advice.steps().isEmpty();
-    output.line(
-        otherStepsLeft ? FindingText.UNFINISHED : FindingText.verdict(findings.summaries()));
+    if (incomplete.isEmpty() || !findings.applicationsWork()) {
+      output.line(
+          otherStepsLeft ? FindingText.UNFINISHED : FindingText.verdict(findings.summaries()));
+    }
     if (details) {
       findings.report().ifPresent(report -> output.lines(new ReportText(report, "").records()));
       FindingText.limit(findings).ifPresent(output::line);
       FindingText.leftOut(findings).ifPresent(output::line);
     }
-    NextText.lines(advice, connection).forEach(output::line);
+    incomplete.ifPresent(output::line);
+    if (incomplete.isEmpty() || !advice.steps().isEmpty()) {
+      NextText.lines(advice, connection).forEach(output::line);
+    }
   }
 
   private void printDetails(Output output, FindingText text) {

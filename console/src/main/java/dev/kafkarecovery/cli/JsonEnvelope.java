@@ -4,6 +4,7 @@ import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.RecordsAtRisk;
 import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.StartFault;
@@ -11,6 +12,7 @@ import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.finding.Findings;
 import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.history.NetResult;
+import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.startup.LogSources;
 import dev.kafkarecovery.text.NetText;
@@ -21,6 +23,7 @@ import dev.kafkarecovery.text.VerdictText;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.function.Supplier;
 
 /**
@@ -64,18 +67,20 @@ final class JsonEnvelope {
    */
   record Net(String text, boolean complete, boolean upperBound, Counted counted) {}
 
+  /** A term is empty if nothing was counted and there may be something. */
   record Counted(
-      long atRisk,
+      OptionalLong atRisk,
       long saved,
       long putBack,
       long leftOut,
-      long lost,
-      long lostInInternalTopics,
+      OptionalLong lost,
+      OptionalLong lostInInternalTopics,
       long notJournalled) {}
 
   private final Verb verb;
   private final Output output;
   private boolean due;
+  private boolean allRead = true;
   private Optional<Advice> advice = Optional.empty();
   private Supplier<String> connection = () -> "";
   private Optional<IncidentReport> report = Optional.empty();
@@ -105,6 +110,10 @@ final class JsonEnvelope {
   /** A change begins, after which the earlier steps and verdicts may be wrong. */
   synchronized void forgetAdvice() {
     advice = Optional.empty();
+  }
+
+  synchronized void sourceUnread() {
+    allRead = false;
   }
 
   synchronized void reported(IncidentReport whole) {
@@ -219,24 +228,37 @@ final class JsonEnvelope {
             .map(Advice::atRisk)
             .orElse(new RecordsAtRisk(0, 0, 0, /* upperBound= */ false, /* unknown= */ anyOffline));
     boolean complete =
-        !net.unknown()
-            && !internal.unknown()
+        allCounted(net)
+            && allCounted(internal)
             && !offline.unknown()
-            && net.allSeen()
-            && internal.allSeen()
-            && !net.interrupted()
-            && incident.unread().isEmpty();
+            && incident.unread().isEmpty()
+            && allRead
+            && advice.filter(JsonEnvelope::allSearched).isPresent();
     return new Net(
         new NetText(net).brief(internal, offline),
         complete,
         net.upperBound() || internal.upperBound() || offline.upperBound(),
         new Counted(
-            net.atRisk() + offline.unsaved(),
+            term(net.atRisk() + offline.unsaved(), complete),
             net.restorable() + offline.saved(),
             net.restored(),
             net.leftOut() + offline.leftOut(),
-            net.lost(),
-            internal.truncated(),
+            term(net.lost(), complete),
+            term(internal.truncated(), complete),
             net.untracked()));
+  }
+
+  private static boolean allCounted(NetResult net) {
+    return !net.unknown() && net.allSeen() && !net.interrupted();
+  }
+
+  /** Whether no election by others and no remote segment can add to the counts. */
+  private static boolean allSearched(Advice known) {
+    return known.findings().filter(found -> !ElectionCheck.unsearched(found)).isPresent()
+        && known.partitions().decisions().values().stream().noneMatch(Decision::risksRemote);
+  }
+
+  private static OptionalLong term(long count, boolean complete) {
+    return count > 0 || complete ? OptionalLong.of(count) : OptionalLong.empty();
   }
 }

@@ -134,7 +134,7 @@ final class OffsetsCommand extends VerbCommand {
                     found.subjects(GroupCheck.UNCHECKED).contains(group)
                         || GroupCheck.rewinds(found).stream()
                             .anyMatch(one -> one.group().equals(group)),
-                "No commit of group '%s' was found to need a rewind.",
+                "No commit of group '%s' was found to need a rewind, or there is no such group.",
                 output));
   }
 }

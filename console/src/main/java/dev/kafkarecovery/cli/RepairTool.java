@@ -81,6 +81,7 @@ final class RepairTool {
   final List<String> warnings = new CopyOnWriteArrayList<>();
   volatile String clusterId = "";
   boolean journalMissing;
+  private volatile Optional<String> incomplete = Optional.empty();
   private volatile Optional<Advice> checked = Optional.empty();
   private volatile List<RepairResult> changes = List.of();
 
@@ -276,11 +277,30 @@ final class RepairTool {
     return connection.clusterName().isEmpty() ? clusterId : connection.clusterName();
   }
 
+  /** This run gives no all-clear, for this reason. */
+  void incomplete(String why) {
+    incomplete = Optional.of(why);
+    warnings.add(why);
+  }
+
+  /** The released programs go by the findings alone. */
+  boolean applicationsWork(Advice advice, Environment environment) {
+    return environment.released()
+        ? advice.findings().orElseThrow().applicationsWork()
+        : advice.applicationsWork() && incomplete.isEmpty();
+  }
+
+  boolean finished(Advice advice, Environment environment) {
+    return applicationsWork(advice, environment)
+        && advice.findings().orElseThrow().finished()
+        && (environment.released() || advice.steps().isEmpty());
+  }
+
   void show(Advice advice, Output output, boolean details) {
     checked = Optional.of(advice);
     advice.findings().flatMap(FindingText::limit).ifPresent(warnings::add);
     new FindingsOutput(advice, connection.withAllSources(journal), connection.kafkaTools())
-        .print(output, details);
+        .print(output, details, incomplete);
   }
 
   Output output(Environment environment) {
@@ -301,7 +321,7 @@ final class RepairTool {
   }
 
   private Document document(int status, Environment environment) {
-    Optional<Findings> findings = checked.flatMap(Advice::findings);
+
     String options =
         environment.released() ? connection.asTyped(journal) : connection.withAllSources(journal);
     return new Document(
@@ -309,8 +329,8 @@ final class RepairTool {
         clusterId,
         status,
         dryRun(),
-        findings.map(Findings::applicationsWork),
-        findings.map(Findings::finished),
+        checked.map(advice -> applicationsWork(advice, environment)),
+        checked.map(advice -> finished(advice, environment)),
         checked.map(
             advice ->
                 new FindingsOutput(advice, options, connection.kafkaTools()).rows(environment)),

@@ -37,7 +37,8 @@ import picocli.CommandLine.Option;
 
 @Command(
     customSynopsis = "<dir>",
-    description = "Restores each saved record once, to its source partition or to another topic.",
+    description =
+        "Restores each saved record once: to its source partition, or with --to-topic to another topic.",
     footer = "incident-42 --bootstrap-server b1:9092")
 final class RestoreCommand extends VerbCommand {
 

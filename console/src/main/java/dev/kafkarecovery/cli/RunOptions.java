@@ -35,7 +35,7 @@ final class RunOptions extends ChangeOptions {
   @Option(
       names = "--journal",
       paramLabel = "<file>",
-      description = "Journal the changes in this file.")
+      description = "Append to this journal, and read earlier steps from it.")
   private @Nullable Path journal;
 
   @Option(

@@ -12,7 +12,8 @@ import picocli.CommandLine.Option;
 
 @Command(
     customSynopsis = "<dir>",
-    description = "Shows each saved range: the records an election truncated from one replica.",
+    description =
+        "Shows each saved range: the records an election truncated from one replica. The totals count each replica's copy.",
     footer = "incident-42 --verify")
 final class SavedListCommand extends VerbCommand {
   /** The document of {@code list --output json}; without faults if nothing was verified. */

@@ -15,7 +15,8 @@ import picocli.CommandLine.Option;
 
 @Command(
     customSynopsis = "<dir>",
-    description = "Prints the salvaged records as JSON, one per line.",
+    description =
+        "Prints the salvaged records as JSON, one per line. A record that was saved from several replicas is printed for each.",
     footer = "incident-42 --topic payments --limit 10")
 final class SavedPrintCommand extends VerbCommand {
 

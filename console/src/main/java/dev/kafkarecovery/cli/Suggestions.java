@@ -14,8 +14,8 @@ import java.util.stream.IntStream;
 
 /** Says what a mistyped verb or option may have meant. It repeats nothing that may be a secret. */
 final class Suggestions {
-  /** What has replaced the commands and mode options of the released programs. */
-  private static final Map<String, Verb> RELEASED =
+  /** Other names for verbs, mostly commands and mode options of the released programs. */
+  private static final Map<String, Verb> SYNONYMS =
       Map.of(
           "collect",
           Verb.SAVE,
@@ -23,6 +23,8 @@ final class Suggestions {
           Verb.SAVE,
           "produce",
           Verb.RESTORE,
+          "status",
+          Verb.CHECK,
           "--show-replica-info",
           Verb.PARTITIONS,
           "--show-log-recovery",
@@ -44,7 +46,7 @@ final class Suggestions {
    */
   static String unknownVerb(String first, String word, List<String> before) {
     Map<String, String> meanings = new TreeMap<>();
-    RELEASED.forEach((name, verb) -> meanings.put(name, verb.words()));
+    SYNONYMS.forEach((name, verb) -> meanings.put(name, verb.words()));
     for (Verb verb : Verb.values()) {
       String[] words = verb.words().split(" ", -1);
       meanings.put(words[0], words[0]);
@@ -76,7 +78,7 @@ final class Suggestions {
                   .formatted(name.matches("[\\w./-]+") ? " '" + name + "'" : "", more));
     }
     String refusal = "%s has no option '%s'.".formatted((Verb.PROGRAM + " " + verb).strip(), name);
-    Verb replacement = RELEASED.get(name);
+    Verb replacement = SYNONYMS.get(name);
     if (replacement != null) {
       return "%s The verb %s does that.".formatted(refusal, replacement.words());
     }

@@ -21,6 +21,9 @@ record VerbLine(String words, List<String> arguments, boolean help, boolean vers
   /** The help topic for the connection options. */
   static final String OPTIONS = "options";
 
+  /** After {@code save}. A directory of such a name is written as {@code ./list}. */
+  private static final Set<String> MEANT_AS_VERB = Set.of("segment", "list", "print");
+
   private static final Set<String> HELP = Set.of("-h", "--help");
   private static final Set<String> VERSION = Set.of("-V", "--version");
 
@@ -51,7 +54,7 @@ record VerbLine(String words, List<String> arguments, boolean help, boolean vers
           || longer.equals(OPTIONS)) {
         words = longer;
         left.remove();
-      } else if (words.equals(Verb.SAVE.words())) {
+      } else if (words.equals(Verb.SAVE.words()) && !MEANT_AS_VERB.contains(next)) {
         // That is its directory.
         break;
       } else {

@@ -116,6 +116,6 @@ public record FindingText(Finding<?> finding, String effect, List<String> detail
       return Optional.empty();
     }
     return Optional.of(
-        "Doubtful records were left out of the restore, because they could be repeats or unwanted. kafka-recovery restore can still restore them.");
+        "Doubtful records were left out of the restore, because they could be repeats or unwanted. kafka-recovery restore DIR --dry-run names the option that includes each kind.");
   }
 }

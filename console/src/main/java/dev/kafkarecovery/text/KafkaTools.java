@@ -30,7 +30,9 @@ public record KafkaTools(Supplier<String> servers, Optional<Path> clientProperti
     String completed = text;
     for (Map.Entry<String, String> tool : PROPERTIES_OPTIONS.entrySet()) {
       String login =
-          clientProperties.map(file -> " " + tool.getValue() + " " + Words.path(file)).orElse("");
+          clientProperties
+              .map(file -> " " + tool.getValue() + " " + Words.clientProperties(file))
+              .orElse("");
       completed =
           completed.replace(
               tool.getKey() + " " + CONNECTION,

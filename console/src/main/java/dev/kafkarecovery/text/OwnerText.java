@@ -98,7 +98,10 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
       return Optional.empty();
     }
     return Optional.of(
-        "%s, by original offset: %s.".formatted("Not in the topic", Words.few(places, named)));
+        "%s, by original offset: %s."
+            .formatted(
+                net.truncated() == 0 ? "Perhaps not in the topic" : "Not in the topic",
+                Words.few(places, named)));
   }
 
   /** The bounds of all that the partition's last election truncated. */
@@ -133,9 +136,12 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
       advice.add(
           "To do: ask the Kafka operators whether they could copy the records from remote storage.");
     }
-    if (net.lost() + net.atRisk() + net.untracked() > 0 || net.unknown()) {
+    if (net.lost() + net.atRisk() + net.untracked() > 0) {
       advice.add(
           "To do: send what stays missing again from its source, if you can. Producers do not retry writes that were acknowledged.");
+    } else if (net.unknown()) {
+      advice.add(
+          "To do: compare the records from before the outage with their source, and send again only those that are missing. Producers do not retry writes that were acknowledged.");
     }
     if (net.reasonsLeftOut().keySet().stream().anyMatch(Fate.OPTIONAL::contains)) {
       advice.add(
@@ -147,7 +153,7 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
     }
     if (net.anyLoss()) {
       advice.add(
-          "To do: if you store offsets outside Kafka, check them. New records reuse the truncated offsets.");
+          "To do: if you store offsets outside Kafka, check them. New records reuse any truncated offsets.");
     }
     return advice;
   }

@@ -87,7 +87,7 @@ public record StepCommands(Advice advice, Step step, String connection) {
           run("Afterwards", look());
       case FIX ->
           hasDisks()
-              ? run("A check shows the fault and its fix. Repeat it afterwards", look())
+              ? run("A check begins with the fault and its fix. Repeat it afterwards", look())
               : List.of(withDisks(look()));
       case START_AT_RISK, START_UNCOMPARED, SETTLE_VERDICT, CHECK_PROCESS, KEEP_DOWN ->
           run("A check shows the verdict on its start. Repeat it afterwards", look());
@@ -123,11 +123,11 @@ public record StepCommands(Advice advice, Step step, String connection) {
   private List<Instruction> declareLost() {
 
     if (step.nodes().size() == 1) {
-      return run("To see what that costs", partitions(step.nodes()));
+      return run("For its cost and the steps after it", partitions(step.nodes()));
     }
     String separator = advice.lost().isEmpty() ? " --lost-brokers " : ",";
     return run(
-        "To see what that costs, with LOST set to the lost IDs",
+        "For its cost and the steps after it, with LOST set to the lost IDs",
         partitions(List.of()) + separator + "\"${LOST:?}\"");
   }
 

@@ -58,7 +58,7 @@ final class UnfinishedFindingText implements FamilyText<UnfinishedCheck.Step> {
     return switch (action) {
       case COLLECT ->
           new StepWords(
-              "collect records",
+              "save records",
               "With their disks and before those brokers start",
               all.offline().unsaved().directory().map(VerdictText::collect));
       case ACCEPT_LOSS ->

@@ -191,4 +191,11 @@ public final class Words {
                     + String.join(", ", one.getValue()))
         .toList();
   }
+
+  /** A shell variable stands for a pipe, which cannot be read a second time. */
+  public static String clientProperties(Path file) {
+    boolean pipe =
+        file.startsWith("/dev/fd") || file.startsWith("/dev/stdin") || file.startsWith("/proc");
+    return pipe ? "\"${COMMAND_CONFIG:?set it to a file with your --command-config}\"" : path(file);
+  }
 }

@@ -52,13 +52,13 @@ import java.util.function.Consumer;
 enum OperationCase {
   ELECT(
       ElectionWorkflow.class,
-      "kafka-recovery elect --all-offline-partitions",
+      "kafka-recovery elect --salvage-dir none --all-offline-partitions",
       "",
       "elect 1",
       incident -> incident.rig.cluster.put(pay().alive(1, "0:10").dead(3).isr(3))),
   RECREATE(
       EmptyReplicasWorkflow.class,
-      "kafka-recovery elect --all-offline-partitions --create-empty-replicas --lost-brokers 3",
+      "kafka-recovery elect --salvage-dir none --all-offline-partitions --create-empty-replicas --lost-brokers 3",
       "",
       "empty 1",
       incident ->

@@ -77,6 +77,12 @@ final class PrintedWordsTest {
   }
 
   @Test
+  void a_pipe_is_not_named_again() {
+    assertThat(Words.clientProperties(Path.of("/dev/fd/63"))).startsWith("\"${COMMAND_CONFIG:?");
+    assertThat(Words.clientProperties(Path.of("/dev/shm/client"))).isEqualTo("/dev/shm/client");
+  }
+
+  @Test
   void path_that_starts_with_a_dash_is_no_option() {
     assertThat(Words.path(Path.of("-saved"))).isEqualTo("./-saved");
   }

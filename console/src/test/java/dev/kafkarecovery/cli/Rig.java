@@ -3,6 +3,7 @@ package dev.kafkarecovery.cli;
 import com.fasterxml.jackson.databind.JsonNode;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.FakeRepairs;
 import java.io.BufferedReader;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -143,7 +144,12 @@ final class Rig {
     if (!List.of(arguments).contains("--bootstrap-server") && !variables.containsKey("BARE")) {
       all.addAll(List.of("--bootstrap-server", "b:9092"));
     }
-    int status = program.apply(all.toArray(String[]::new), environment);
+    int status;
+    try {
+      status = program.apply(all.toArray(String[]::new), environment);
+    } catch (FakeRepairs.Killed e) {
+      status = Commands.crashed(e, environment);
+    }
     renewStop();
     return new Run(status, text(out), text(err));
   }

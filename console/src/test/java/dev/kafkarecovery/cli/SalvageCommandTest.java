@@ -99,7 +99,7 @@ final class SalvageCommandTest {
       textBlock =
           """
           print                                        | <dir>
-          list @none                                  | none contains no salvaged records: specify the directory
+          list @none                                  | none contains no salvaged records: name the directory
           list @saved --broker 7                      | to list its contents: bin/kafka-recovery saved list saved
           produce @saved --yes                        | either --into-source-topic, to restore
           produce @saved --to-topic back              | add --yes

@@ -279,7 +279,7 @@ final class ScenarioState {
         StandardOpenOption.APPEND);
   }
 
-  private static PartitionState inEpoch(PartitionState state, int epoch) {
+  static PartitionState inEpoch(PartitionState state, int epoch) {
     return new PartitionState(
         state.id(),
         state.topicId(),

@@ -88,7 +88,7 @@ final class UnattendedCommandTest {
 
   private static void assertPrinted(WorkflowRig rig, String arguments) {
     assertThat(rig.tools.run(RepairCommand::new, "check").out())
-        .contains(": " + command(arguments));
+        .contains(": bin/kafka-recovery repair " + arguments + " --bootstrap-server b:9092");
   }
 
   private static void assertCommand(WorkflowRig rig, String kind, String arguments) {

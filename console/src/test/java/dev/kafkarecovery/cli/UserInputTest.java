@@ -289,6 +289,6 @@ final class UserInputTest {
                     "--manual-recovery-output-file=@it's.json")
                 .out())
         .contains(
-            "--cluster 'eu $1' --bootstrap-server b:9092 --path-to-json-file 'it'\\''s.json'");
+            "--path-to-json-file 'it'\\''s.json' --cluster 'eu $1' --bootstrap-server b:9092");
   }
 }

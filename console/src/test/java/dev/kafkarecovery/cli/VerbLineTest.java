@@ -88,6 +88,7 @@ final class VerbLineTest {
       produce dir                                        | kafka-recovery restore
       --bootstrap-sever b:1 check                        | --bootstrap-server
       elect --lost-broker 3                              | --lost-brokers
+      save list                                          | kafka-recovery saved list
       --show-replica-info                                | partitions
       repair                                             | repair min-isr
       --broker-shell login hunter check                  | --broker-shell

@@ -12,6 +12,7 @@ import com.networknt.schema.SpecVersion;
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,11 +104,40 @@ final class VerbResultsTest {
 
   @ParameterizedTest
   @ValueSource(
-      strings = {"--broker-log=1=@none.log", "--broker-shell=false", "--journal=@none.jsonl"})
+      strings = {
+        "--broker-log=1=@none.log",
+        "--broker-log=1=@junk.log",
+        "--broker-shell=false",
+        "--journal=@none.jsonl"
+      })
   void a_named_source_that_cannot_be_read_fails_the_check(String source) {
     rig.fake.put(pay().alive(1, "0:10").leader(1).isr(1));
     assertThat(rig.verb("check").status()).isZero();
-    assertThat(rig.verb("check", source).status()).isEqualTo(1);
+    rig.file("junk.log", "pod not found\n");
+    JsonNode check = json("check " + source);
+    assertThat(check.get("exitStatus").asInt()).isEqualTo(1);
+    assertThat(check.at("/result/finished").asBoolean(true)).isFalse();
+  }
+
+  @Test
+  void the_shell_of_a_lost_broker_counts_only_if_it_names_that_broker() {
+    rig.verb(ELECT);
+    rig.file("login", "[ $1 != 3 ] && shift && exec $*");
+    assertThat(rig.verb("check", "--broker-shell=sh @login {id}").status()).isEqualTo(3);
+    assertThat(rig.verb("check", "--broker-shell=3=false").status()).isEqualTo(1);
+  }
+
+  @Test
+  void an_election_by_others_is_unknown_until_the_rest_were_searched_for() throws IOException {
+    StoppedDisk node = new StoppedDisk(folder);
+    node.put(pay().alive(1, "0:10 2:20").onDisk(3, "0:15").leader(1).isr(1)).fill(0, 15);
+    Files.writeString(node.file("replication-offset-checkpoint"), "0\n1\npay 0 15\n");
+    node.rig.fake.change(RestoreRig.PAY, state -> ScenarioState.inEpoch(state, 2));
+    JsonNode check =
+        valid(node.rig.verb("check --output=json", "--log-dirs=3=" + node.disk.directory));
+    assertThat(check.get("exitStatus").asInt()).isEqualTo(1);
+    assertThat(check.at("/netResult/complete").asBoolean(true)).isFalse();
+    assertThat(node.check().get("exitStatus").asInt()).as("no finding blocks").isZero();
   }
 
   @ParameterizedTest
@@ -136,6 +166,10 @@ final class VerbResultsTest {
     rig.fake.put(pay().alive(1, "0:10").dead(3).isr(3));
     JsonNode elected = json(ELECT);
     assertThat(elected.at("/netResult/complete").asBoolean(true)).isFalse();
+    assertThat(elected.at("/netResult/counted").fieldNames())
+        .toIterable()
+        .contains("saved")
+        .doesNotContain("lost");
     assertThat(elected.at("/stoppedNodes/0/verdict").asText()).isEqualTo("UNKNOWN");
     assertThat(elected.at("/stoppedNodes/0").has("causes")).isFalse();
   }
@@ -179,5 +213,12 @@ final class VerbResultsTest {
     assertThat(SCHEMA.getSchemaNode().at("/properties/steps/items/properties/action/enum"))
         .map(action -> Action.valueOf(action.asText()))
         .containsExactly(Action.values());
+  }
+
+  @Test
+  void a_partition_without_a_live_replica_leaves_the_count_open() {
+    rig.verb(ELECT);
+    rig.fake.put(Partitions.partition("alone", 0).onDisk(4, "0:150").isr(4));
+    assertThat(json("check").at("/netResult/complete").asBoolean(true)).isFalse();
   }
 }

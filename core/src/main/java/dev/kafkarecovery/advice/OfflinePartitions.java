@@ -175,15 +175,10 @@ public final class OfflinePartitions {
         }
       }
     }
-    boolean anyUnread =
-        groups.stream()
-            .anyMatch(
-                group ->
-                    group.first().allLost()
-                        || group.first().partition().replicas().stream()
-                            .allMatch(replica -> replica.latestLog().isEmpty()));
+    // Without a candidate there is no log to count against.
+    boolean anyUncounted = groups.stream().anyMatch(group -> group.first().leader().isEmpty());
     return new RecordsAtRisk(
-        Math.max(0, unsaved), saved, leftOut, cost.upperBound(), cost.unknown() || anyUnread);
+        Math.max(0, unsaved), saved, leftOut, cost.upperBound(), cost.unknown() || anyUncounted);
   }
 
   private int leader(Decision decision) {

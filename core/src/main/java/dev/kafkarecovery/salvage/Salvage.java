@@ -43,8 +43,7 @@ public record Salvage(
         .orElseThrow(
             () ->
                 new SalvageException(
-                    ("%s contains no salvaged records: specify the directory given as"
-                            + " --salvage-dir")
+                    "%s contains no salvaged records: name the directory of a save, or the --salvage-dir of an election"
                         .formatted(directory)));
   }
 

@@ -23,6 +23,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -54,6 +55,12 @@ final class InstallationIT {
         "cd '%s' && tar -xzf '%s'/*.tar.gz && chmod -R a-w '%s' && chmod 755 . && chmod 777 work tmp";
     assertThat(run("sh", "-c", unpack.formatted(folder, ARCHIVE.resolveSibling("with-java"), home)))
         .isEqualTo(new Run(0, "", ""));
+  }
+
+  /** JUnit would warn of each link. */
+  @AfterAll
+  static void remove_the_links() throws Exception {
+    run("rm", "-r", folder.resolve("path").toString());
   }
 
   private static void linkAllProgramsButJava() throws IOException {
@@ -258,7 +265,11 @@ final class InstallationIT {
 
   @Test
   void add_on_tells_its_version() throws Exception {
-    Run version = tool("../broker-addon/recovery-addon", "--version");
+    Run version =
+        tool(
+            List.of("JAVA_HOME=" + System.getProperty("java.home")),
+            "../broker-addon/recovery-addon",
+            "--version");
     assertThat(version.out()).matches("Kafka Recovery Console, broker add-on \\d.*\n");
   }
 

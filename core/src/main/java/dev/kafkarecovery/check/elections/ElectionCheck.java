@@ -119,6 +119,13 @@ public final class ElectionCheck implements Check {
     return !read && !recorded && !findings.history().anyJournalled();
   }
 
+  /** Whether this incident has an election by others, and nothing has looked for the rest. */
+  public static boolean mayHideElections(Findings findings) {
+    return unsearched(findings)
+        && findings.history().anyElection()
+        && findings.incident().continuedBy(findings.health().cluster()).isPresent();
+  }
+
   /** The tails that a clean election may have left too, so that they are no finding. */
   public static List<ForeignElection> unproven(Findings findings) {
     Instant since = findings.health().cluster().takenAt().minus(Duration.ofDays(1));
