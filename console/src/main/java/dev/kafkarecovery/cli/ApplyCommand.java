@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
     customSynopsis = "<file>",
     description = {
       "Elects the leaders that a plan designates, and verifies each.",
-      "It first saves the records that they truncate. An election cannot be undone."
+      "It first saves the records that they truncate, where it can read them. An election cannot be undone."
     },
     footer = "plan.json --bootstrap-server b1:9092")
 class ApplyCommand extends VerbCommand {

@@ -10,6 +10,7 @@ import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.finding.Findings;
+import dev.kafkarecovery.history.IncidentReport;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.text.ForeignText;
 import dev.kafkarecovery.text.StartText;
@@ -88,7 +89,7 @@ final class CheckCommand extends VerbCommand {
       Set<String> unread = environment.released() ? Set.of() : unreadSources(advice, disks);
       if (!unread.isEmpty()) {
         run.incomplete(
-            "This check is incomplete. Not read, or not in full: %s. Correct the option, or leave it out."
+            "This check is incomplete. Not read, or not in full: %s. Correct the option, or leave it out if that source is gone for good."
                 .formatted(Words.few(unread)));
         environment.envelope().ifPresent(JsonEnvelope::sourceUnread);
       } else if (!environment.released() && ElectionCheck.mayHideElections(found)) {
@@ -111,8 +112,16 @@ final class CheckCommand extends VerbCommand {
 
   /** The sources that were named and could not be read. */
   private Set<String> unreadSources(Advice advice, BrokerDisks disks) {
-    // An option for all brokers cannot leave out the host of a lost one.
-    Set<Integer> excused = new HashSet<>(advice.lost());
+    // An option for all brokers cannot leave out the host of a lost one. But while records are
+    // missing, its disk may have them.
+    boolean anyMissing =
+        advice
+            .findings()
+            .flatMap(Findings::report)
+            .map(IncidentReport::net)
+            .filter(net -> net.unknown() || net.lost() > 0)
+            .isPresent();
+    Set<Integer> excused = new HashSet<>(anyMissing ? Set.of() : advice.lost());
     excused.removeAll(run.connection.hosts().namedNodes());
     excused.removeAll(disks.directories().values());
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
     customSynopsis = "--all-offline-partitions",
     description = {
       "Elects the newest log of each offline partition, after a review.",
-      "It first saves the records that this truncates. An election cannot be undone. With --create-empty-replicas it elects no existing replica."
+      "It first saves the records that this truncates, where it can read them. An election cannot be undone. With --create-empty-replicas it elects no existing replica."
     },
     footer =
         "--all-offline-partitions --lost-brokers 3,4 --bootstrap-server b1:9092 --broker-shell 'ssh {host}'")

@@ -16,6 +16,7 @@ import dev.kafkarecovery.fake.Partitions;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -220,5 +221,27 @@ final class VerbResultsTest {
     rig.verb(ELECT);
     rig.fake.put(Partitions.partition("alone", 0).onDisk(4, "0:150").isr(4));
     assertThat(json("check").at("/netResult/complete").asBoolean(true)).isFalse();
+  }
+
+  @Test
+  void the_shell_of_a_lost_broker_counts_while_its_disk_may_have_lost_records() {
+    rig.fake.put(pay().alive(1, "0:10").dead(3).isr(3));
+    rig.verb(ELECT);
+    rig.file("login", "[ $1 != 3 ] && shift && exec $*");
+    assertThat(rig.verb("check", "--broker-shell=sh @login {id}").status()).isEqualTo(1);
+    assertThat(rig.verb("check").status()).isEqualTo(3);
+  }
+
+  @Test
+  void records_that_a_disk_still_has_are_at_risk_in_the_first_check_that_reads_it()
+      throws IOException {
+    StoppedDisk node = new StoppedDisk(folder);
+    node.put(pay().alive(1, "0:10").onDisk(3, "0:15").isr(3)).fill(0, 15);
+    node.rig.verb(ELECT, "--salvage-dir=none");
+    JsonNode counted =
+        valid(node.rig.verb("check --output=json", "--log-dirs=3=" + node.disk.directory))
+            .at("/netResult/counted");
+    assertThat(List.of(counted.path("atRisk").asInt(), counted.path("lost").asInt()))
+        .containsExactly(5, 0);
   }
 }

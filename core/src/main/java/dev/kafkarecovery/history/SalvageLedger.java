@@ -206,14 +206,14 @@ public final class SalvageLedger {
     return Stream.concat(
             collecting.stream()
                 .map(
-                    "the end of the salvage of broker %d, which was killed or is still running. Repeat kafka-recovery save"
+                    "the end of the salvage of broker %d, which was killed or is still running. Save its disk again"
                         ::formatted),
             partitions.values().stream()
                 .filter(one -> one.untracked().isPresent())
                 .limit(1)
                 .map(
                     any ->
-                        "what a release before 0.3.0 saved and restored. kafka-recovery restore counts the records of its salvage directory"))
+                        "what a release before 0.3.0 saved and restored. A restore counts the records of its salvage directory"))
         .toList();
   }
 

@@ -126,6 +126,10 @@ public record UnsavedCheck(
         notJournalled.accept(e);
       }
     }
+    if (!found.isEmpty() && !history.outages().isEmpty()) {
+      // Or this run's own sum would count them as lost.
+      history.addUnjournalled(log.now(), List.of(new IncidentEvent.Unsaved(found, List.of())));
+    }
     Path directory = folder.orElseGet(this::inStateFolder);
     long bytes =
         LogTail.longest(unsettled).stream().mapToLong(tail -> tail.bytes().orElse(0)).sum();
