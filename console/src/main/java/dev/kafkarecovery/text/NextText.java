@@ -3,6 +3,7 @@ package dev.kafkarecovery.text;
 import dev.kafkarecovery.advice.Action;
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.LogTail;
@@ -63,7 +64,11 @@ public record NextText(Advice advice, Step step) {
           lines.add("  " + optional.line(connection));
         }
       }
-      lines.add("No required step is left. For what was lost: " + Verb.REPORT.command(connection));
+      lines.add(
+          ElectionCheck.mayHideElections(found)
+              ? "No step is known, but other partitions may have been elected too: "
+                  + Verb.CHECK.command(connection)
+              : "No required step is left. For what was lost: " + Verb.REPORT.command(connection));
     }
     return lines;
   }

@@ -100,7 +100,9 @@ record OwnerText(IncidentReport.Topic topic, NetResult net, Instant day) {
     return Optional.of(
         "%s, by original offset: %s."
             .formatted(
-                net.truncated() == 0 ? "Perhaps not in the topic" : "Not in the topic",
+                net.unknown() && (net.truncated() == 0 || net.upperBound())
+                    ? "Perhaps not in the topic"
+                    : "Not in the topic",
                 Words.few(places, named)));
   }
 
