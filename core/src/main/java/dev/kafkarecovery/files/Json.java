@@ -280,9 +280,9 @@ public final class Json {
    * and {@link #value} then tell what.
    */
   public static <T> Optional<JsonNode> outline(
-      String line, String list, Class<T> type, Consumer<T> entries) {
+      String line, boolean checksummed, String list, Class<T> type, Consumer<T> entries) {
     try (JsonParser parser = MAPPER.createParser(line)) {
-      if (JournalSeal.isSealed(line)) {
+      if (checksummed) {
         // Its checksum shows any edit, at less cost.
         parser.disable(JsonParser.Feature.STRICT_DUPLICATE_DETECTION);
       }

@@ -197,7 +197,8 @@ final class HistoryReader {
     Optional<JsonNode> outline =
         event.endsWith("order-sent")
             ? Optional.empty()
-            : Json.outline(text, "events", IncidentEvent.class, events::add)
+            : Json.outline(
+                    text, JournalSeal.isSealed(text), "events", IncidentEvent.class, events::add)
                 .filter(this::ofRunWithEvents);
     if (outline.isEmpty()) {
       events.clear();

@@ -50,6 +50,7 @@ public final class Recollection {
                               // Damage is reported with the history.
                               if (Json.outline(
                                           text,
+                                          JournalSeal.isSealed(text),
                                           "events",
                                           MemoryEvent.class,
                                           event -> all.take(event, head.at()))
