@@ -1,7 +1,7 @@
 import dev.kafkarecovery.cluster.ElectionTraces;
-import dev.kafkarecovery.disk.MetadataElections;
-import dev.kafkarecovery.disk.MetadataLogWriter;
 import dev.kafkarecovery.host.Host;
+import dev.kafkarecovery.node.disk.MetadataElections;
+import dev.kafkarecovery.node.disk.MetadataLogWriter;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

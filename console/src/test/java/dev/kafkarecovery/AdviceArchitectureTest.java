@@ -13,18 +13,18 @@ import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Advisor;
 import dev.kafkarecovery.advice.Collector;
 import dev.kafkarecovery.advice.Evidence;
+import dev.kafkarecovery.advice.RepairCheck;
 import dev.kafkarecovery.advice.Step;
-import dev.kafkarecovery.check.RepairCheck;
+import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.StartVerdict;
-import dev.kafkarecovery.disk.BrokerDisks;
-import dev.kafkarecovery.finding.NextStep;
+import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.UnsavedCheck;
 import dev.kafkarecovery.plan.RecoveryPlanner;
 import dev.kafkarecovery.plan.StartAdvice;
 import dev.kafkarecovery.plan.StartRisks;
-import dev.kafkarecovery.workflow.IncidentLog;
-import dev.kafkarecovery.workflow.RecoveryContext;
-import dev.kafkarecovery.workflow.UnsavedCheck;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -75,7 +75,9 @@ final class AdviceArchitectureTest {
         .that()
         .resideInAPackage(ADVICE)
         .and()
-        .doNotBelongToAnyOf(Collector.class)
+        .doNotBelongToAnyOf(Collector.class, RepairCheck.class)
+        .and()
+        .doNotHaveSimpleName("EvidenceReader")
         .should()
         .dependOnClassesThat()
         .belongToAnyOf(

@@ -13,20 +13,20 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.RepairRequest;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.PartitionHealth;
-import dev.kafkarecovery.files.JournalStore;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.NextStep;
-import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.journal.file.JournalStore;
+import dev.kafkarecovery.journal.repairs.BlockingTransaction;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.journal.repairs.Rewind;
+import dev.kafkarecovery.operation.Consent;
+import dev.kafkarecovery.operation.Operation;
+import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.plan.RecoveryPlanner;
-import dev.kafkarecovery.repair.BlockingTransaction;
-import dev.kafkarecovery.repair.RepairHistory;
-import dev.kafkarecovery.repair.Rewind;
 import dev.kafkarecovery.text.Sanitizer;
-import dev.kafkarecovery.workflow.Consent;
-import dev.kafkarecovery.workflow.Operation;
-import dev.kafkarecovery.workflow.RecoveryContext;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,13 +45,13 @@ final class ConsoleArchitectureTest {
 
   @ParameterizedTest
   @CsvSource({
-    "text, terminal ui review presenter screen jsonv1 cli",
-    "terminal, ui review presenter screen jsonv1 cli",
-    "ui, review presenter screen jsonv1 cli cluster plan repair workflow finding check",
-    "review, presenter screen jsonv1 cli",
-    "presenter, screen jsonv1 cli",
-    "screen, jsonv1 cli",
-    "jsonv1, cli"
+    "text, tui cli",
+    "tui, cli",
+    "tui.terminal, tui.widget tui.review tui.presenter tui.screen",
+    "tui.widget, tui.review tui.presenter tui.screen cluster plan journal operation check advice",
+    "tui.review, tui.presenter tui.screen",
+    "tui.presenter, tui.screen",
+    "cli.v1, tui"
   })
   void packages_know_only_those_below_them(String name, String above) {
     forbid(
@@ -128,7 +128,7 @@ final class ConsoleArchitectureTest {
 
   @Test
   void a_library_is_known_to_one_package() {
-    onlyIn("dev.kafkarecovery.terminal..", "com.googlecode.lanterna..");
+    onlyIn("dev.kafkarecovery.tui.terminal..", "com.googlecode.lanterna..");
     onlyIn("dev.kafkarecovery.cli..", "picocli..");
     onlyIn("dev.kafkarecovery.cli..", "dev.kafkarecovery.kafka..");
     forbid("..", "org.apache.kafka..");

@@ -8,8 +8,9 @@ import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.sli
 
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import dev.kafkarecovery.time.Deadline;
-import dev.kafkarecovery.time.Ticker;
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.Ticker;
+import dev.kafkarecovery.operation.ReaderWorkflow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Arrays;
@@ -26,32 +27,22 @@ final class ArchitectureTest {
 
   @ParameterizedTest
   @CsvSource({
-    "time, ''",
-    "debug, ''",
-    "cluster, ''",
-    "plan, cluster",
-    "execute, cluster plan",
-    "legacy, cluster plan",
-    "files, cluster plan execute legacy",
-    "applications, cluster",
-    "salvage, applications cluster plan execute files legacy",
-    "repair, cluster plan salvage",
-    "history, applications cluster plan execute files salvage repair",
-    "workflow, applications cluster plan execute files salvage repair history host disk",
-    "finding, applications cluster plan execute files salvage repair history workflow",
-    "check, applications cluster plan execute files salvage repair history workflow finding",
-    "host, ''",
-    "progress, cluster host",
-    "disk, cluster host",
-    "startup, cluster plan host disk progress",
-    "quorum, cluster plan host disk startup files salvage history workflow",
-    "advice, cluster plan execute files history workflow finding check disk progress startup quorum",
-    "kubernetes, cluster host disk files workflow",
-    "kafka, cluster plan execute progress disk host"
+    "common, ''",
+    "cluster, common",
+    "plan, common cluster",
+    "store, common cluster plan",
+    "host, common cluster store",
+    "node, common cluster plan host",
+    "kafka, common cluster plan host node",
+    "salvage, common cluster plan store",
+    "journal, common cluster plan store salvage",
+    "operation, common cluster plan store host node salvage journal",
+    "check, common cluster plan store host node salvage journal operation",
+    "advice, common cluster plan store host node salvage journal operation check"
   })
   void packages_know_only_those_below_them(String name, String below) {
     String[] known =
-        Stream.concat(Stream.of(name, "time", "debug"), Arrays.stream(below.split(" ")))
+        Stream.concat(Stream.of(name), Arrays.stream(below.split(" ")))
             .filter(one -> !one.isEmpty())
             .map(one -> "dev.kafkarecovery." + one + "..")
             .toArray(String[]::new);
@@ -68,12 +59,10 @@ final class ArchitectureTest {
   void a_library_is_known_where_it_is_needed() {
     onlyIn(
         "com.fasterxml.jackson..",
-        "..files..",
-        "..legacy..",
+        "..store..",
         "dev.kafkarecovery.salvage..",
-        "..history..",
-        "..kubernetes..",
-        "dev.kafkarecovery.repair..");
+        "..journal..",
+        "..kubernetes..");
     onlyIn("org.apache.kafka..", "..kafka..", "dev.kafkarecovery.salvage..", "..disk..");
   }
 
@@ -105,7 +94,11 @@ final class ArchitectureTest {
   void changes_wait_only_on_the_clock_of_their_cluster() {
     noClasses()
         .that()
-        .resideInAnyPackage("..execute..", "..workflow..", "..finding..", "..check..")
+        .resideInAnyPackage("..operation..", "..check..", "..advice..")
+        .and()
+        .resideOutsideOfPackage("..check.quorum")
+        .and()
+        .doNotBelongToAnyOf(ReaderWorkflow.class)
         .should()
         .callMethod(System.class, "nanoTime")
         .orShould()
@@ -120,26 +113,7 @@ final class ArchitectureTest {
   }
 
   @Test
-  void workflows_share_one_package_and_have_no_cycles() {
-    slices().matching("dev.kafkarecovery.workflow.(*)..").should().beFreeOfCycles().check(CORE);
-    noClasses()
-        .that()
-        .resideInAPackage("dev.kafkarecovery.workflow")
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("dev.kafkarecovery.workflow.*")
-        .check(CORE);
-  }
-
-  @Test
-  void families_of_findings_have_no_cycles() {
-    slices().matching("dev.kafkarecovery.check.(*)..").should().beFreeOfCycles().check(CORE);
-    noClasses()
-        .that()
-        .resideInAPackage("dev.kafkarecovery.check.*")
-        .should()
-        .dependOnClassesThat()
-        .resideInAPackage("dev.kafkarecovery.check")
-        .check(CORE);
+  void packages_have_no_cycles() {
+    slices().matching("dev.kafkarecovery.(**)").should().beFreeOfCycles().check(CORE);
   }
 }

@@ -1,11 +1,11 @@
 package dev.kafkarecovery.addon;
 
-import dev.kafkarecovery.files.FileContent;
-import dev.kafkarecovery.files.FileException;
-import dev.kafkarecovery.files.FileKind;
 import dev.kafkarecovery.kafka.SecretValues;
 import dev.kafkarecovery.kafka.SettingNames;
 import dev.kafkarecovery.kafka.rpc.RpcCodes;
+import dev.kafkarecovery.store.FileContent;
+import dev.kafkarecovery.store.FileException;
+import dev.kafkarecovery.store.FileKind;
 import java.io.File;
 import java.io.IOException;
 import java.io.StringReader;

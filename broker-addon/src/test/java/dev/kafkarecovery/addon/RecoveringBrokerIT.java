@@ -15,7 +15,7 @@ import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.SecuredAccess;
 import dev.kafkarecovery.lab.incident.Scenario;
-import dev.kafkarecovery.progress.RecoveryGauges;
+import dev.kafkarecovery.node.progress.RecoveryGauges;
 import java.nio.file.Files;
 import java.time.Clock;
 import java.time.Duration;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Observed.Reason;
-import dev.kafkarecovery.progress.RecoveryGauges;
+import dev.kafkarecovery.node.progress.RecoveryGauges;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

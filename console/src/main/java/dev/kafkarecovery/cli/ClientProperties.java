@@ -1,10 +1,10 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.files.FileContent;
-import dev.kafkarecovery.files.FileException;
-import dev.kafkarecovery.files.FileKind;
 import dev.kafkarecovery.kafka.ConfigProviders;
 import dev.kafkarecovery.kafka.SettingNames;
+import dev.kafkarecovery.store.FileContent;
+import dev.kafkarecovery.store.FileException;
+import dev.kafkarecovery.store.FileKind;
 import java.io.IOException;
 import java.io.Reader;
 import java.io.StringReader;

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
-import dev.kafkarecovery.disk.BrokerDisks;
 import dev.kafkarecovery.kafka.AddOns;
+import dev.kafkarecovery.node.disk.BrokerDisks;
 import java.time.Clock;
 import java.util.Optional;
 import java.util.Properties;

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.files.SettingsWriter;
+import dev.kafkarecovery.store.SettingsWriter;
 import dev.kafkarecovery.text.Sanitizer;
 import java.util.List;
 import java.util.Map;

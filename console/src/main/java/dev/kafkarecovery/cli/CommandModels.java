@@ -1,7 +1,7 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.screen.ConsoleProgram;
 import dev.kafkarecovery.text.Verb;
+import dev.kafkarecovery.tui.screen.ConsoleProgram;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;

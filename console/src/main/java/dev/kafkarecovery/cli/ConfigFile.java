@@ -1,8 +1,8 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.files.SettingsFile;
-import dev.kafkarecovery.files.SettingsFile.Setting;
-import dev.kafkarecovery.files.SettingsWriter;
+import dev.kafkarecovery.store.SettingsFile;
+import dev.kafkarecovery.store.SettingsFile.Setting;
+import dev.kafkarecovery.store.SettingsWriter;
 import dev.kafkarecovery.text.ShellWord;
 import java.io.File;
 import java.nio.file.Files;

@@ -2,11 +2,11 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.Targets;
-import dev.kafkarecovery.execute.ExecutionSettings;
-import dev.kafkarecovery.files.JournalStore;
-import dev.kafkarecovery.workflow.IncidentLog;
-import dev.kafkarecovery.workflow.RecoveryContext;
-import dev.kafkarecovery.workflow.SalvageTarget;
+import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.journal.file.JournalStore;
+import dev.kafkarecovery.operation.ExecutionSettings;
+import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.SalvageTarget;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;

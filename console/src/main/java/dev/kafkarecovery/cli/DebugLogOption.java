@@ -1,6 +1,6 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.debug.DebugLog;
+import dev.kafkarecovery.common.DebugLog;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

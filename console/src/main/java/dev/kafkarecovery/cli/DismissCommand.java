@@ -1,7 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.check.unfinished.DismissWorkflow;
-import dev.kafkarecovery.repair.Unfinished;
+import dev.kafkarecovery.journal.repairs.Unfinished;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;

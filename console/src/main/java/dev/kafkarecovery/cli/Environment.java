@@ -2,8 +2,8 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.kafka.KafkaCluster;
-import dev.kafkarecovery.terminal.Traits;
 import dev.kafkarecovery.text.Verb;
+import dev.kafkarecovery.tui.terminal.Traits;
 import java.io.BufferedReader;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

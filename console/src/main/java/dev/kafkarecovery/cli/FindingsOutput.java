@@ -1,16 +1,16 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.Severity;
+import dev.kafkarecovery.check.Stage;
+import dev.kafkarecovery.check.Unread;
 import dev.kafkarecovery.check.controller.ControllerCheck;
 import dev.kafkarecovery.cluster.Remedy;
 import dev.kafkarecovery.cluster.StartVerdict;
-import dev.kafkarecovery.finding.Finding;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.Severity;
-import dev.kafkarecovery.finding.Stage;
-import dev.kafkarecovery.finding.Unread;
+import dev.kafkarecovery.journal.repairs.FindingSummary;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.repair.FindingSummary;
 import dev.kafkarecovery.text.FindingText;
 import dev.kafkarecovery.text.KafkaTools;
 import dev.kafkarecovery.text.NextText;

@@ -1,15 +1,15 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Broker;
-import dev.kafkarecovery.disk.MetadataElections;
 import dev.kafkarecovery.host.BrokerShells;
 import dev.kafkarecovery.host.Host;
 import dev.kafkarecovery.host.PerBroker;
 import dev.kafkarecovery.host.ShellCommand;
 import dev.kafkarecovery.host.Tunnel;
-import dev.kafkarecovery.progress.InvalidOptionException;
-import dev.kafkarecovery.progress.SourceAddresses;
-import dev.kafkarecovery.startup.LogSources;
+import dev.kafkarecovery.node.disk.MetadataElections;
+import dev.kafkarecovery.node.log.LogSources;
+import dev.kafkarecovery.node.progress.InvalidOptionException;
+import dev.kafkarecovery.node.progress.SourceAddresses;
 import dev.kafkarecovery.text.Words;
 import java.io.IOException;
 import java.net.URL;

@@ -1,16 +1,17 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.cli.v1.ReportV1;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.ReplicaLog;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.execute.ElectionResult;
-import dev.kafkarecovery.execute.OrderResult;
-import dev.kafkarecovery.jsonv1.ReportV1;
+import dev.kafkarecovery.operation.election.Proposal;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.ElectionResult;
+import dev.kafkarecovery.plan.OrderResult;
 import dev.kafkarecovery.plan.PlannedElection;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.ResultCode;
@@ -22,7 +23,6 @@ import dev.kafkarecovery.text.OverrideText;
 import dev.kafkarecovery.text.ReplicaText;
 import dev.kafkarecovery.text.ResultText;
 import dev.kafkarecovery.text.RunText;
-import dev.kafkarecovery.workflow.election.Proposal;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

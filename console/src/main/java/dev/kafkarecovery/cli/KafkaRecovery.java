@@ -1,7 +1,7 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.terminal.Tty;
 import dev.kafkarecovery.text.Verb;
+import dev.kafkarecovery.tui.terminal.Tty;
 import java.util.Optional;
 
 /** bin/kafka-recovery: prints help, or runs a verb. */

@@ -2,7 +2,7 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.host.PortForwards;
 import dev.kafkarecovery.host.Tunnel;
-import dev.kafkarecovery.kubernetes.KubernetesCluster;
+import dev.kafkarecovery.host.kubernetes.KubernetesCluster;
 import dev.kafkarecovery.text.Words;
 import java.util.ArrayList;
 import java.util.List;

@@ -5,7 +5,7 @@ import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.SalvagedRecords;
 import dev.kafkarecovery.salvage.SavedRange;
-import dev.kafkarecovery.screen.ConsoleSettings;
+import dev.kafkarecovery.tui.screen.ConsoleSettings;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;

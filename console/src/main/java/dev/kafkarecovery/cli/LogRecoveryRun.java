@@ -1,16 +1,16 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.cli.v1.BrokersV1;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.PartitionState;
-import dev.kafkarecovery.jsonv1.BrokersV1;
+import dev.kafkarecovery.common.Ahead;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.text.GapText;
 import dev.kafkarecovery.text.LogRecoveryTable;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.time.Ahead;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;

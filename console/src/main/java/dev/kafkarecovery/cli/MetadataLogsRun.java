@@ -5,7 +5,7 @@ import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.MetadataLog;
 import dev.kafkarecovery.cluster.Targets;
-import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.text.MetadataLogText;
 import java.time.Duration;
 import java.util.List;

@@ -4,7 +4,7 @@ import dev.kafkarecovery.check.brokers.RefreshWorkflow;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
 import dev.kafkarecovery.check.groups.Uncertain;
-import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.journal.repairs.Rewind;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.operation.Consent;
+import dev.kafkarecovery.operation.NotStartedException;
+import dev.kafkarecovery.operation.Operation;
+import dev.kafkarecovery.operation.Outcome;
+import dev.kafkarecovery.operation.RecoveryContext;
 import dev.kafkarecovery.text.Review;
 import dev.kafkarecovery.text.RunText;
-import dev.kafkarecovery.workflow.Consent;
-import dev.kafkarecovery.workflow.NotStartedException;
-import dev.kafkarecovery.workflow.Operation;
-import dev.kafkarecovery.workflow.Outcome;
-import dev.kafkarecovery.workflow.RecoveryContext;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.Executors;

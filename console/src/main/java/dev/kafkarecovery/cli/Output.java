@@ -1,6 +1,6 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.files.Json;
+import dev.kafkarecovery.store.Json;
 import dev.kafkarecovery.text.ComputedList;
 import dev.kafkarecovery.text.Markdown;
 import dev.kafkarecovery.text.Sanitizer;

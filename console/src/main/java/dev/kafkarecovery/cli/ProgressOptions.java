@@ -2,10 +2,10 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.host.Tunnel;
-import dev.kafkarecovery.progress.JmxSource;
-import dev.kafkarecovery.progress.PrometheusSource;
-import dev.kafkarecovery.progress.RecoverySource;
-import dev.kafkarecovery.progress.SourceAddresses;
+import dev.kafkarecovery.node.progress.JmxSource;
+import dev.kafkarecovery.node.progress.PrometheusSource;
+import dev.kafkarecovery.node.progress.RecoverySource;
+import dev.kafkarecovery.node.progress.SourceAddresses;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,19 +1,19 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.check.quorum.QuorumAdvice;
+import dev.kafkarecovery.check.quorum.QuorumChoices;
+import dev.kafkarecovery.check.quorum.QuorumGuide;
+import dev.kafkarecovery.check.quorum.QuorumStep;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterException;
-import dev.kafkarecovery.debug.DebugLog;
-import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.PerBroker;
-import dev.kafkarecovery.quorum.QuorumAdvice;
-import dev.kafkarecovery.quorum.QuorumChoices;
-import dev.kafkarecovery.quorum.QuorumGuide;
-import dev.kafkarecovery.quorum.QuorumStep;
+import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.node.disk.BrokerDisks;
 import dev.kafkarecovery.text.AdviceLine;
 import dev.kafkarecovery.text.QuorumStepText;
 import dev.kafkarecovery.text.ReportText;
-import dev.kafkarecovery.workflow.IncidentLog;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -1,11 +1,11 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.files.FileException;
-import dev.kafkarecovery.files.PlanFile;
-import dev.kafkarecovery.files.SnapshotFile;
-import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.plan.RecoveryPlan;
 import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.store.FileException;
+import dev.kafkarecovery.store.PlanFile;
+import dev.kafkarecovery.store.SnapshotFile;
+import dev.kafkarecovery.store.TextFile;
 import dev.kafkarecovery.text.PlanFileText;
 import java.nio.file.Files;
 import java.nio.file.Path;

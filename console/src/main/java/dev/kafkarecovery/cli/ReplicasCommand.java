@@ -3,7 +3,7 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.replicas.MoveWorkflow;
 import dev.kafkarecovery.check.replicas.RecreateWorkflow;
-import dev.kafkarecovery.files.TextFile;
+import dev.kafkarecovery.store.TextFile;
 import dev.kafkarecovery.text.RateText;
 import dev.kafkarecovery.text.Words;
 import java.nio.file.Path;

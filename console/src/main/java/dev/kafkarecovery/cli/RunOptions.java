@@ -2,9 +2,9 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
-import dev.kafkarecovery.workflow.IncidentLog;
-import dev.kafkarecovery.workflow.RecoveryContext;
-import dev.kafkarecovery.workflow.SalvageTarget;
+import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.SalvageTarget;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.OptionalLong;

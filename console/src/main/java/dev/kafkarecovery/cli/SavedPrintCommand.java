@@ -1,6 +1,6 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.jsonv1.SalvageJsonV1;
+import dev.kafkarecovery.cli.v1.SalvageJsonV1;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SalvagedRecord;

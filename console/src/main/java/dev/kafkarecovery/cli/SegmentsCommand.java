@@ -2,13 +2,13 @@ package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.Targets;
-import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.salvage.DiskComparison;
+import dev.kafkarecovery.operation.salvage.RemoteComparison;
+import dev.kafkarecovery.operation.salvage.RemoteSurvey;
 import dev.kafkarecovery.salvage.CopiedSegments;
 import dev.kafkarecovery.text.SegmentText;
-import dev.kafkarecovery.workflow.RecoveryContext;
-import dev.kafkarecovery.workflow.salvage.DiskComparison;
-import dev.kafkarecovery.workflow.salvage.RemoteComparison;
-import dev.kafkarecovery.workflow.salvage.RemoteSurvey;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.terminal.Job;
-import dev.kafkarecovery.terminal.Tty;
+import dev.kafkarecovery.tui.terminal.Job;
+import dev.kafkarecovery.tui.terminal.Tty;
 import java.io.IOException;
 
 /** A job by the signals TSTP and CONT. */

@@ -3,8 +3,8 @@ package dev.kafkarecovery.cli;
 import dev.kafkarecovery.cluster.Cluster;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.time.Deadline;
 import java.time.Duration;
 import java.util.Set;
 

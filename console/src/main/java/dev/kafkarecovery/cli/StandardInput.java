@@ -1,6 +1,6 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.files.TextFile;
+import dev.kafkarecovery.store.TextFile;
 import java.nio.file.Path;
 import picocli.CommandLine.ITypeConverter;
 

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import dev.kafkarecovery.cluster.Targets;
-import dev.kafkarecovery.files.InputFile;
+import dev.kafkarecovery.store.InputFile;
 import java.nio.file.Path;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.cli;
 
-import dev.kafkarecovery.terminal.Text;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.Verb;
+import dev.kafkarecovery.tui.terminal.Text;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,15 +1,15 @@
 package dev.kafkarecovery.cli;
 
+import dev.kafkarecovery.check.quorum.DifferingLogs;
 import dev.kafkarecovery.cluster.Broker;
-import dev.kafkarecovery.disk.BrokerDisks;
-import dev.kafkarecovery.files.JournalStore;
-import dev.kafkarecovery.quorum.DifferingLogs;
-import dev.kafkarecovery.quorum.WholeLogs;
-import dev.kafkarecovery.startup.StoppedCluster;
+import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.journal.file.JournalStore;
+import dev.kafkarecovery.node.StoppedCluster;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.operation.salvage.WholeLogs;
 import dev.kafkarecovery.text.RestoreText;
 import dev.kafkarecovery.text.Verb;
 import dev.kafkarecovery.text.Words;
-import dev.kafkarecovery.workflow.IncidentLog;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

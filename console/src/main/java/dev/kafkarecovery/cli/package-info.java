@@ -1,2 +1,6 @@
-/** The commands. Each reads its options, asks the engine, and prints what {@code text} says. */
+/**
+ * The verbs, their options and their output. Only this package uses picocli and {@code kafka}.
+ *
+ * <p>May import {@code text}, {@code tui} and core.
+ */
 package dev.kafkarecovery.cli;

@@ -1,16 +1,16 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.applications.LostChanges;
-import dev.kafkarecovery.applications.Recognition;
-import dev.kafkarecovery.applications.TopicKind;
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.applications.ApplicationCheck;
 import dev.kafkarecovery.check.applications.StreamsState;
 import dev.kafkarecovery.check.groups.GroupCheck;
-import dev.kafkarecovery.finding.Finding;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.NextStep;
-import dev.kafkarecovery.repair.Rewind;
-import dev.kafkarecovery.repair.Unfinished;
+import dev.kafkarecovery.journal.repairs.Rewind;
+import dev.kafkarecovery.journal.repairs.Unfinished;
+import dev.kafkarecovery.salvage.topics.LostChanges;
+import dev.kafkarecovery.salvage.topics.Recognition;
+import dev.kafkarecovery.salvage.topics.TopicKind;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.applications.Recognition;
-import dev.kafkarecovery.applications.TopicKind;
+import dev.kafkarecovery.operation.salvage.RestoreProposal;
 import dev.kafkarecovery.salvage.Fate;
-import dev.kafkarecovery.workflow.salvage.RestoreProposal;
+import dev.kafkarecovery.salvage.topics.Recognition;
+import dev.kafkarecovery.salvage.topics.TopicKind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.history.SalvageBalance;
+import dev.kafkarecovery.journal.SalvageBalance;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.text.TextTable.Align;

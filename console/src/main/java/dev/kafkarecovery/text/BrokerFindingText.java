@@ -1,5 +1,8 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.brokers.BrokerCheck;
 import dev.kafkarecovery.check.brokers.BrokerCheck.FailedLeader;
 import dev.kafkarecovery.check.brokers.RefreshWorkflow;
@@ -10,9 +13,6 @@ import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.MissingTopic;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.Finding;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.NextStep;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.LogTail;
-import dev.kafkarecovery.startup.DiskDifferences;
+import dev.kafkarecovery.node.DiskDifferences;
 import java.util.Collection;
 import java.util.List;
 

@@ -1,5 +1,8 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.elections.ElectionCheck.OldLeader;
 import dev.kafkarecovery.check.elections.StorageCheck;
@@ -7,9 +10,6 @@ import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.StorageTraces.NewDisk;
 import dev.kafkarecovery.cluster.StorageTraces.Stray;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.Finding;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.NextStep;
 import dev.kafkarecovery.plan.ForeignElection;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.Kind;
-import dev.kafkarecovery.finding.NextStep;
-import dev.kafkarecovery.finding.Repair;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.Kind;
+import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.Repair;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.finding.Finding;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.Kind;
-import dev.kafkarecovery.finding.NextStep;
-import dev.kafkarecovery.finding.Repair;
-import dev.kafkarecovery.repair.Unfinished;
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.Kind;
+import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.Repair;
+import dev.kafkarecovery.journal.repairs.Unfinished;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;

@@ -1,12 +1,12 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.CorruptBatch;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.CorruptBatch;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;

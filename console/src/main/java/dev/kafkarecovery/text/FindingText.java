@@ -1,11 +1,11 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.Severity;
 import dev.kafkarecovery.check.elections.ElectionCheck;
 import dev.kafkarecovery.check.groups.GroupCheck;
-import dev.kafkarecovery.finding.Finding;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.Severity;
-import dev.kafkarecovery.repair.FindingSummary;
+import dev.kafkarecovery.journal.repairs.FindingSummary;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;

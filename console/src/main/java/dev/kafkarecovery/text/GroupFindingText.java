@@ -1,16 +1,16 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.Unread;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.groups.LostCommits;
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.Finding;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.NextStep;
-import dev.kafkarecovery.finding.Unread;
-import dev.kafkarecovery.repair.RepairResult;
-import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.journal.repairs.RepairResult;
+import dev.kafkarecovery.journal.repairs.Rewind;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

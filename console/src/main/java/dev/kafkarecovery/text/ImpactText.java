@@ -1,6 +1,6 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.history.Outage;
+import dev.kafkarecovery.journal.Outage;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Impact;
 import java.time.Instant;

@@ -1,14 +1,14 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.groups.GroupCheck;
 import dev.kafkarecovery.check.replicas.MoveWorkflow;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
 import dev.kafkarecovery.cluster.SettingKey;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.repair.RepairEvent;
-import dev.kafkarecovery.repair.ReplicaMove;
-import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.journal.repairs.RepairEvent;
+import dev.kafkarecovery.journal.repairs.ReplicaMove;
+import dev.kafkarecovery.journal.repairs.Rewind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.advice.RecordsAtRisk;
-import dev.kafkarecovery.history.NetResult;
+import dev.kafkarecovery.journal.NetResult;
 import dev.kafkarecovery.salvage.Fate;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.check.groups.OffsetsWorkflow;
-import dev.kafkarecovery.repair.Rewind;
+import dev.kafkarecovery.journal.repairs.Rewind;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

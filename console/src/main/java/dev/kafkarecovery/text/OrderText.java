@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.execute.OrderResult;
-import dev.kafkarecovery.workflow.election.OrderRestoreWorkflow;
+import dev.kafkarecovery.operation.election.OrderRestoreWorkflow;
+import dev.kafkarecovery.plan.OrderResult;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

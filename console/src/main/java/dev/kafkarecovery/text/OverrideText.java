@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.execute.ElectionResult;
 import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.ElectionResult;
 import dev.kafkarecovery.plan.LeaderChoice;
 
 /** Messages about choosing another leader than the recommended one. */

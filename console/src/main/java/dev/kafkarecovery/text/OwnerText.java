@@ -1,11 +1,11 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.ElectionTraces;
-import dev.kafkarecovery.history.IncidentReport;
-import dev.kafkarecovery.history.NetResult;
-import dev.kafkarecovery.history.Outage;
-import dev.kafkarecovery.history.SalvageBalance;
-import dev.kafkarecovery.history.WriteAccess;
+import dev.kafkarecovery.journal.IncidentReport;
+import dev.kafkarecovery.journal.NetResult;
+import dev.kafkarecovery.journal.Outage;
+import dev.kafkarecovery.journal.SalvageBalance;
+import dev.kafkarecovery.journal.WriteAccess;
 import dev.kafkarecovery.plan.Impact;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;

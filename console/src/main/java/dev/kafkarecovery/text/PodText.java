@@ -8,7 +8,7 @@ import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartFault;
 import dev.kafkarecovery.cluster.StartVerdict;
-import dev.kafkarecovery.disk.Pods;
+import dev.kafkarecovery.host.kubernetes.Pods;
 import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,11 +1,11 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.quorum.MetadataCopy;
+import dev.kafkarecovery.check.quorum.NodeFiles;
+import dev.kafkarecovery.check.quorum.QuorumAdvice;
+import dev.kafkarecovery.check.quorum.QuorumEvidence;
+import dev.kafkarecovery.check.quorum.QuorumState;
 import dev.kafkarecovery.cluster.Observed;
-import dev.kafkarecovery.quorum.MetadataCopy;
-import dev.kafkarecovery.quorum.NodeFiles;
-import dev.kafkarecovery.quorum.QuorumAdvice;
-import dev.kafkarecovery.quorum.QuorumEvidence;
-import dev.kafkarecovery.quorum.QuorumState;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

@@ -2,20 +2,20 @@ package dev.kafkarecovery.text;
 
 import static dev.kafkarecovery.text.AdviceLine.command;
 
+import dev.kafkarecovery.check.quorum.MetadataCopy;
+import dev.kafkarecovery.check.quorum.MetadataHistory;
+import dev.kafkarecovery.check.quorum.QuorumAdvice;
+import dev.kafkarecovery.check.quorum.QuorumChoices;
+import dev.kafkarecovery.check.quorum.QuorumState;
+import dev.kafkarecovery.check.quorum.QuorumStep;
+import dev.kafkarecovery.check.quorum.QuorumStep.Kind;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.FileOperation;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.disk.NodeConfig;
-import dev.kafkarecovery.quorum.MetadataCopy;
-import dev.kafkarecovery.quorum.MetadataHistory;
-import dev.kafkarecovery.quorum.QuorumAdvice;
-import dev.kafkarecovery.quorum.QuorumChoices;
-import dev.kafkarecovery.quorum.QuorumState;
-import dev.kafkarecovery.quorum.QuorumStep;
-import dev.kafkarecovery.quorum.QuorumStep.Kind;
+import dev.kafkarecovery.node.disk.NodeConfig;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.NodePod;
-import dev.kafkarecovery.kubernetes.ReaderWorkflow;
+import dev.kafkarecovery.operation.ReaderWorkflow;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.Repair;
 import dev.kafkarecovery.check.replicas.MoveWorkflow;
-import dev.kafkarecovery.finding.Repair;
 import java.util.List;
 
 /**

@@ -1,14 +1,14 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.MoveProgress;
+import dev.kafkarecovery.check.Unread;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
-import dev.kafkarecovery.finding.MoveProgress;
-import dev.kafkarecovery.finding.Unread;
-import dev.kafkarecovery.history.IncidentReport;
-import dev.kafkarecovery.repair.FindingSummary;
-import dev.kafkarecovery.repair.RepairChange;
-import dev.kafkarecovery.repair.RepairHistory;
-import dev.kafkarecovery.repair.RepairResult;
-import dev.kafkarecovery.repair.RepairResult.Status;
+import dev.kafkarecovery.journal.IncidentReport;
+import dev.kafkarecovery.journal.repairs.FindingSummary;
+import dev.kafkarecovery.journal.repairs.RepairChange;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.journal.repairs.RepairResult;
+import dev.kafkarecovery.journal.repairs.RepairResult.Status;
 import dev.kafkarecovery.text.TextTable.Align;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;

@@ -1,5 +1,8 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
 import dev.kafkarecovery.check.replicas.MoveWorkflow;
 import dev.kafkarecovery.check.replicas.RecreateWorkflow;
@@ -10,9 +13,6 @@ import dev.kafkarecovery.check.replicas.SettingsWorkflow;
 import dev.kafkarecovery.check.replicas.StalledFollower;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.TieredReplicas;
-import dev.kafkarecovery.finding.Finding;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.NextStep;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

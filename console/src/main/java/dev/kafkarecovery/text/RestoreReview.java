@@ -1,10 +1,10 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.operation.salvage.RestoreProposal;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
 import dev.kafkarecovery.salvage.restore.PartitionReview;
 import dev.kafkarecovery.text.TextTable.Align;
-import dev.kafkarecovery.workflow.salvage.RestoreProposal;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;

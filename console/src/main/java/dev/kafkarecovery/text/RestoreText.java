@@ -1,12 +1,12 @@
 package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.operation.salvage.RestoreProgress;
+import dev.kafkarecovery.operation.salvage.RestoreProposal;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.restore.Obstacle;
 import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
 import dev.kafkarecovery.salvage.restore.PartitionReview;
-import dev.kafkarecovery.workflow.salvage.RestoreProgress;
-import dev.kafkarecovery.workflow.salvage.RestoreProposal;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.LinkedHashMap;

@@ -1,11 +1,11 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.operation.salvage.RemoteLoss;
+import dev.kafkarecovery.operation.salvage.RemoteSurvey;
+import dev.kafkarecovery.operation.salvage.SegmentWorkflow;
 import dev.kafkarecovery.salvage.RemoteSegment;
 import dev.kafkarecovery.salvage.SavedRange.Offsets;
 import dev.kafkarecovery.text.TextTable.Align;
-import dev.kafkarecovery.workflow.salvage.RemoteLoss;
-import dev.kafkarecovery.workflow.salvage.RemoteSurvey;
-import dev.kafkarecovery.workflow.salvage.SegmentWorkflow;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

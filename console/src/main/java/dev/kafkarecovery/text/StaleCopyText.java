@@ -1,10 +1,10 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.quorum.MetadataCopy;
-import dev.kafkarecovery.quorum.QuorumAdvice;
-import dev.kafkarecovery.quorum.QuorumState;
-import dev.kafkarecovery.quorum.QuorumStep;
-import dev.kafkarecovery.quorum.StaleCopy;
+import dev.kafkarecovery.check.quorum.MetadataCopy;
+import dev.kafkarecovery.check.quorum.QuorumAdvice;
+import dev.kafkarecovery.check.quorum.QuorumState;
+import dev.kafkarecovery.check.quorum.QuorumStep;
+import dev.kafkarecovery.check.quorum.StaleCopy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.EnumMap;

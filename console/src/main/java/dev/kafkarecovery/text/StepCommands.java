@@ -2,10 +2,10 @@ package dev.kafkarecovery.text;
 
 import dev.kafkarecovery.advice.Advice;
 import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Controllers;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.Stage;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.text;
 
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.NextStep;
-import dev.kafkarecovery.finding.RepairRequest;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.RepairRequest;
 import java.util.List;
 import java.util.Optional;
 

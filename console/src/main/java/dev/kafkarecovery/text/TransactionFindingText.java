@@ -1,5 +1,8 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
 import dev.kafkarecovery.check.transactions.AbandonWorkflow;
 import dev.kafkarecovery.check.transactions.EpochWorkflow;
 import dev.kafkarecovery.check.transactions.TransactionCheck;
@@ -8,10 +11,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.ProducerEpochs;
-import dev.kafkarecovery.finding.Finding;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.NextStep;
-import dev.kafkarecovery.repair.BlockingTransaction;
+import dev.kafkarecovery.journal.repairs.BlockingTransaction;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;

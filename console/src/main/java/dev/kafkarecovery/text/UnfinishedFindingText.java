@@ -1,16 +1,16 @@
 package dev.kafkarecovery.text;
 
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.Stage;
+import dev.kafkarecovery.check.Unread;
 import dev.kafkarecovery.check.replicas.TemporarySettings;
 import dev.kafkarecovery.check.unfinished.DismissWorkflow;
 import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
 import dev.kafkarecovery.cluster.LogTail;
-import dev.kafkarecovery.finding.Finding;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.NextStep;
-import dev.kafkarecovery.finding.Stage;
-import dev.kafkarecovery.finding.Unread;
-import dev.kafkarecovery.repair.RepairEvent;
-import dev.kafkarecovery.repair.Unfinished;
+import dev.kafkarecovery.journal.repairs.RepairEvent;
+import dev.kafkarecovery.journal.repairs.Unfinished;
 import dev.kafkarecovery.salvage.Unrestored;
 import java.nio.file.Path;
 import java.util.ArrayList;

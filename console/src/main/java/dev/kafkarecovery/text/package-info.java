@@ -1,2 +1,6 @@
-/** Every sentence and table, for the tools and the console alike. */
+/**
+ * Messages, tables and printed commands, as pure functions that decide nothing.
+ *
+ * <p>May import core, except {@code kafka}.
+ */
 package dev.kafkarecovery.text;

@@ -2,8 +2,8 @@ package dev.kafkarecovery.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.terminal.Role;
-import dev.kafkarecovery.terminal.ThemeFile;
+import dev.kafkarecovery.tui.terminal.Role;
+import dev.kafkarecovery.tui.terminal.ThemeFile;
 import java.nio.file.Path;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

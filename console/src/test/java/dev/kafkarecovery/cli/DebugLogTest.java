@@ -3,10 +3,10 @@ package dev.kafkarecovery.cli;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.debug.DebugLog;
+import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.kafka.KafkaCluster;
-import dev.kafkarecovery.screen.HeadlessConsole;
+import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;

@@ -8,7 +8,7 @@ import dev.kafkarecovery.cluster.Dependents;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster.Call;
 import dev.kafkarecovery.fake.Partitions;
-import dev.kafkarecovery.screen.HeadlessConsole;
+import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Instant;

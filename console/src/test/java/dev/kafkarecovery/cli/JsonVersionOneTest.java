@@ -9,7 +9,7 @@ import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
-import dev.kafkarecovery.files.SnapshotFile;
+import dev.kafkarecovery.store.SnapshotFile;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.OptionalInt;

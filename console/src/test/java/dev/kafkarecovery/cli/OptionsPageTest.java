@@ -2,8 +2,8 @@ package dev.kafkarecovery.cli;
 
 import static java.util.stream.Collectors.joining;
 
-import dev.kafkarecovery.screen.Golden;
 import dev.kafkarecovery.text.Verb;
+import dev.kafkarecovery.tui.screen.Golden;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashSet;

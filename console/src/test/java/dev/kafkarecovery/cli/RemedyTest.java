@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.Observed;
-import dev.kafkarecovery.disk.DiskFolder;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.disk.DiskFolder;
 import dev.kafkarecovery.text.RemedyScript;
 import dev.kafkarecovery.text.ShellWord;
 import dev.kafkarecovery.text.StartText;

@@ -12,7 +12,7 @@ import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cli.TieredRig.Upload;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.RemoteMetadata;
-import dev.kafkarecovery.screen.HeadlessConsole;
+import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

@@ -12,7 +12,7 @@ import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
-import dev.kafkarecovery.screen.HeadlessConsole;
+import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,10 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 
 import dev.kafkarecovery.cluster.ClusterException;
-import dev.kafkarecovery.disk.DiskFolder;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.lab.Await;
-import dev.kafkarecovery.screen.HeadlessConsole;
+import dev.kafkarecovery.node.disk.DiskFolder;
+import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

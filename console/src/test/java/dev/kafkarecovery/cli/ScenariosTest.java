@@ -1,7 +1,7 @@
 package dev.kafkarecovery.cli;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.kafkarecovery.screen.Golden;
+import dev.kafkarecovery.tui.screen.Golden;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

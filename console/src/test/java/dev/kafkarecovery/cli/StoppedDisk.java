@@ -3,9 +3,9 @@ package dev.kafkarecovery.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.fasterxml.jackson.databind.JsonNode;
-import dev.kafkarecovery.disk.DiskFolder;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.disk.DiskFolder;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.files.PlanFile;
+import dev.kafkarecovery.store.PlanFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.charset.Charset;

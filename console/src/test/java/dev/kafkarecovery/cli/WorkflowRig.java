@@ -10,7 +10,7 @@ import com.networknt.schema.SpecVersion;
 import dev.kafkarecovery.cluster.LogChunk;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.fake.FakeCluster;
-import dev.kafkarecovery.screen.HeadlessConsole;
+import dev.kafkarecovery.tui.screen.HeadlessConsole;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

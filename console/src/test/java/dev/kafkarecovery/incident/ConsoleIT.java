@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.fake.FakeCluster;
-import dev.kafkarecovery.files.SnapshotFile;
+import dev.kafkarecovery.store.SnapshotFile;
 import java.nio.file.Path;
 import java.time.Clock;
 import java.time.Duration;

@@ -3,7 +3,7 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.lab.Lab;
-import dev.kafkarecovery.screen.ScreenWords;
+import dev.kafkarecovery.tui.screen.ScreenWords;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Matcher;

@@ -2,8 +2,8 @@ package dev.kafkarecovery.incident;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.kafkarecovery.startup.causes.Cause;
-import dev.kafkarecovery.startup.causes.Causes;
+import dev.kafkarecovery.node.causes.Cause;
+import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.text.StartText;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -4,11 +4,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
-import dev.kafkarecovery.check.RepairCheck;
-import dev.kafkarecovery.finding.Kind;
+import dev.kafkarecovery.advice.RepairCheck;
+import dev.kafkarecovery.check.Kind;
 import dev.kafkarecovery.incident.FindingCase;
-import dev.kafkarecovery.repair.FindingSummary;
-import dev.kafkarecovery.screen.Golden;
+import dev.kafkarecovery.journal.repairs.FindingSummary;
+import dev.kafkarecovery.tui.screen.Golden;
 import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;

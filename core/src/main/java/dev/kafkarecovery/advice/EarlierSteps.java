@@ -1,15 +1,15 @@
 package dev.kafkarecovery.advice;
 
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.RepairRequest;
+import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.replicas.MoveRequest;
 import dev.kafkarecovery.check.unfinished.DismissWorkflow;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.Finding;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.RepairRequest;
-import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.operation.election.Proposal;
 import dev.kafkarecovery.plan.PlannedElection;
-import dev.kafkarecovery.workflow.election.Proposal;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

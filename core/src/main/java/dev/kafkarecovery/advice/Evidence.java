@@ -1,16 +1,16 @@
 package dev.kafkarecovery.advice;
 
+import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.ClusterSnapshot;
 import dev.kafkarecovery.cluster.Gap;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.Observed;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.history.IncidentHistory;
-import dev.kafkarecovery.history.SalvageLedger;
+import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.journal.SalvageLedger;
+import dev.kafkarecovery.node.StoppedCluster;
 import dev.kafkarecovery.plan.UnsavedRecords;
-import dev.kafkarecovery.startup.StoppedCluster;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.kafkarecovery.advice;
 
-import dev.kafkarecovery.files.UnfinishedRun;
-import dev.kafkarecovery.history.IncidentHistory;
+import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.journal.file.UnfinishedRun;
 import dev.kafkarecovery.plan.UnsavedRecords;
 import java.nio.file.Path;
 import java.util.List;

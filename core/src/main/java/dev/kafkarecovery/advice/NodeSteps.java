@@ -1,5 +1,8 @@
 package dev.kafkarecovery.advice;
 
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.BrokerStart;
 import dev.kafkarecovery.cluster.LogTail;
@@ -7,9 +10,6 @@ import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.StartVerdict;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.Finding;
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.plan.StartAdvice;
 import java.util.ArrayList;

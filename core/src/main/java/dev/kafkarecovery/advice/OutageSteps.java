@@ -1,12 +1,12 @@
 package dev.kafkarecovery.advice;
 
+import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.BrokerRecovery;
 import dev.kafkarecovery.cluster.NodePod;
 import dev.kafkarecovery.cluster.StartFault;
-import dev.kafkarecovery.finding.Stage;
+import dev.kafkarecovery.node.StoppedCluster;
+import dev.kafkarecovery.node.causes.Causes;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.startup.StoppedCluster;
-import dev.kafkarecovery.startup.causes.Causes;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -1,13 +1,13 @@
 package dev.kafkarecovery.advice;
 
+import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.StartRisk;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.Stage;
-import dev.kafkarecovery.history.SalvageLedger;
+import dev.kafkarecovery.journal.RemoteCopies;
+import dev.kafkarecovery.journal.SalvageLedger;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;
 import dev.kafkarecovery.plan.StartAdvice;
-import dev.kafkarecovery.workflow.RemoteCopies;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.LinkedHashMap;

@@ -1,10 +1,10 @@
 package dev.kafkarecovery.advice;
 
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.replicas.ReplicaCheck;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.Finding;
-import dev.kafkarecovery.finding.NextStep;
-import dev.kafkarecovery.finding.Stage;
 import dev.kafkarecovery.plan.DataLoss;
 import dev.kafkarecovery.plan.Decision;
 import dev.kafkarecovery.plan.Situation;

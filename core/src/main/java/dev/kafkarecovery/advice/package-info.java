@@ -1,2 +1,7 @@
-/** Collects the evidence once, and turns it into start verdicts and one ordered list of steps. */
+/**
+ * {@code Collector} reads every source, and {@code Advisor} gives the verdicts and the steps.
+ *
+ * <p>May import {@code common}, {@code cluster}, {@code plan}, {@code store}, {@code host}, {@code
+ * node}, {@code salvage}, {@code journal}, {@code operation} and {@code check}.
+ */
 package dev.kafkarecovery.advice;

@@ -1,4 +1,7 @@
 /**
- * Finds what blocks applications. Each package below is one family of findings, with its repairs.
+ * Findings and their repairs. This package has the shared types, and each subpackage one family.
+ *
+ * <p>May import {@code common}, {@code cluster}, {@code plan}, {@code store}, {@code host}, {@code
+ * node}, {@code salvage}, {@code journal} and {@code operation}.
  */
 package dev.kafkarecovery.check;

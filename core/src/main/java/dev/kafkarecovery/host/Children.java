@@ -1,8 +1,8 @@
 package dev.kafkarecovery.host;
 
-import dev.kafkarecovery.debug.DebugLog;
-import dev.kafkarecovery.time.Backoff;
-import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.common.Backoff;
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.DebugLog;
 import java.io.File;
 import java.io.IOException;
 import java.time.Duration;

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.host;
 
-import dev.kafkarecovery.time.Backoff;
+import dev.kafkarecovery.common.Backoff;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;

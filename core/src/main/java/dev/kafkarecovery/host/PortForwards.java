@@ -1,6 +1,6 @@
 package dev.kafkarecovery.host;
 
-import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.common.Deadline;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.net.InetSocketAddress;

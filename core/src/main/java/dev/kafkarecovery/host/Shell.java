@@ -1,7 +1,7 @@
 package dev.kafkarecovery.host;
 
-import dev.kafkarecovery.debug.DebugLog;
-import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.DebugLog;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

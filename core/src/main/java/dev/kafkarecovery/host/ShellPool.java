@@ -1,6 +1,6 @@
 package dev.kafkarecovery.host;
 
-import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.common.Deadline;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Optional;

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.host;
 
-import dev.kafkarecovery.debug.DebugLog;
+import dev.kafkarecovery.common.DebugLog;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;

@@ -1,2 +1,6 @@
-/** Reads files and opens connections where brokers run: here, or through a shell there. */
+/**
+ * Reads files and opens connections, here or through a shell on a node's host.
+ *
+ * <p>May import {@code common}, {@code cluster} and {@code store}.
+ */
 package dev.kafkarecovery.host;

@@ -2,7 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.kafka.rpc.RpcCodes;
-import dev.kafkarecovery.progress.BrokerAddresses;
+import dev.kafkarecovery.node.progress.BrokerAddresses;
 import java.net.InetSocketAddress;
 import java.util.Properties;
 

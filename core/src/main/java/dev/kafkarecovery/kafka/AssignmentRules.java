@@ -8,7 +8,7 @@ import dev.kafkarecovery.cluster.Reassignment;
 import dev.kafkarecovery.cluster.Reassignment.Completion;
 import dev.kafkarecovery.cluster.Replica.Restriction;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.common.Deadline;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;

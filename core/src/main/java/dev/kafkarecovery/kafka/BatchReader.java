@@ -4,7 +4,7 @@ import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.common.Deadline;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;

@@ -1,9 +1,9 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Observed.Reason;
-import dev.kafkarecovery.debug.DebugLog;
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.DebugLog;
 import dev.kafkarecovery.host.Tunnel;
-import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.time.Duration;

@@ -9,7 +9,7 @@ import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.Replica;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.common.Deadline;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

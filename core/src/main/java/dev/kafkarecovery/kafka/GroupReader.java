@@ -7,7 +7,7 @@ import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.common.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

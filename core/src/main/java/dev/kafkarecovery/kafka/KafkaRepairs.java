@@ -22,7 +22,7 @@ import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TieredReplicas;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.common.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

@@ -4,7 +4,7 @@ import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.common.Deadline;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Observed.Reason;
-import dev.kafkarecovery.debug.DebugLog;
-import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.DebugLog;
 import java.io.ByteArrayOutputStream;
 import java.io.DataOutputStream;
 import java.io.IOException;

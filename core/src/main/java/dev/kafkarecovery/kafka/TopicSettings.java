@@ -2,7 +2,7 @@ package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.PartitionState;
 import dev.kafkarecovery.cluster.TopicPolicy;
-import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.common.Deadline;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;

@@ -10,7 +10,7 @@ import dev.kafkarecovery.cluster.OpenTransactions;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.common.Deadline;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;

@@ -7,7 +7,7 @@ import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.time.Deadline;
+import dev.kafkarecovery.common.Deadline;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;

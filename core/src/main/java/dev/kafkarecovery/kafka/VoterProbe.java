@@ -1,8 +1,8 @@
 package dev.kafkarecovery.kafka;
 
 import dev.kafkarecovery.cluster.Quorum.Contact;
+import dev.kafkarecovery.common.Deadline;
 import dev.kafkarecovery.host.Tunnel;
-import dev.kafkarecovery.time.Deadline;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.net.InetAddress;

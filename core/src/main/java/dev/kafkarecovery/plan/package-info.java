@@ -1,2 +1,6 @@
-/** Decisions, as pure functions of a snapshot. No input or output, no clock. */
+/**
+ * Pure decisions on leaders and broker starts, and the results of elections.
+ *
+ * <p>May import {@code common} and {@code cluster}.
+ */
 package dev.kafkarecovery.plan;

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.salvage;
 
-import dev.kafkarecovery.execute.RecordSaver;
-import dev.kafkarecovery.execute.RecordSaver.Removal;
-import dev.kafkarecovery.execute.RecordSaver.Saved;
+import dev.kafkarecovery.plan.RecordSaver;
+import dev.kafkarecovery.plan.RecordSaver.Removal;
+import dev.kafkarecovery.plan.RecordSaver.Saved;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

@@ -3,10 +3,10 @@ package dev.kafkarecovery.salvage;
 import static java.nio.file.StandardOpenOption.CREATE;
 import static java.nio.file.StandardOpenOption.WRITE;
 
-import dev.kafkarecovery.files.Json;
-import dev.kafkarecovery.files.TextFile;
 import dev.kafkarecovery.salvage.Salvage.Header;
 import dev.kafkarecovery.salvage.SavedRange.SavedFile;
+import dev.kafkarecovery.store.Json;
+import dev.kafkarecovery.store.TextFile;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.channels.FileChannel;

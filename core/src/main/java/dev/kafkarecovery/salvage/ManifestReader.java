@@ -2,11 +2,11 @@ package dev.kafkarecovery.salvage;
 
 import com.fasterxml.jackson.databind.JsonNode;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.files.FileContent;
-import dev.kafkarecovery.files.FileException;
-import dev.kafkarecovery.files.FileKind;
-import dev.kafkarecovery.files.Json;
-import dev.kafkarecovery.legacy.SalvageV1;
+import dev.kafkarecovery.store.FileContent;
+import dev.kafkarecovery.store.FileException;
+import dev.kafkarecovery.store.FileKind;
+import dev.kafkarecovery.store.Json;
+import dev.kafkarecovery.store.v1.SalvageV1;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;

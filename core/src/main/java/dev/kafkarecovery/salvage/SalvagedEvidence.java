@@ -2,7 +2,7 @@ package dev.kafkarecovery.salvage;
 
 import dev.kafkarecovery.cluster.OpenTransaction;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.files.FileException;
+import dev.kafkarecovery.store.FileException;
 import java.io.IOException;
 import java.nio.BufferUnderflowException;
 import java.nio.ByteBuffer;

@@ -1,8 +1,8 @@
 package dev.kafkarecovery.salvage;
 
-import dev.kafkarecovery.applications.TopicRecord;
 import dev.kafkarecovery.cluster.TopicClient;
 import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.salvage.topics.TopicRecord;
 import java.util.ArrayList;
 import java.util.List;
 import org.apache.kafka.common.KafkaException;

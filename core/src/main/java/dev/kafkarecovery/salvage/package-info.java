@@ -1,2 +1,6 @@
-/** Saves records that an election is about to remove from replicas, and produces them again. */
+/**
+ * Copies records that would be truncated into files, and reads those files.
+ *
+ * <p>May import {@code common}, {@code cluster}, {@code plan} and {@code store}.
+ */
 package dev.kafkarecovery.salvage;

@@ -9,7 +9,6 @@ import dev.kafkarecovery.check.groups.Uncertain;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.fake.FakeCluster;
 import dev.kafkarecovery.fake.FakeRepairs;
-import dev.kafkarecovery.finding.Repair;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

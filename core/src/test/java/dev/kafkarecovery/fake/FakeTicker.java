@@ -1,6 +1,6 @@
 package dev.kafkarecovery.fake;
 
-import dev.kafkarecovery.time.Ticker;
+import dev.kafkarecovery.common.Ticker;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicLong;
 

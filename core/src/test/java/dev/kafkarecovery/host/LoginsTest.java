@@ -3,7 +3,7 @@ package dev.kafkarecovery.host;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.kafkarecovery.time.Backoff;
+import dev.kafkarecovery.common.Backoff;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -3,10 +3,10 @@ package dev.kafkarecovery.incident;
 import static java.util.stream.Collectors.toMap;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.journal.repairs.RepairChange;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LogBatch;
 import dev.kafkarecovery.lab.Topics;
-import dev.kafkarecovery.repair.RepairChange;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -3,12 +3,12 @@ package dev.kafkarecovery.incident;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.kafkarecovery.cluster.StartFault;
-import dev.kafkarecovery.disk.LocalDisks;
-import dev.kafkarecovery.disk.NodeDisk;
 import dev.kafkarecovery.lab.Lab;
 import dev.kafkarecovery.lab.LabSpec;
 import dev.kafkarecovery.lab.Progress;
 import dev.kafkarecovery.lab.incident.Scenario;
+import dev.kafkarecovery.node.disk.LocalDisks;
+import dev.kafkarecovery.node.disk.NodeDisk;
 import java.io.IOException;
 import java.util.List;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;

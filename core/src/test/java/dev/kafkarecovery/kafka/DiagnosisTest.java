@@ -11,7 +11,7 @@ import dev.kafkarecovery.cluster.Quorum;
 import dev.kafkarecovery.cluster.Quorum.Contact;
 import dev.kafkarecovery.cluster.Targets;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.BrokerDisks;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,14 +1,14 @@
 package dev.kafkarecovery.check.applications;
 
+import dev.kafkarecovery.check.Evidence;
 import dev.kafkarecovery.cluster.ElectionTraces;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.Evidence;
-import dev.kafkarecovery.history.IncidentReport;
-import dev.kafkarecovery.history.NetResult;
+import dev.kafkarecovery.journal.IncidentReport;
+import dev.kafkarecovery.journal.NetResult;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.plan.Divergence;
 import dev.kafkarecovery.plan.ForeignElection;
-import dev.kafkarecovery.repair.RepairHistory;
 import dev.kafkarecovery.salvage.Fate;
 import java.nio.file.Path;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package dev.kafkarecovery.check.applications;
 
-import dev.kafkarecovery.applications.Recognition;
+import dev.kafkarecovery.check.Evidence;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.GroupCommit;
 import dev.kafkarecovery.cluster.PartitionHealth;
-import dev.kafkarecovery.finding.Evidence;
+import dev.kafkarecovery.salvage.topics.Recognition;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;

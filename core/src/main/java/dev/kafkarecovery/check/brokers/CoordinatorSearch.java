@@ -1,14 +1,14 @@
 package dev.kafkarecovery.check.brokers;
 
+import dev.kafkarecovery.check.CorruptBatch;
+import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.FaultSearch;
+import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.CorruptBatch;
-import dev.kafkarecovery.finding.Evidence;
-import dev.kafkarecovery.finding.FaultSearch;
-import dev.kafkarecovery.finding.FindingList;
-import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.operation.RecoveryContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

@@ -1,10 +1,10 @@
 package dev.kafkarecovery.check.brokers;
 
+import dev.kafkarecovery.check.CorruptBatch;
 import dev.kafkarecovery.cluster.CoordinatorFault;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
-import dev.kafkarecovery.finding.CorruptBatch;
 import java.util.Optional;
 
 /**

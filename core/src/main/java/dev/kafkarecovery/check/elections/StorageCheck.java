@@ -1,5 +1,11 @@
 package dev.kafkarecovery.check.elections;
 
+import dev.kafkarecovery.check.Check;
+import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.FindingList;
+import dev.kafkarecovery.check.Kind;
+import dev.kafkarecovery.check.Severity;
+import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.EpochEnd;
 import dev.kafkarecovery.cluster.LeaderLog;
@@ -8,14 +14,8 @@ import dev.kafkarecovery.cluster.StorageTraces;
 import dev.kafkarecovery.cluster.StorageTraces.NewDisk;
 import dev.kafkarecovery.cluster.StorageTraces.Stray;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.Check;
-import dev.kafkarecovery.finding.Evidence;
-import dev.kafkarecovery.finding.FindingList;
-import dev.kafkarecovery.finding.Kind;
-import dev.kafkarecovery.finding.Severity;
-import dev.kafkarecovery.finding.Stage;
-import dev.kafkarecovery.repair.RepairHistory;
-import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.operation.RecoveryContext;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;

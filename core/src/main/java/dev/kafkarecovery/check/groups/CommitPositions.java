@@ -1,5 +1,7 @@
 package dev.kafkarecovery.check.groups;
 
+import dev.kafkarecovery.check.CorruptBatch;
+import dev.kafkarecovery.check.FaultSearch;
 import dev.kafkarecovery.check.groups.GroupCheck.CorruptCommit;
 import dev.kafkarecovery.cluster.BatchCheck;
 import dev.kafkarecovery.cluster.ClusterHealth;
@@ -8,10 +10,8 @@ import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.ConsumerGroups.Group;
 import dev.kafkarecovery.cluster.LeaderLog;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.CorruptBatch;
-import dev.kafkarecovery.finding.FaultSearch;
-import dev.kafkarecovery.repair.Rewind;
-import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.journal.repairs.Rewind;
+import dev.kafkarecovery.operation.RecoveryContext;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;

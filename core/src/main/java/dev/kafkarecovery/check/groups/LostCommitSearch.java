@@ -1,14 +1,14 @@
 package dev.kafkarecovery.check.groups;
 
+import dev.kafkarecovery.check.Evidence;
 import dev.kafkarecovery.check.groups.LostCommits.State;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.ConsumerGroups;
 import dev.kafkarecovery.cluster.ConsumerGroups.Group;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.Evidence;
-import dev.kafkarecovery.repair.RepairEvent;
-import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.journal.repairs.RepairEvent;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
 import dev.kafkarecovery.salvage.SalvagedEvidence;
 import java.util.ArrayList;
 import java.util.HashMap;

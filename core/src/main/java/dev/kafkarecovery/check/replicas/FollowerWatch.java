@@ -1,15 +1,15 @@
 package dev.kafkarecovery.check.replicas;
 
+import dev.kafkarecovery.check.FaultSearch;
+import dev.kafkarecovery.check.FindingList;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.LogRange;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.FaultSearch;
-import dev.kafkarecovery.finding.FindingList;
-import dev.kafkarecovery.repair.RepairHistory;
-import dev.kafkarecovery.time.Deadline;
-import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.operation.RecoveryContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;

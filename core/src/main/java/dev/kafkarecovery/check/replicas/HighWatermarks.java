@@ -1,15 +1,15 @@
 package dev.kafkarecovery.check.replicas;
 
+import dev.kafkarecovery.check.RepairRun;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.PartitionHealth.Service;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.RepairRun;
-import dev.kafkarecovery.repair.RepairChange;
-import dev.kafkarecovery.repair.RepairEvent.Swapping;
-import dev.kafkarecovery.repair.RepairHistory;
-import dev.kafkarecovery.repair.RepairResult;
-import dev.kafkarecovery.repair.RepairResult.Status;
+import dev.kafkarecovery.journal.repairs.RepairChange;
+import dev.kafkarecovery.journal.repairs.RepairEvent.Swapping;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.journal.repairs.RepairResult;
+import dev.kafkarecovery.journal.repairs.RepairResult.Status;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;

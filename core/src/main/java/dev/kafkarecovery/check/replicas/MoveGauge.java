@@ -1,11 +1,11 @@
 package dev.kafkarecovery.check.replicas;
 
+import dev.kafkarecovery.check.MoveProgress;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.MoveProgress;
-import dev.kafkarecovery.repair.ReplicaMove;
+import dev.kafkarecovery.journal.repairs.ReplicaMove;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

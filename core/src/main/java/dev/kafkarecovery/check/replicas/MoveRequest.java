@@ -1,10 +1,10 @@
 package dev.kafkarecovery.check.replicas;
 
-import dev.kafkarecovery.finding.Findings;
-import dev.kafkarecovery.finding.Repair;
-import dev.kafkarecovery.finding.RepairInput;
-import dev.kafkarecovery.finding.RepairRequest;
-import dev.kafkarecovery.finding.Unread;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.Repair;
+import dev.kafkarecovery.check.RepairInput;
+import dev.kafkarecovery.check.RepairRequest;
+import dev.kafkarecovery.check.Unread;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;

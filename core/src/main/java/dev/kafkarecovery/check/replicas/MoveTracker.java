@@ -1,18 +1,18 @@
 package dev.kafkarecovery.check.replicas;
 
+import dev.kafkarecovery.check.MoveProgress;
+import dev.kafkarecovery.check.RepairRun;
 import dev.kafkarecovery.cluster.ClusterException;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.MoveProgress;
-import dev.kafkarecovery.finding.RepairRun;
-import dev.kafkarecovery.repair.RepairResult;
-import dev.kafkarecovery.repair.RepairResult.Status;
-import dev.kafkarecovery.repair.ReplicaMove;
-import dev.kafkarecovery.time.Backoff;
-import dev.kafkarecovery.time.Deadline;
-import dev.kafkarecovery.time.Ticker;
+import dev.kafkarecovery.common.Backoff;
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.Ticker;
+import dev.kafkarecovery.journal.repairs.RepairResult;
+import dev.kafkarecovery.journal.repairs.RepairResult.Status;
+import dev.kafkarecovery.journal.repairs.ReplicaMove;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,14 +1,14 @@
 package dev.kafkarecovery.check.replicas;
 
+import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.RepairRequest;
+import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.check.replicas.ReplicaCheck.Affected;
 import dev.kafkarecovery.check.replicas.ReplicaCheck.Step;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
-import dev.kafkarecovery.finding.NextStep;
-import dev.kafkarecovery.finding.RepairRequest;
-import dev.kafkarecovery.finding.Stage;
-import dev.kafkarecovery.repair.RepairChange;
-import dev.kafkarecovery.repair.RepairHistory;
+import dev.kafkarecovery.journal.repairs.RepairChange;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
 import java.util.Collections;
 import java.util.List;
 import java.util.OptionalLong;

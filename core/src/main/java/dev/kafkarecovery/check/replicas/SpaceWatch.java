@@ -1,15 +1,15 @@
 package dev.kafkarecovery.check.replicas;
 
+import dev.kafkarecovery.check.RepairRun;
 import dev.kafkarecovery.cluster.Answer;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.DiskUsage;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.RepairRun;
-import dev.kafkarecovery.repair.RepairEvent;
-import dev.kafkarecovery.repair.RepairResult;
-import dev.kafkarecovery.repair.RepairResult.Status;
-import dev.kafkarecovery.repair.ReplicaMove;
+import dev.kafkarecovery.journal.repairs.RepairEvent;
+import dev.kafkarecovery.journal.repairs.RepairResult;
+import dev.kafkarecovery.journal.repairs.RepairResult.Status;
+import dev.kafkarecovery.journal.repairs.ReplicaMove;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.HashMap;

@@ -1,5 +1,7 @@
 package dev.kafkarecovery.check.replicas;
 
+import dev.kafkarecovery.check.CorruptBatch;
+import dev.kafkarecovery.check.FaultSearch;
 import dev.kafkarecovery.check.replicas.FollowerWatch.Follower;
 import dev.kafkarecovery.check.replicas.FollowerWatch.Link;
 import dev.kafkarecovery.check.replicas.StalledFollower.Cause;
@@ -10,9 +12,7 @@ import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.CorruptBatch;
-import dev.kafkarecovery.finding.FaultSearch;
-import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.operation.RecoveryContext;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;

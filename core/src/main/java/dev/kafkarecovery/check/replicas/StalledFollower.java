@@ -1,9 +1,9 @@
 package dev.kafkarecovery.check.replicas;
 
+import dev.kafkarecovery.check.CorruptBatch;
 import dev.kafkarecovery.cluster.ErrorLog;
 import dev.kafkarecovery.cluster.Observed;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.CorruptBatch;
 import java.util.Optional;
 
 /**

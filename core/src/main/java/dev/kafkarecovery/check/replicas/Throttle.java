@@ -2,8 +2,8 @@ package dev.kafkarecovery.check.replicas;
 
 import dev.kafkarecovery.cluster.SettingKey;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.repair.RepairEvent;
-import dev.kafkarecovery.repair.ReplicaMove;
+import dev.kafkarecovery.journal.repairs.RepairEvent;
+import dev.kafkarecovery.journal.repairs.ReplicaMove;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;

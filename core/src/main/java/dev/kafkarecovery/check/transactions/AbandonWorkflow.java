@@ -1,15 +1,15 @@
 package dev.kafkarecovery.check.transactions;
 
-import dev.kafkarecovery.finding.MoveProgress;
-import dev.kafkarecovery.finding.Repair;
-import dev.kafkarecovery.finding.RepairInput;
-import dev.kafkarecovery.finding.RepairRequest;
-import dev.kafkarecovery.finding.RepairRun;
-import dev.kafkarecovery.finding.Repaired;
-import dev.kafkarecovery.repair.RepairChange;
-import dev.kafkarecovery.repair.RepairResult;
-import dev.kafkarecovery.workflow.Consent;
-import dev.kafkarecovery.workflow.RecoveryContext;
+import dev.kafkarecovery.check.MoveProgress;
+import dev.kafkarecovery.check.Repair;
+import dev.kafkarecovery.check.RepairInput;
+import dev.kafkarecovery.check.RepairRequest;
+import dev.kafkarecovery.check.RepairRun;
+import dev.kafkarecovery.check.Repaired;
+import dev.kafkarecovery.journal.repairs.RepairChange;
+import dev.kafkarecovery.journal.repairs.RepairResult;
+import dev.kafkarecovery.operation.Consent;
+import dev.kafkarecovery.operation.RecoveryContext;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;

@@ -1,18 +1,18 @@
 package dev.kafkarecovery.check.transactions;
 
+import dev.kafkarecovery.check.Check;
+import dev.kafkarecovery.check.Evidence;
+import dev.kafkarecovery.check.FindingList;
+import dev.kafkarecovery.check.Kind;
+import dev.kafkarecovery.check.NextStep;
+import dev.kafkarecovery.check.NextStep.Mode;
+import dev.kafkarecovery.check.Severity;
+import dev.kafkarecovery.check.Stage;
 import dev.kafkarecovery.cluster.ClusterHealth;
 import dev.kafkarecovery.cluster.PartitionHealth;
 import dev.kafkarecovery.cluster.ProducerEpochs;
 import dev.kafkarecovery.cluster.TopicPartition;
-import dev.kafkarecovery.finding.Check;
-import dev.kafkarecovery.finding.Evidence;
-import dev.kafkarecovery.finding.FindingList;
-import dev.kafkarecovery.finding.Kind;
-import dev.kafkarecovery.finding.NextStep;
-import dev.kafkarecovery.finding.NextStep.Mode;
-import dev.kafkarecovery.finding.Severity;
-import dev.kafkarecovery.finding.Stage;
-import dev.kafkarecovery.repair.BlockingTransaction;
+import dev.kafkarecovery.journal.repairs.BlockingTransaction;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

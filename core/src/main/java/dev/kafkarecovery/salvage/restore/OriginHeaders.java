@@ -1,9 +1,9 @@
 package dev.kafkarecovery.salvage.restore;
 
-import dev.kafkarecovery.legacy.SalvageV1;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SalvagedRecord.Kind;
 import dev.kafkarecovery.salvage.SalvagedRecord.Position;
+import dev.kafkarecovery.store.v1.SalvageV1;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;

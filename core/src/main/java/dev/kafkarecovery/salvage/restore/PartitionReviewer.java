@@ -1,7 +1,5 @@
 package dev.kafkarecovery.salvage.restore;
 
-import dev.kafkarecovery.applications.TopicKind;
-import dev.kafkarecovery.applications.TopicRecord;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.Fate;
 import dev.kafkarecovery.salvage.FateRange;
@@ -10,6 +8,8 @@ import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SalvagedRecord;
 import dev.kafkarecovery.salvage.SavedRange;
 import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.topics.TopicKind;
+import dev.kafkarecovery.salvage.topics.TopicRecord;
 import java.nio.ByteBuffer;
 import java.time.Clock;
 import java.util.ArrayList;

@@ -1,13 +1,13 @@
 package dev.kafkarecovery.salvage.restore;
 
-import dev.kafkarecovery.applications.Recognition;
-import dev.kafkarecovery.applications.TopicKind;
 import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.FateRange;
 import dev.kafkarecovery.salvage.Salvage;
 import dev.kafkarecovery.salvage.SalvageException;
 import dev.kafkarecovery.salvage.SavedRange;
+import dev.kafkarecovery.salvage.topics.Recognition;
+import dev.kafkarecovery.salvage.topics.TopicKind;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;

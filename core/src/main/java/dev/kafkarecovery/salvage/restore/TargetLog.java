@@ -1,7 +1,5 @@
 package dev.kafkarecovery.salvage.restore;
 
-import dev.kafkarecovery.applications.TopicKind;
-import dev.kafkarecovery.applications.TopicRecord;
 import dev.kafkarecovery.cluster.TopicPartition;
 import dev.kafkarecovery.salvage.BatchRecords;
 import dev.kafkarecovery.salvage.SalvagedRecord;
@@ -10,6 +8,8 @@ import dev.kafkarecovery.salvage.SalvagedRecord.Position;
 import dev.kafkarecovery.salvage.TransactionHeads;
 import dev.kafkarecovery.salvage.TransactionOutcomes;
 import dev.kafkarecovery.salvage.TruncatedRange;
+import dev.kafkarecovery.salvage.topics.TopicKind;
+import dev.kafkarecovery.salvage.topics.TopicRecord;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.Comparator;

@@ -1,6 +1,6 @@
 package dev.kafkarecovery.salvage.restore;
 
-import dev.kafkarecovery.applications.TopicKind;
+import dev.kafkarecovery.salvage.topics.TopicKind;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;

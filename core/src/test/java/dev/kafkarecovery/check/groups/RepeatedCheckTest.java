@@ -4,9 +4,9 @@ import static dev.kafkarecovery.check.RepairRig.ORDERS;
 import static dev.kafkarecovery.fake.Partitions.partition;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.kafkarecovery.check.Findings;
 import dev.kafkarecovery.check.RepairRig;
 import dev.kafkarecovery.cluster.Dependents;
-import dev.kafkarecovery.finding.Findings;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

@@ -1,0 +1,90 @@
+package dev.kafkarecovery.tui.presenter;
+
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.tui.widget.Binding;
+import dev.kafkarecovery.tui.widget.PromptScreen;
+import java.io.File;
+import java.io.UncheckedIOException;
+import java.nio.file.InvalidPathException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Asks for log directories of stopped brokers, and reads them from then on. */
+public record DiskPrompt(Desk desk, BrokerDisks disks, Memory memory) {
+  private static final String HINT =
+      "Its log directories, mounted here or as ID=DIR behind its shell, separated by commas: those with meta.properties. They are never modified. Records that exist only on this disk can then be counted and salvaged.";
+
+  /** What came of the directories that were typed. */
+  private record Added(List<String> counted, List<String> refused, List<String> problems) {}
+
+  public Binding binding(char key) {
+    return Binding.of(
+            key,
+            "read disk",
+            "read a stopped broker's log directories, here or behind its shell",
+            () -> ask("", HINT))
+        .unless(
+            () ->
+                desk.incident().snapshot().isEmpty()
+                    ? Optional.of(
+                        "No broker has answered yet. To read a disk now, start with --log-dirs ID=DIR, or press p for a shell.")
+                    : desk.connection().live().isEmpty()
+                        ? Optional.of("Disks cannot be added to a saved snapshot.")
+                        : Optional.empty());
+  }
+
+  private void ask(String start, String hint) {
+    desk.app()
+        .open(
+            new PromptScreen(
+                desk.app(),
+                "The disk of a stopped broker",
+                hint,
+                start,
+                typed -> {
+                  if (typed.isEmpty()) {
+                    return Optional.of("Type a directory, or press esc.");
+                  }
+                  String clusterId = desk.incident().snapshot().orElseThrow().clusterId();
+                  desk.jobs().start(() -> add(typed, clusterId), this::added);
+                  return Optional.empty();
+                }));
+  }
+
+  private Added add(String typed, String clusterId) {
+    Added added = new Added(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+    for (String directory :
+        new File(Words.withHome(typed)).exists()
+            ? List.of(typed)
+            : List.of(typed.split(" *, *", -1))) {
+      try {
+        int broker = disks.add(Words.withHome(directory), clusterId);
+        added
+            .counted()
+            .add(
+                "%s (broker %d%s)"
+                    .formatted(
+                        directory,
+                        broker,
+                        disks.brokers().contains(broker) ? "" : ", once its shell has read it"));
+      } catch (ClusterException | InvalidPathException | UncheckedIOException e) {
+        added.refused().add(directory);
+        added.problems().add(e.getMessage() + ".");
+      }
+    }
+    return added;
+  }
+
+  private void added(Added added) {
+    memory.record();
+    if (!added.counted().isEmpty()) {
+      desk.app().say("Now counted: %s.".formatted(String.join(", ", added.counted())));
+    }
+    if (!added.refused().isEmpty()) {
+      ask(String.join(",", added.refused()), String.join(" ", added.problems()));
+    }
+  }
+}

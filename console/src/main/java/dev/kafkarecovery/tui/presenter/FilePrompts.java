@@ -1,0 +1,248 @@
+package dev.kafkarecovery.tui.presenter;
+
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.ElectionResult;
+import dev.kafkarecovery.plan.LeaderChoice;
+import dev.kafkarecovery.plan.RecoveryPlan;
+import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.store.FileException;
+import dev.kafkarecovery.store.PlanFile;
+import dev.kafkarecovery.store.SnapshotFile;
+import dev.kafkarecovery.store.TextFile;
+import dev.kafkarecovery.text.Notice;
+import dev.kafkarecovery.text.PlanFileText;
+import dev.kafkarecovery.text.ProposalText;
+import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.tui.terminal.Key;
+import dev.kafkarecovery.tui.widget.App;
+import dev.kafkarecovery.tui.widget.Binding;
+import dev.kafkarecovery.tui.widget.PromptScreen;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+
+/** Exports and imports plans, and saves snapshots. */
+public final class FilePrompts {
+  private static final String PLAN = "plan.json";
+
+  private final Desk desk;
+  private final App app;
+  private final Incident incident;
+  private final Path snapshotFolder;
+  private boolean withReview;
+  private int scope;
+
+  public FilePrompts(Desk desk, Path snapshotFolder) {
+    this.desk = desk;
+    app = desk.app();
+    incident = desk.incident();
+    this.snapshotFolder = snapshotFolder;
+  }
+
+  /** A plan that can be written, and which elections it has. */
+  private record Offer(PlanFileText.Scope scope, RecoveryPlan plan) {}
+
+  /**
+   * Offers a plan without the elections that have a better alternative, unless the operator
+   * selected them or chose their leader. A key changes that to the selected ones, or all.
+   */
+  public void exportPlan(Collection<TopicPartition> selected) {
+    Set<TopicPartition> wanted = new HashSet<>(selected);
+    List<TopicPartition> advised = new ArrayList<>();
+    for (Decision decision : incident.decisions()) {
+      if (Situation.of(decision).allowsElection()
+          || wanted.contains(decision.id())
+          || incident.override(decision).isPresent()) {
+        advised.add(decision.id());
+      }
+    }
+    RecoveryPlan all = incident.plan(incident.decisions().stream().map(Decision::id).toList());
+    RecoveryPlan first = incident.plan(advised);
+    RecoveryPlan part = incident.plan(selected);
+    List<Offer> offers = new ArrayList<>();
+    if (first.elections().size() < all.elections().size()) {
+      offers.add(new Offer(PlanFileText.Scope.ADVISED, first));
+    }
+    offers.add(new Offer(PlanFileText.Scope.ALL, all));
+    if (!part.elections().isEmpty()) {
+      offers.add(1, new Offer(PlanFileText.Scope.SELECTED, part));
+    }
+    export(offers, all.elections().size());
+  }
+
+  void export(RecoveryPlan plan) {
+    export(List.of(new Offer(PlanFileText.Scope.REVIEWED, plan)), plan.elections().size());
+  }
+
+  private void export(List<Offer> offers, int electable) {
+    if (electable == 0) {
+      app.say("No replica can be elected, so there is no plan.");
+      return;
+    }
+    scope = 0;
+    List<Decision> decisions = List.copyOf(incident.decisions());
+    Instant seenAt = incident.snapshot().orElseThrow().takenAt();
+
+    List<Binding> options =
+        new ArrayList<>(
+            List.of(
+                Binding.of(
+                    Key.ctrl('r'),
+                    "Markdown review",
+                    "write the review beside the plan, or do not",
+                    () -> withReview = !withReview)));
+    if (offers.size() > 1) {
+      options.add(
+          Binding.of(
+              Key.ctrl('o'),
+              "which elections",
+              "write the advised elections, only the selected ones, or all",
+              () -> scope = (scope + 1) % offers.size()));
+    }
+    app.open(
+        PromptScreen.forFile(
+            app,
+            "Write a plan",
+            () ->
+                PlanFileText.offer(
+                    offers.get(scope).scope(),
+                    offers.get(scope).plan().elections(),
+                    electable,
+                    decisions.size(),
+                    withReview),
+            PLAN,
+            options,
+            file -> {
+              RecoveryPlan plan = offers.get(scope).plan();
+              if (plan.elections().isEmpty()) {
+                throw new FileException(PlanFileText.NONE_ADVISED);
+              }
+              Path review =
+                  file.resolveSibling(
+                      String.valueOf(file.getFileName()).replaceFirst("\\.json$", "") + ".md");
+              if (withReview) {
+                TextFile.checkWritable(review, /* overwrite= */ false);
+              }
+              PlanFile.write(file, plan.explained(decisions, seenAt), /* overwrite= */ false);
+              if (withReview) {
+                writeReview(plan, file, review);
+              }
+              var unused = incident.choices().agree(plan, LeaderChoice.Source.PLAN);
+              return written(file);
+            }));
+  }
+
+  private void writeReview(RecoveryPlan plan, Path planFile, Path file) {
+    Draft draft = Draft.elections(desk, plan);
+    Advice advice = incident.advice();
+    String cluster = desk.connection().name();
+    desk.jobs()
+        .start(
+            () -> {
+              TextFile.write(
+                  file,
+                  new ProposalText(draft.withClients(), advice).markdown(cluster),
+                  /* overwrite= */ false);
+              return "%s and %s".formatted(written(planFile), file.getFileName());
+            },
+            app::say);
+  }
+
+  private static String written(Path file) {
+    return "Written: " + file.toAbsolutePath();
+  }
+
+  void export(MoveWorkflow move) {
+    askFile(
+        "Write a plan for kafka-reassign-partitions.sh",
+        PromptScreen.NEW_FILE,
+        "reassignment.json",
+        file -> {
+          move.export(file);
+          return written(file);
+        });
+  }
+
+  public void saveSnapshot() {
+    askFile(
+        "Save a snapshot",
+        PromptScreen.NEW_FILE,
+        snapshotFolder.resolve("snapshot.json").toString(),
+        file -> {
+          SnapshotFile.write(
+              file,
+              new SnapshotFile.Saved(
+                  incident.snapshot().orElseThrow(),
+                  incident.recovery(),
+                  incident.advice().unsaved()),
+              incident.advice().nodes(),
+              /* overwrite= */ false);
+          return written(file);
+        });
+  }
+
+  public void importPlan(Consumer<List<TopicPartition>> select) {
+    askFile(
+        "Import leaders and notes from a plan",
+        "File name.",
+        PLAN,
+        file -> {
+          if (Files.exists(file) && !Files.isRegularFile(file)) {
+            throw new FileException(file + " is not a regular file.");
+          }
+          RecoveryPlan plan = PlanFile.read(file);
+          String here = incident.snapshot().orElseThrow().clusterId();
+          if (plan.clusterId().filter(id -> !id.equals(here)).isPresent()) {
+            throw new FileException("The plan is for another cluster.");
+          }
+          plan.declaredLost().stream()
+              .filter(broker -> !incident.lostBrokers().contains(broker))
+              .forEach(incident.choices()::toggleLost);
+          desk.connection().live().ifPresent(context -> context.log().witness().learn(plan));
+          List<TopicPartition> overruled = incident.choices().overruledBy(plan);
+          List<TopicPartition> taken = incident.choices().agree(plan, LeaderChoice.Source.PLAN);
+          select.accept(taken);
+          List<Notice> stale = new ArrayList<>(PlanFileText.overruled(overruled).stream().toList());
+          Map<Boolean, List<ElectionResult>> byUnread =
+              Draft.elections(desk, plan).proposal().unsent().stream()
+                  .filter(one -> one.seen().isPresent())
+                  .collect(
+                      Collectors.partitioningBy(
+                          one ->
+                              one.code() == ResultCode.LOSS_GREW
+                                  && one.newlyUnread().stream()
+                                      .anyMatch(replica -> !replica.online())));
+          stale.addAll(
+              ResultText.causes(byUnread.getOrDefault(false, List.of()), "no longer as planned"));
+          PlanFileText.betterKnown(
+                  byUnread.getOrDefault(true, List.of()).stream()
+                      .map(ElectionResult::election)
+                      .toList())
+              .ifPresent(stale::add);
+          stale.forEach(
+              notice ->
+                  desk.event(
+                      "%s. Partitions: %s."
+                          .formatted(notice.headline(), Words.partitions(notice.partitions()))));
+          return PlanFileText.imported(taken.size(), plan, file, stale);
+        });
+  }
+
+  private void askFile(String title, String hint, String start, Function<Path, String> action) {
+    app.open(PromptScreen.forFile(app, title, () -> hint, start, List.of(), action));
+  }
+}

@@ -1,0 +1,316 @@
+package dev.kafkarecovery.tui.presenter;
+
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Findings;
+import dev.kafkarecovery.check.Kind;
+import dev.kafkarecovery.check.Repair;
+import dev.kafkarecovery.check.RepairRequest;
+import dev.kafkarecovery.check.Stage;
+import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.check.groups.OffsetsWorkflow;
+import dev.kafkarecovery.check.groups.Uncertain;
+import dev.kafkarecovery.check.replicas.MinIsrWorkflow;
+import dev.kafkarecovery.check.replicas.MoveRequest;
+import dev.kafkarecovery.check.replicas.MoveWorkflow;
+import dev.kafkarecovery.check.replicas.ReplicaCheck;
+import dev.kafkarecovery.check.replicas.TemporarySettings;
+import dev.kafkarecovery.check.transactions.TransactionCheck;
+import dev.kafkarecovery.check.transactions.TransactionsWorkflow;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.RateText;
+import dev.kafkarecovery.text.RepairReview;
+import dev.kafkarecovery.text.Review;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.tui.widget.App;
+import dev.kafkarecovery.tui.widget.Binding;
+import dev.kafkarecovery.tui.widget.PromptScreen;
+import dev.kafkarecovery.tui.widget.QuestionScreen;
+import dev.kafkarecovery.tui.widget.Screen;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Proposes a step's repair from a new check, and opens its review.
+ *
+ * @param agreed takes a repair once the operator has confirmed it
+ */
+record RepairReviews(
+    Desk desk,
+    Checks checks,
+    Operations operations,
+    FilePrompts files,
+    BrokerDisks disks,
+    Agreed agreed) {
+
+  /** Takes what to apply now, and what follows it. */
+  interface Agreed {
+    void accept(Kind<?> kind, RepairReview review, Optional<FollowUp> rest);
+  }
+
+  /** What {@code c} does on a step. The brokers that a command would name are declared first. */
+  void begin(Finding<?> finding, RepairRequest request) {
+    Kind<?> kind = finding.kind();
+    if (!(request instanceof MoveRequest move) || finding.is(TemporarySettings.IN_FORCE)) {
+      open(kind, request, "");
+      return;
+    }
+    Incident incident = desk.incident();
+    // A live broker cannot be declared lost. The review names its failed log directory instead.
+    Set<Integer> failedDisks = checks.findings().orElseThrow().offline().failedDirs().keySet();
+    List<Integer> down = move.lost().stream().filter(id -> !failedDisks.contains(id)).toList();
+    Runnable review =
+        () ->
+            open(
+                kind,
+                whole(move)
+                    .withLost(
+                        Stream.concat(incident.lostBrokers().stream(), failedDisks.stream())
+                            .collect(Collectors.toSet())),
+                "");
+    if (operations.running(MoveWorkflow.class)) {
+      desk.app()
+          .say(
+              "Replicas are being moved"
+                  + (checks.notWritable() > 0
+                      ? ": wait, or press m to lower min ISR meanwhile."
+                      : ": wait for the result."));
+    } else if (down.isEmpty() || !Collections.disjoint(down, incident.lostBrokers())) {
+      review.run();
+    } else {
+      desk.app()
+          .open(
+              new QuestionScreen(
+                  desk.app(),
+                  "Only replicas of lost brokers are moved. Declare %s lost, and review the move? If some may come back, answer no and choose with b."
+                      .formatted(Words.brokers(down)),
+                  () -> {
+                    down.forEach(incident.choices()::toggleLost);
+                    review.run();
+                  }));
+    }
+  }
+
+  /** One review covers every finding that asks for a move. */
+  private MoveRequest whole(MoveRequest move) {
+    boolean lowers = move.lowerReplicationFactor();
+    for (Finding<?> finding : checks.findings().orElseThrow().all()) {
+      lowers |=
+          finding.step().repair().orElse(null) instanceof MoveRequest other
+              && other.lowerReplicationFactor();
+    }
+    return move.ofAllTopics().lowering(lowers);
+  }
+
+  /** Checks the cluster first. Blocks. */
+  Repair propose(Kind<?> kind, RepairRequest request, String only) throws InterruptedException {
+    Collector collector = desk.incident().collector();
+    Findings found = request.narrowed(collector.check(Collector.Scope.of(request)), kind, only);
+    return collector.propose(found, request, disks.partitions());
+  }
+
+  /**
+   * The review covers the commits or transactions of this finding alone.
+   *
+   * @param only a group or a transactional ID; empty for all
+   */
+  void open(Kind<?> kind, RepairRequest request, String only) {
+    operations.review("Reading the cluster ...", stop -> () -> prepare(kind, request, only));
+  }
+
+  private Supplier<Screen> prepare(Kind<?> kind, RepairRequest request, String only)
+      throws InterruptedException {
+    Repair repair = propose(kind, request, only);
+    RepairReview review;
+    Function<Advice, List<Step>> earlier;
+    Runnable apply;
+    if (repair instanceof MoveWorkflow move
+        && kind.equals(ReplicaCheck.INTERNAL_BELOW_MIN_ISR)
+        && move.internalPart().isPresent()) {
+      MoveWorkflow internal = move.internalPart().orElseThrow();
+      review = RepairReview.inTwoParts(move, internal);
+      earlier = advice -> advice.before(Stage.INTERNAL_TOPICS);
+      String action =
+          "Move replicas of the first %s of %s"
+              .formatted(
+                  Words.number(internal.planned()), Words.count(move.planned(), "partition"));
+      apply =
+          () ->
+              agreed.accept(
+                  kind,
+                  new RepairReview(internal, action, List.of(), List.of()),
+                  Optional.of(FollowUp.restOf(move)));
+    } else {
+      review = RepairReview.of(repair);
+      earlier = advice -> advice.before(request);
+      apply = () -> agreed.accept(kind, review, Optional.empty());
+    }
+    Review shown = review.on(desk.connection().name());
+    Optional<String> nothing =
+        repair.planned() == 0 ? Optional.of("Nothing can be changed now.") : Optional.empty();
+    return () ->
+        operations.consent(
+            shown.warning(desk.incident().warnings(earlier)),
+            repair,
+            () ->
+                operations.running(repair.getClass())
+                    ? Optional.of("A repair of this kind is still running: wait for its result.")
+                    : nothing,
+            options(kind, request, only, repair),
+            apply);
+  }
+
+  /**
+   * Lowers the minimum ISR of all blocked topics, or for that finding only of the internal ones.
+   */
+  RepairRequest lowerMinIsr(Kind<?> kind) {
+    if (kind.equals(ReplicaCheck.INTERNAL_BELOW_MIN_ISR)) {
+      return ReplicaCheck.lowerInternalMinIsr(
+          checks.findings().orElseThrow().evidence(ReplicaCheck.INTERNAL_BELOW_MIN_ISR));
+    }
+    return new MinIsrWorkflow.LowerRequest(Set.of());
+  }
+
+  /** The keys that change a request. */
+  private List<Binding> options(Kind<?> kind, RepairRequest request, String only, Repair repair) {
+    if (repair instanceof MoveWorkflow move) {
+      return options(kind, move);
+    }
+    if (request instanceof MinIsrWorkflow.LowerRequest) {
+      return List.of(
+          only(
+              ReviewKey.ONLY_TOPIC,
+              "topic",
+              name ->
+                  open(
+                      kind,
+                      name.isEmpty()
+                          ? lowerMinIsr(kind)
+                          : new MinIsrWorkflow.LowerRequest(Set.of(name)),
+                      "")));
+    }
+    if (kind.equals(GroupCheck.UNCERTAIN)
+        && request instanceof OffsetsWorkflow.RewindRequest offsets) {
+      boolean keep = offsets.uncertain() == Uncertain.KEEP;
+      return List.of(
+          instead(
+              ReviewKey.KEEP,
+              keep ? "rewind instead" : "keep instead",
+              () ->
+                  open(
+                      kind,
+                      new OffsetsWorkflow.RewindRequest(
+                          offsets.groups(), keep ? Uncertain.REWIND : Uncertain.KEEP),
+                      only)),
+          only(ReviewKey.ONLY_GROUP, "group", name -> open(kind, request, name)));
+    }
+    if (request instanceof OffsetsWorkflow.ResetRequest reset) {
+      return List.of(
+          only(
+              ReviewKey.ONLY_GROUP,
+              "group",
+              name ->
+                  open(
+                      kind,
+                      new OffsetsWorkflow.ResetRequest(
+                          reset.cause(), name.isEmpty() ? Set.of() : Set.of(name)),
+                      "")));
+    }
+    if (kind.equals(TransactionCheck.LONG_RUNNING)) {
+      return List.of(
+          only(
+              ReviewKey.ONLY_ID,
+              "transactional ID",
+              name ->
+                  open(
+                      kind,
+                      name.isEmpty() ? request : new TransactionsWorkflow.Request(Set.of(name)),
+                      "")));
+    }
+    return kind.equals(TransactionCheck.OPEN)
+        ? List.of(only(ReviewKey.ONLY_ID, "transactional ID", name -> open(kind, request, name)))
+        : List.of();
+  }
+
+  private List<Binding> options(Kind<?> kind, MoveWorkflow move) {
+    MoveRequest request = move.request();
+    List<Binding> options = new ArrayList<>();
+    boolean lower = request.lowerReplicationFactor();
+    if (lower ? move.lowered() > 0 : move.plan().tooFewBrokers()) {
+      options.add(
+          instead(
+              ReviewKey.LOWER_FACTOR,
+              lower ? "keep factor" : "lower factor",
+              () -> open(kind, request.lowering(!lower), "")));
+    }
+    options.add(
+        prompt(
+            ReviewKey.THROTTLE,
+            "throttle",
+            "For each broker, in %s. Empty for no throttle.".formatted(RateText.RATE),
+            typed ->
+                typed.isEmpty() || RateText.parse(typed).isPresent()
+                    ? Optional.empty()
+                    : Optional.of("The throttle " + RateText.mistake(typed)),
+            typed -> open(kind, request.throttled(RateText.parse(typed)), "")));
+    options.add(ReviewKey.SAVE_MOVE.bind("save plan", () -> files.export(move)));
+    return options;
+  }
+
+  private Binding instead(ReviewKey key, String label, Runnable other) {
+    return key.bind(
+        label,
+        () -> {
+          desk.app().close(desk.app().top());
+          other.run();
+        });
+  }
+
+  private Binding only(ReviewKey key, String what, Consumer<String> other) {
+    return prompt(
+        key,
+        "only one " + what,
+        "Its exact name. Empty for all.",
+        typed -> Optional.empty(),
+        other);
+  }
+
+  private Binding prompt(
+      ReviewKey key,
+      String label,
+      String hint,
+      Function<String, Optional<String>> mistake,
+      Consumer<String> other) {
+    App app = desk.app();
+    return key.bind(
+        label,
+        () -> {
+          Screen review = app.top();
+          app.open(
+              new PromptScreen(
+                  app,
+                  DecisionText.capital(label),
+                  hint,
+                  "",
+                  typed -> {
+                    Optional<String> wrong = mistake.apply(typed);
+                    if (wrong.isEmpty()) {
+                      app.close(review);
+                      other.accept(typed);
+                    }
+                    return wrong;
+                  }));
+        });
+  }
+}

@@ -1,0 +1,90 @@
+package dev.kafkarecovery.tui.presenter;
+
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.unfinished.UnfinishedCheck;
+import dev.kafkarecovery.text.DecisionText;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalDouble;
+import java.util.stream.Stream;
+
+/**
+ * A row of the list of steps.
+ *
+ * @param key keeps the cursor on it while rows come and go
+ * @param cost its cost or its reason; while it runs and afterwards, how it goes
+ * @param progress from 0 to 1 while it runs
+ * @param details what it means, then who is affected
+ * @param review empty if there is nothing to review. While the step runs, this offers to stop it
+ */
+public record StepRow(
+    String key,
+    State state,
+    String title,
+    String cost,
+    OptionalDouble progress,
+    List<String> details,
+    Optional<Runnable> review) {
+
+  /** How far a step is. */
+  public enum State {
+    OPEN,
+    RUNNING,
+    FAILED,
+    FINISHED,
+    /** The recovery is done without it. */
+    OPTIONAL
+  }
+
+  public static StepRow of(
+      String key, State state, String title, String cost, List<String> details) {
+    return new StepRow(
+        key,
+        state,
+        DecisionText.capital(title),
+        cost,
+        OptionalDouble.empty(),
+        details,
+        Optional.empty());
+  }
+
+  public StepRow reviewedBy(Runnable action) {
+    return new StepRow(key, state, title, cost, progress, details, Optional.of(action));
+  }
+
+  public StepRow titled(String other) {
+    return new StepRow(key, state, other, cost, progress, details, review);
+  }
+
+  /** The same row in another state, with a new first part of its details. */
+  StepRow showing(State now, String how, OptionalDouble part, List<String> news) {
+    return new StepRow(
+        key,
+        now,
+        title,
+        how,
+        part,
+        Stream.concat(news.stream(), details.stream()).toList(),
+        review);
+  }
+
+  /** Whether this is the row of that step of the advisor. */
+  public boolean takes(Step step) {
+    return switch (step.action()) {
+      case FINDING ->
+          key.equals(step.finding().orElseThrow().kind().code())
+              || (key.equals(Repairs.MOVE) && step.movesReplicas());
+      case SAVE ->
+          key.equals(CollectStep.KEY) || key.equals(UnfinishedCheck.UNSAVED_RECORDS.code());
+      case COPY_SEGMENTS -> key.equals(SegmentStep.KEY);
+      case RESTORE_ORDER -> key.startsWith(OrderStep.KEY);
+      default -> false;
+    };
+  }
+
+  /** Whether it is about records that are not known to be saved. */
+  public boolean saves() {
+    return List.of(CollectStep.KEY, SegmentStep.KEY, UnfinishedCheck.UNSAVED_RECORDS.code())
+        .contains(key);
+  }
+}

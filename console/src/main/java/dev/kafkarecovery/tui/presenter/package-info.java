@@ -1,0 +1,2 @@
+/** The console's state, and a presenter for each kind of operation. */
+package dev.kafkarecovery.tui.presenter;

@@ -1,0 +1,324 @@
+package dev.kafkarecovery.tui.screen;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.node.progress.LoadingRate;
+import dev.kafkarecovery.plan.BrokerOutlook;
+import dev.kafkarecovery.plan.StartAdvice;
+import dev.kafkarecovery.text.MemoryText;
+import dev.kafkarecovery.text.PodText;
+import dev.kafkarecovery.text.RecoveryText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.terminal.Canvas;
+import dev.kafkarecovery.tui.terminal.Role;
+import dev.kafkarecovery.tui.terminal.Text;
+import dev.kafkarecovery.tui.widget.Frame;
+import java.net.URL;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.IntFunction;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/** The brokers that do not serve: how far they are, and what their return brings back. */
+final class BrokersPane {
+  private static final String EIGHTHS = " ▏▎▍▌▋▊▉";
+
+  private static final Pattern URL = Pattern.compile(" \\w+://[^\\s;]+");
+  private static final int ID_WIDTH = 5;
+  private static final int STATE_WIDTH = 17;
+  private static final String WHY = "f shows why";
+  private static final String NEEDS_SOURCE = "(progress needs a source: p)";
+
+  private final Incident incident;
+  private final Predicate<Broker> needsSource;
+  private final IntFunction<Optional<String>> diskNote;
+  private final ClusterSnapshot snapshot;
+  private boolean focused;
+  private final List<Broker> absent = new ArrayList<>();
+
+  BrokersPane(
+      Incident incident,
+      ClusterSnapshot snapshot,
+      Predicate<Broker> needsSource,
+      IntFunction<Optional<String>> diskNote) {
+    this.diskNote = diskNote;
+    this.needsSource = needsSource;
+    this.incident = incident;
+    this.snapshot = snapshot;
+    snapshot.brokers().stream()
+        .filter(broker -> !broker.serving() || silent(broker))
+        .sorted(
+            Comparator.comparing((Broker broker) -> !warns(broker))
+                .thenComparing(this::timeLeft)
+                .thenComparing(
+                    broker ->
+                        -incident.outlook(broker.id()).map(BrokerOutlook::bringsBack).orElse(0))
+                .thenComparing(Broker::id))
+        .forEach(absent::add);
+  }
+
+  private Duration timeLeft(Broker broker) {
+    return Optional.ofNullable(incident.recovery().get(broker.id()))
+        .flatMap(known -> known.timeLeft().asOptional())
+        .orElse(Duration.ofDays(1));
+  }
+
+  private boolean warns(Broker broker) {
+    return incident
+        .verdict(broker.id())
+        .map(StartAdvice::outcome)
+        .filter(verdict -> verdict.harmful() || verdict.has(StartRisk.Kind.LOGS_NOT_FOUND))
+        .isPresent();
+  }
+
+  private String outlook(Broker broker, boolean starting) {
+    return RecoveryText.outlook(
+        incident.outlook(broker.id()), incident.verdict(broker.id()), starting);
+  }
+
+  private boolean silent(Broker broker) {
+    return snapshot.gaps().stream()
+        .anyMatch(
+            gap -> gap.kind() == Gap.Kind.BROKER_LOGS && gap.subject().equals("" + broker.id()));
+  }
+
+  /** Rows that it needs, frame included; 0 if all brokers serve. */
+  int height(int most) {
+    return absent.isEmpty() ? 0 : Math.min(most, absent.size()) + 2;
+  }
+
+  private int roomForCause(int broker, int width) {
+    return width - ID_WIDTH - STATE_WIDTH - hint(broker).length() - 3;
+  }
+
+  private String hint(int broker) {
+    boolean fix = incident.verdict(broker).flatMap(StartAdvice::remedy).isPresent();
+    return (focused ? "enter" : "f") + (fix ? " shows the fix" : " shows advice");
+  }
+
+  /**
+   * @param withCursor enter opens what is known about these brokers
+   */
+  void draw(Canvas canvas, boolean withCursor) {
+    focused = withCursor;
+    int all = snapshot.brokers().size();
+    String serving = "%d of %d serving".formatted(all - absent.size(), all);
+    Canvas inside =
+        Frame.draw(
+            canvas,
+            focused ? Role.BORDER_ACTIVE : Role.BORDER,
+            "Brokers",
+            snapshot.clusterId().isEmpty() ? "" : serving);
+    for (int y = 0; y < inside.height(); y++) {
+      boolean last = y == inside.height() - 1 && absent.size() > inside.height();
+      if (last) {
+        inside.put(0, y, "and %d more".formatted(absent.size() - inside.height() + 1), Role.DIM);
+      } else {
+        draw(inside, y, absent.get(y));
+      }
+    }
+    footnote(inside.width())
+        .ifPresent(note -> canvas.put(2, canvas.height() - 1, " " + note + " ", Role.NOTICE));
+  }
+
+  /** Why progress is missing. A narrow row has no room for it. */
+  private Optional<String> footnote(int width) {
+    List<Broker> awaited =
+        absent.stream().filter(one -> !incident.lostBrokers().contains(one.id())).toList();
+    String more = " (d: details)";
+    Optional<Gap> automatic =
+        snapshot.gaps().stream().filter(gap -> gap.kind() == Gap.Kind.UNCLEAN_ELECTION).findFirst();
+    if (automatic.isPresent()) {
+      return Optional.of(
+          (automatic.get().subject().isEmpty()
+                  ? "Kafka will elect a stale replica by itself"
+                  : "Do not start %s first: Kafka would elect it"
+                      .formatted(automatic.get().subject()))
+              + more);
+    }
+    List<Gap> guessed = snapshot.gaps(Gap.Kind.GUESSED_LOG_DIRS);
+    if (!guessed.isEmpty()) {
+      return Optional.of(guessed.get(0).subject() + ": its disk was guessed or remembered" + more);
+    }
+    List<BrokerRecovery> known =
+        awaited.stream()
+            .flatMap(one -> Stream.ofNullable(incident.recovery().get(one.id())))
+            .toList();
+    int room = width - 2 - more.length();
+    for (BrokerRecovery one : known) {
+      if (one.sourceFailed()) {
+        String why = URL.matcher(one.detail()).replaceFirst("");
+        return Optional.of(shorten(one.broker() + ": " + why, room) + more);
+      }
+    }
+    for (Broker one : awaited) {
+      if (needsSource.test(one) && !hintFits(one, width)) {
+        String whose = awaited.stream().allMatch(needsSource) ? "" : " of broker " + one.id();
+        return Optional.of("Log recovery progress%s needs a source: press p".formatted(whose));
+      }
+    }
+    for (BrokerRecovery one : known) {
+      if (one.timeLeft().equals(LoadingRate.ESTIMATING) && one.logsLeft().isPresent()) {
+        return Optional.of(
+            "%d: %s left; estimating can take 3 min"
+                .formatted(one.broker(), Words.count(one.logsLeft().getAsInt(), "log")));
+      }
+    }
+    for (BrokerRecovery one : known) {
+      Optional<NodePod> pod = one.start().pod().filter(any -> !any.runs() || one.willNotStart());
+      if (pod.isPresent()) {
+        boolean causeIsCut = Text.width(one.start().why()) > roomForCause(one.broker(), width);
+        return Optional.of(
+            Text.cutWords(
+                one.broker()
+                    + ": "
+                    + (causeIsCut
+                        ? withoutFolders(one.start().why(), width - 8)
+                        : PodText.summary(pod.get())),
+                width - 2));
+      }
+    }
+    for (BrokerRecovery one : known) {
+      // Its disk shows that it is down, so nothing depends on a log that was not found.
+      boolean needsNoLog =
+          one.timeLeft().isUnknown(Reason.NOT_REQUESTED)
+              && one.start().diskChecked()
+              && !one.start().running();
+      if (one.start().notes().size() > (needsNoLog && !one.detail().isEmpty() ? 1 : 0)) {
+        String note = one.start().notes().get(0);
+        return Optional.of(shorten(one.broker() + ": " + note, room) + " (f: details)");
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** A file's name says more than the way to it. */
+  private static String withoutFolders(String text, int columns) {
+    return Text.width(text) <= columns ? text : text.replaceAll("/\\S+/", "…/");
+  }
+
+  /** Leaves out the advice after a colon, or the later sentences, rather than half of them. */
+  private static String shorten(String text, int columns) {
+    String cut = Text.cutWords(text, columns);
+    int clauseEnd = Math.max(cut.lastIndexOf(": "), cut.lastIndexOf(". "));
+    boolean fits = Text.width(text) <= columns;
+    return fits || clauseEnd < columns / 2 ? cut : cut.substring(0, clauseEnd);
+  }
+
+  private boolean hintFits(Broker broker, int width) {
+    String outlook = outlook(broker, /* starting= */ false);
+    return !warns(broker)
+        && broker.uptime().isEmpty()
+        && ID_WIDTH + STATE_WIDTH + NEEDS_SOURCE.length() + Text.width(outlook) < width;
+  }
+
+  private void draw(Canvas canvas, int y, Broker broker) {
+    Optional<BrokerRecovery> recovery = Optional.ofNullable(incident.recovery().get(broker.id()));
+    boolean lost = incident.lostBrokers().contains(broker.id());
+    boolean coming = recovery.filter(BrokerRecovery::comingBack).isPresent();
+    String state =
+        lost && !coming
+            ? "declared lost"
+            : broker.serving() ? "not responding" : RecoveryText.state(broker, recovery);
+    Role role = coming ? Role.WAITING : Role.OFFLINE;
+    canvas.put(0, y, Text.left("" + broker.id(), ID_WIDTH), Role.STRONG);
+    int x = canvas.put(ID_WIDTH, y, Text.left(state, STATE_WIDTH), role);
+    String outlook = outlook(broker, coming);
+    if (warns(broker)) {
+      canvas.putRight(canvas.width(), y, outlook, Role.LOSS);
+      if (x + Text.width(outlook) + WHY.length() + 2 <= canvas.width()) {
+        canvas.put(x, y, WHY, Role.NOTICE);
+      }
+      return;
+    }
+    if (recovery.filter(BrokerRecovery::willNotStart).isPresent() && !coming && !lost) {
+      String why = recovery.get().start().why();
+      String right =
+          Text.width(why) + Text.width(outlook) + hint(broker.id()).length() + 6
+                  <= canvas.width() - x
+              ? outlook
+              : "";
+      int room = roomForCause(broker.id(), canvas.width()) - Text.width(right);
+      canvas.put(
+          canvas.put(x, y, Text.cutMiddle(why, Math.max(1, room)), Role.LOSS) + 2,
+          y,
+          hint(broker.id()),
+          Role.NOTICE);
+      canvas.putRight(canvas.width(), y, right, Role.TEXT);
+      return;
+    }
+    Optional<String> disk = diskNote.apply(broker.id());
+    if (disk.isPresent() && !coming && (lost || incident.decisions().isEmpty())) {
+      canvas.putRight(canvas.width(), y, disk.get(), Role.TEXT);
+      return;
+    }
+    if (broker.uptime().isPresent() && !coming && !lost) {
+      Broker.Uptime uptime = broker.uptime().get();
+      String record =
+          "for "
+              + Words.duration(Duration.between(uptime.since(), snapshot.takenAt()))
+              + (uptime.drops() > 1 ? ", " + MemoryText.drops(uptime) : "");
+      if (x + Text.width(record) + Text.width(outlook) + 2 <= canvas.width()
+          && (broker.unreachable().isEmpty() || !outlook.isEmpty())) {
+        canvas.put(x, y, record, Role.WAITING);
+        canvas.putRight(canvas.width(), y, outlook, Role.TEXT);
+        return;
+      }
+    }
+    if (broker.unreachable().isPresent()) {
+      int leads = broker.unreachable().get().leads().size();
+      String claim =
+          "listed as live" + (leads == 0 ? "" : ", leads " + Words.count(leads, "partition"));
+      canvas.put(
+          x,
+          y,
+          Text.cutMiddle(broker.address(), Math.max(1, canvas.width() - x - Text.width(claim) - 2)),
+          Role.TEXT);
+      canvas.putRight(canvas.width(), y, claim, Role.TEXT);
+      return;
+    }
+    if (!lost && needsSource.test(broker) && hintFits(broker, canvas.width())) {
+      canvas.put(x, y, NEEDS_SOURCE, Role.NOTICE);
+    }
+    int width = canvas.width() < 86 ? 10 : 20;
+    if (coming && recovery.orElseThrow().loaded() >= 0) {
+      double loaded = recovery.orElseThrow().loaded();
+      gauge(canvas.part(x, y, width, 1), loaded);
+      canvas.put(x + width + 1, y, "%3d %%".formatted((int) (loaded * 100)), Role.TEXT);
+    }
+    if (coming) {
+      canvas.put(
+          recovery.orElseThrow().loaded() < 0 ? x : x + width + 8,
+          y,
+          RecoveryText.timeLeft(recovery.orElseThrow()),
+          Role.WAITING);
+    }
+
+    if (lost && coming) {
+      canvas.putRight(canvas.width(), y, "declared lost (b: undo)", Role.LOSS);
+    } else if (!lost) {
+      canvas.putRight(canvas.width(), y, outlook, Role.TEXT);
+    }
+  }
+
+  static void gauge(Canvas canvas, double part) {
+    int eighths = (int) (part * canvas.width() * 8);
+    canvas.put(0, 0, "░".repeat(canvas.width()), Role.GAUGE_REST);
+    canvas.put(0, 0, "█".repeat(eighths / 8), Role.GAUGE_DONE);
+    if (eighths % 8 > 0) {
+      int end = eighths % 8;
+      canvas.put(eighths / 8, 0, EIGHTHS.substring(end, end + 1), Role.GAUGE_DONE);
+    }
+  }
+}

@@ -1,0 +1,175 @@
+package dev.kafkarecovery.tui.screen;
+
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.ElectionResult;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.Preconditions;
+import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.OverrideText;
+import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.terminal.Canvas;
+import dev.kafkarecovery.tui.terminal.Key;
+import dev.kafkarecovery.tui.terminal.Role;
+import dev.kafkarecovery.tui.terminal.Text;
+import dev.kafkarecovery.tui.widget.App;
+import dev.kafkarecovery.tui.widget.Binding;
+import dev.kafkarecovery.tui.widget.Frame;
+import dev.kafkarecovery.tui.widget.Screen;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeSet;
+
+/** Chooses another leader, for one partition or for many at once. */
+final class LeaderScreen extends Screen {
+  private static final int WIDTH = 96;
+
+  private final App app;
+  private final Incident incident;
+  private final List<Decision> decisions;
+  private final List<Integer> brokers;
+
+  /** The partitions that each broker could lead. */
+  private final Map<Integer, List<Decision>> possible = new HashMap<>();
+
+  /** What each broker loses as a leader, or why it cannot be one; as far as it was shown. */
+  private final Map<Integer, String> costs = new HashMap<>();
+
+  private int cursor;
+  private int first;
+
+  LeaderScreen(App app, Incident incident, Collection<TopicPartition> partitions) {
+    this.app = app;
+    this.incident = incident;
+    decisions = partitions.stream().flatMap(id -> incident.decision(id).stream()).toList();
+    TreeSet<Integer> all = new TreeSet<>();
+    for (Decision decision : decisions) {
+      for (int broker : decision.partition().assignment()) {
+        all.add(broker);
+        if (Preconditions.notElectable(broker, decision.partition()).isEmpty()) {
+          possible.computeIfAbsent(broker, any -> new ArrayList<>()).add(decision);
+        }
+      }
+    }
+    brokers = List.copyOf(all);
+    cursor =
+        decisions.isEmpty()
+            ? 0
+            : Math.max(0, brokers.indexOf(incident.leader(decisions.get(0)).orElse(-1)));
+  }
+
+  @Override
+  public List<Binding> bindings() {
+    return List.of(
+        Binding.of(Key.Kind.ENTER, "choose", "choose this broker", this::choose),
+        Binding.move(Key.Kind.DOWN, () -> move(1)).or(Key.of('j')),
+        Binding.move(Key.Kind.UP, () -> move(-1)).or(Key.of('k')),
+        Binding.of(Key.Kind.ESCAPE, "cancel", "change nothing", () -> app.close(this))
+            .or(Key.of('q')));
+  }
+
+  private void move(int by) {
+    cursor = Math.max(0, Math.min(brokers.size() - 1, cursor + by));
+  }
+
+  private List<Decision> possible(int broker) {
+    return possible.getOrDefault(broker, List.of());
+  }
+
+  /** Why a broker cannot lead a partition now; empty if it can. */
+  private static String obstacle(PartitionState partition, int broker) {
+    return Preconditions.notElectable(broker, partition)
+        .map(
+            code ->
+                ResultText.clause(
+                    ElectionResult.unsent(
+                        new PlannedElection(partition.id(), broker, Optional.empty(), ""),
+                        code,
+                        Optional.of(partition),
+                        "")))
+        .orElse("");
+  }
+
+  private void choose() {
+    int broker = brokers.get(cursor);
+    List<Decision> possible = possible(broker);
+    if (possible.isEmpty()) {
+      app.say(OverrideText.cannotLead(broker));
+      return;
+    }
+    incident.choices().choose(possible, broker);
+    app.close(this);
+    app.say(OverrideText.chosenFor(broker, possible.size(), decisions.size()));
+  }
+
+  @Override
+  public void draw(Canvas canvas) {
+    boolean one = decisions.size() == 1;
+    String title =
+        one
+            ? "New leader of " + decisions.get(0).id()
+            : "New leader of " + Words.count(decisions.size(), "partition");
+    Canvas inside = Frame.dialog(canvas, WIDTH, brokers.size() + 6, title);
+    inside.put(2, 0, "BROKER", Role.COLUMN_HEAD);
+    inside.put(11, 0, "TRUNCATED", Role.COLUMN_HEAD);
+    int height = inside.height() - 4;
+    first = Frame.firstRow(first, cursor, brokers.size(), height);
+    for (int i = 0; i < height && first + i < brokers.size(); i++) {
+      int broker = brokers.get(first + i);
+      if (first + i == cursor) {
+        inside.select(i + 1);
+        inside.put(0, i + 1, "▶", Role.STRONG);
+      }
+      inside.put(2, i + 1, "" + broker, Role.STRONG);
+      String words = costs.computeIfAbsent(broker, this::cost);
+      Role role = possible(broker).isEmpty() ? Role.DISABLED : Role.TEXT;
+      inside.put(
+          11,
+          i + 1,
+          Text.cutWords(
+              words
+                  + (decisions.stream().allMatch(each -> each.leader().orElse(-1) == broker)
+                      ? "  (recommended)"
+                      : ""),
+              inside.width() - 11),
+          role);
+    }
+    int y = height + 2;
+    if (one && !possible(brokers.get(cursor)).isEmpty()) {
+      for (String line : Text.wrap(warning(decisions.get(0)), inside.width())) {
+        inside.put(0, y++, line, Role.LOSS);
+      }
+    }
+  }
+
+  private String cost(int broker) {
+    boolean one = decisions.size() == 1;
+    List<Decision> possible = possible(broker);
+    if (possible.isEmpty()) {
+      return one ? obstacle(decisions.get(0).partition(), broker) : OverrideText.NOT_ELECTABLE;
+    }
+    String loss =
+        DecisionText.loss(
+            DataLoss.sum(
+                possible.parallelStream().map(decision -> loss(decision, broker)).toList()));
+    return one ? loss : OverrideText.groupLoss(loss, possible.size());
+  }
+
+  private DataLoss loss(Decision decision, int broker) {
+    return DataLoss.of(decision.partition(), broker, incident.lostBrokers());
+  }
+
+  /** What choosing an older log means, in plain words. */
+  private String warning(Decision decision) {
+    DataLoss loss = loss(decision, brokers.get(cursor));
+    return OverrideText.warning(loss);
+  }
+}

@@ -1,0 +1,537 @@
+package dev.kafkarecovery.tui.screen;
+
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.StatusText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.ReviewKey;
+import dev.kafkarecovery.tui.presenter.StepRow;
+import dev.kafkarecovery.tui.terminal.Canvas;
+import dev.kafkarecovery.tui.terminal.Key;
+import dev.kafkarecovery.tui.widget.App;
+import dev.kafkarecovery.tui.widget.Binding;
+import dev.kafkarecovery.tui.widget.Copying;
+import dev.kafkarecovery.tui.widget.HelpScreen;
+import dev.kafkarecovery.tui.widget.LineInput;
+import dev.kafkarecovery.tui.widget.PromptScreen;
+import dev.kafkarecovery.tui.widget.Screen;
+import dev.kafkarecovery.tui.widget.TextScreen;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+
+/** The brokers that do not serve, the steps to take, and the offline partitions. */
+final class MainScreen extends Screen {
+  private static final String TAKE_STEP =
+      "review the current step, the one under the cursor, or the election of the selected partitions";
+
+  private final App app;
+  private final Session session;
+  private final Incident incident;
+  private final PartitionTable table;
+  private Optional<LineInput> filter = Optional.empty();
+  private int changesDrawn;
+  private final TablePane partitions;
+  private final StepsPane steps;
+  private final DownBrokersPane down;
+  private final Cursor cursor;
+
+  MainScreen(App app, Session session) {
+    this.app = app;
+    this.session = session;
+    this.incident = session.incident();
+    this.table = new PartitionTable(incident);
+    this.down = new DownBrokersPane(app, session);
+    this.partitions = new TablePane(incident, table);
+    this.steps = new StepsPane(session);
+    this.cursor = new Cursor(session, steps, table);
+  }
+
+  @Override
+  public boolean full() {
+    return true;
+  }
+
+  @Override
+  public List<Binding> bindings() {
+    if (filter.isPresent()) {
+      return List.of(
+          Binding.of(Key.Kind.ENTER, "keep filter", "keep it", () -> filter = Optional.empty()),
+          Binding.of(Key.Kind.ESCAPE, "show all", "show all partitions", this::clearFilter),
+          Binding.move(Key.Kind.DOWN, () -> table.move(1)),
+          Binding.move(Key.Kind.UP, () -> table.move(-1)));
+    }
+    Optional<StepRow> step = Optional.of(steps.cursor().row());
+    List<Binding> bindings = partitionKeys();
+    bindings.add(0, table.selection().count() > 0 ? electSelected() : takeStep(steps.cursor()));
+    bindings.add(1, enter());
+    bindings.add(session.repairs().lowerMinIsr(step).ifRoom());
+    bindings.add(session.repairs().dismiss(step));
+    bindings.add(
+        Binding.of(
+                'l',
+                incident.snapshot().isPresent() && incident.decisions().isEmpty() ? "report" : "",
+                "show the incident report, warnings and events",
+                this::report)
+            .ifRoom());
+    for (Binding copy : Copying.bindings(app, "the row, or the step's command,", this::copied)) {
+      bindings.add(copy.labelled("").unless(this::noRow));
+    }
+    bindings.add(
+        Binding.of(
+                's',
+                "",
+                "save a snapshot of the cluster state to a file",
+                session.files()::saveSnapshot)
+            .unless(this::noSnapshot));
+    bindings.add(session.progress().binding());
+
+    bindings.add(session.quorum().binding());
+    bindings.addAll(0, session.readers().bindings());
+    bindings.add(DiagnosisPane.binding(app, session));
+    bindings.add(
+        Binding.of(
+            '?',
+            "keys",
+            "this help",
+            () -> app.open(HelpScreen.of(app, this, ReviewKey.byReview()))));
+    bindings.add(Binding.of('q', "quit", "quit", session::quit));
+    bindings.add(
+        Binding.of(Key.Kind.ESCAPE, "", "clear the filter and the selection", this::clear));
+    bindings.add(Binding.move(Key.Kind.DOWN, cursor::down).or(Key.of('j')));
+    bindings.add(Binding.move(Key.Kind.UP, cursor::up).or(Key.of('k')));
+    bindings.add(Binding.move(Key.Kind.PAGE_DOWN, () -> cursor.jump(10)));
+    bindings.add(Binding.move(Key.Kind.PAGE_UP, () -> cursor.jump(-10)));
+    bindings.add(
+        Binding.move(Key.Kind.HOME, () -> cursor.jump(-table.rows().size())).or(Key.of('g')));
+    bindings.add(
+        Binding.move(Key.Kind.END, () -> cursor.jump(table.rows().size())).or(Key.of('G')));
+    bindings.replaceAll(one -> one.disabled().get().isPresent() ? one.labelled("") : one);
+    return bindings;
+  }
+
+  /** In the order in which the footer keeps them. */
+  private List<Binding> partitionKeys() {
+    boolean offline = !incident.decisions().isEmpty();
+    boolean aboutBrokers = !onTable() && !incident.advice().nodesTo(Action.DECLARE_LOST).isEmpty();
+    return new ArrayList<>(
+        List.of(
+            Binding.of(
+                    Key.Kind.TAB,
+                    !offline ? "" : onTable() || !steps.following() ? "steps" : "table",
+                    "go to the current step, and from there to the partitions",
+                    cursor::tab)
+                .unless(
+                    () ->
+                        table.rows().isEmpty() && steps.following() && cursor.on(Cursor.Pane.STEPS)
+                            ? Optional.of("The table has no rows.")
+                            : Optional.empty())
+                .ifRoom(),
+            Binding.of(
+                    ' ',
+                    onTable() ? "select" : "",
+                    "select the partition, or those of the group or the step",
+                    this::select)
+                .unless(this::nothingHere)
+                .ifRoom(),
+            Binding.of(
+                    'b',
+                    aboutBrokers ? "lost" : "",
+                    "declare that a broker will not return with its data",
+                    this::lostBrokers)
+                .unless(this::noSnapshot)
+                .ifRoom(),
+            Binding.of(
+                    'o',
+                    onTable() ? "other leader" : "",
+                    "choose another leader",
+                    () -> app.open(new LeaderScreen(app, incident, targets())))
+                .unless(this::nothingHere)
+                .ifRoom(),
+            Binding.of(
+                    'e',
+                    "export",
+                    "export a plan of the advised and the selected elections",
+                    () ->
+                        session
+                            .files()
+                            .exportPlan(table.selection().count() == 0 ? List.of() : targets()))
+                .unless(this::noneOffline)
+                .ifRoom(),
+            Binding.of('/', onTable() ? "filter" : "", "filter the partitions", this::beginFilter)
+                .ifRoom(),
+            down.binding()
+                .labelled(
+                    offline || incident.advice().shownNodes().isEmpty() ? "" : "down brokers"),
+            Binding.of(
+                    'a',
+                    "",
+                    "select all partitions that the filter leaves, or none",
+                    table::toggleAll)
+                .unless(this::noneOffline),
+            Binding.of(
+                    'n',
+                    "",
+                    "add a note or a reason to the election, for the plan and the journal",
+                    this::note)
+                .unless(this::nothingHere),
+            Binding.of(
+                    'i',
+                    "",
+                    "import leaders and notes from a plan file",
+                    () -> session.files().importPlan(table::select))
+                .unless(this::noneOffline),
+            Binding.of('v', "", "group by cause, by topic, or not at all", table::nextView)
+                .unless(this::noneOffline),
+            Binding.of('t', "", "sort by name, loss or size", table::nextOrder)
+                .unless(this::noneOffline),
+            session.disks().binding('r').labelled("")));
+  }
+
+  private boolean onTable() {
+    return cursor.on(Cursor.Pane.PARTITIONS);
+  }
+
+  private void beginFilter() {
+    cursor.toPartitions();
+    filter = Optional.of(new LineInput(table.filter()));
+  }
+
+  private Binding takeStep(StepList.Item item) {
+    StepRow row = item.row();
+    if (row.state() == StepRow.State.RUNNING) {
+      return row.review().isPresent()
+          ? Binding.of('c', "stop", TAKE_STEP, row.review().get())
+          : Binding.of(
+              'c', "", TAKE_STEP, () -> app.say("This step is under way: wait for its result."));
+    }
+    if (steps.done() && steps.following()) {
+      return Binding.of('c', "", TAKE_STEP, () -> app.say("No step is left. l shows the report."));
+    }
+    return Binding.of(
+            'c',
+            steps.following() ? "next step" : "this step",
+            TAKE_STEP,
+            row.review().orElse(() -> take(item)))
+        .unless(this::connecting);
+  }
+
+  private void take(StepList.Item item) {
+    Step step = item.step().orElse(null);
+    if (step != null && step.action() == Action.ELECT) {
+      session.elections().review(step.partitions());
+    } else if (step != null && step.action() == Action.RECREATE) {
+      session.elections().reviewEmptyReplicas(step.partitions());
+    } else {
+      Optional<Key> key = item.step().flatMap(StepKeys::of).map(Key::of);
+      // The keys for partitions then act on those of the step.
+      if (!cursor.on(Cursor.Pane.STEPS)) {
+        cursor.toCurrentStep();
+      }
+      for (Binding binding : bindings()) {
+        if (key.isPresent()
+            && binding.keys().contains(key.get())
+            && app.disabled(binding).isEmpty()) {
+          binding.action().run();
+          return;
+        }
+      }
+      showStep();
+    }
+  }
+
+  private void showStep() {
+    app.open(TextScreen.of(app, steps.cursor().row().title(), inFull(steps.cursor())));
+  }
+
+  private static List<String> inFull(StepList.Item item) {
+    StepRow row = item.row();
+    List<String> lines = new ArrayList<>();
+    if (row.state() != StepRow.State.OPTIONAL) {
+      lines.add(row.title() + (row.cost().isEmpty() ? "" : ": " + row.cost()));
+      lines.add(item.caveat());
+    } else if (row.review().isPresent()) {
+      lines.add("This is optional. On its row, c reviews what can be done.");
+    }
+    lines.addAll(row.details());
+    return lines;
+  }
+
+  private Binding enter() {
+    boolean onBrokers = cursor.on(Cursor.Pane.BROKERS);
+    if (onBrokers || (incident.snapshot().isEmpty() && !incident.recovery().isEmpty())) {
+      return down.enter(onBrokers);
+    }
+    boolean onGroup = onTable() && table.cursor().flatMap(TableRows.Row::partition).isEmpty();
+    return Binding.of(
+            Key.Kind.ENTER,
+            onGroup ? "open" : "details",
+            "show the details of the step or the partition, or open or close the group",
+            onTable() ? this::openRow : this::showStep)
+        .unless(this::noRow)
+        .ifRoom();
+  }
+
+  private Binding electSelected() {
+    return Binding.of('c', electLabel(), TAKE_STEP, this::review).unless(this::notElectable);
+  }
+
+  /** {@code elect (82 of 84)}, where some of the partitions have nobody to elect. */
+  private String electLabel() {
+    int electable = table.count(PartitionIndex.Profile::electable);
+    int all = table.count(PartitionIndex.Profile::offline);
+    if (electable == 0) {
+      return anyAllLost() ? "create empty replicas" : "elect";
+    }
+    List<Integer> beingRead = incident.advice().nodesTo(Action.AWAIT_VERDICT);
+    Predicate<Situation> early =
+        cause -> !cause.allowsElection() || !Collections.disjoint(cause.actOn(), beingRead);
+    boolean advised = table.count(one -> one.electable() && early.test(one.cause())) == 0;
+    return (app.readOnly() ? "review (" : advised ? "elect (" : "elect anyway (")
+        + Words.number(electable)
+        + (electable == all ? "" : " of " + Words.number(all))
+        + ")";
+  }
+
+  private boolean anyAllLost() {
+    return table.count(one -> one.cause().step() == Situation.Step.RECREATE) > 0;
+  }
+
+  /** The selected partitions, else those of the row or the step under the cursor. */
+  private List<TopicPartition> targets() {
+    if (onTable() || table.selection().count() > 0) {
+      return table.targets().map(Decision::id).toList();
+    }
+    return steps.cursor().step().map(Step::partitions).orElse(List.of());
+  }
+
+  private List<Copying.Paragraph> copied() {
+    if (onTable()) {
+      return prose(new TableCells(incident, table).text(table.cursor().orElseThrow()));
+    }
+    Optional<List<String>> advice =
+        session.checks().command(steps.cursor().row().key(), session.options());
+    if (advice.isEmpty()) {
+      return prose(inFull(steps.cursor()));
+    }
+    // A step without a command is one sentence; a command comes below its comment.
+    boolean hasCommand = advice.get().size() > 1;
+    return advice.get().stream().map(line -> new Copying.Paragraph(line, hasCommand)).toList();
+  }
+
+  private static List<Copying.Paragraph> prose(List<String> lines) {
+    return lines.stream().map(Copying.Paragraph::prose).toList();
+  }
+
+  private void select() {
+    if (!onTable()) {
+      table.select(table.selection().count() > 0 ? List.of() : targets());
+      return;
+    }
+    table.toggleSelected();
+    if (table.cursor().flatMap(TableRows.Row::partition).isPresent()) {
+      table.move(1);
+    }
+  }
+
+  private void openRow() {
+    table
+        .cursor()
+        .flatMap(TableRows.Row::partition)
+        .ifPresentOrElse(id -> app.open(new PartitionScreen(app, incident, id)), table::toggleOpen);
+  }
+
+  private void clear() {
+    table.select(List.of());
+    clearFilter();
+  }
+
+  private void clearFilter() {
+    filter = Optional.empty();
+    table.filter("");
+  }
+
+  private Optional<String> noSnapshot() {
+    return incident.snapshot().isPresent() ? Optional.empty() : Optional.of(StatusText.NO_METADATA);
+  }
+
+  private Optional<String> noRow() {
+    return onTable() && table.cursor().isEmpty()
+        ? Optional.of("There is nothing to open.")
+        : connecting();
+  }
+
+  private Optional<String> connecting() {
+    return session.connecting() ? Optional.of(StatusText.NO_METADATA) : Optional.empty();
+  }
+
+  private Optional<String> nothingHere() {
+    boolean ofTable = onTable() || table.selection().count() > 0;
+    boolean any =
+        ofTable
+            ? table.hasTargets()
+            : steps.cursor().step().filter(step -> !step.groups().isEmpty()).isPresent();
+    return any ? Optional.empty() : Optional.of("No offline partition is selected.");
+  }
+
+  private Optional<String> noneOffline() {
+    return noSnapshot()
+        .or(
+            () ->
+                Optional.of("No partition is offline.")
+                    .filter(any -> incident.decisions().isEmpty()));
+  }
+
+  private Optional<String> notElectable() {
+    if (nothingHere().isPresent()
+        || table.count(PartitionIndex.Profile::electable) > 0
+        || anyAllLost()) {
+      return nothingHere();
+    }
+    if (table.count(PartitionIndex.Profile::stuck) > 0) {
+      return Optional.of("The designated leader cannot lead: wait, or press o to choose another.");
+    }
+    return Optional.of(
+        table.count(one -> one.leader().isPresent()) > 0
+            ? "A leader is being elected: wait for the result."
+            : "No replica can be elected here yet: see the next step.");
+  }
+
+  private void review() {
+    if (table.count(PartitionIndex.Profile::electable) == 0) {
+      session.elections().reviewEmptyReplicas(targets());
+    } else {
+      session.elections().review(targets());
+    }
+  }
+
+  private void lostBrokers() {
+    List<Integer> awaited = steps.cursor().step().map(Step::nodes).orElse(List.of());
+    if (onTable() || awaited.isEmpty()) {
+      awaited =
+          targets().stream()
+              .findFirst()
+              .flatMap(incident::decision)
+              .map(Decision::brokers)
+              .orElse(List.of());
+    }
+    app.open(new LostBrokersScreen(app, session, awaited));
+  }
+
+  private void note() {
+    List<TopicPartition> ids = targets();
+
+    String first = incident.note(ids.get(0));
+    app.open(
+        new PromptScreen(
+            app,
+            "Note for " + Words.count(ids.size(), "partition"),
+            "Why this election? It is written to the plan and the journal.",
+            first,
+            text -> {
+              incident.choices().note(ids, text);
+              return Optional.empty();
+            }));
+  }
+
+  private void report() {
+    List<String> events = new ArrayList<>();
+    session.trouble().ifPresent(events::add);
+    incident.snapshot().map(GapText::sentences).ifPresent(events::addAll);
+    events.addAll(incident.events());
+    List<String> lines = new ArrayList<>(session.elections().report());
+    if (lines.isEmpty()) {
+      lines.add(noSnapshot().orElse("No incident has been found so far."));
+    }
+    if (!events.isEmpty()) {
+      lines.addAll(List.of("", "## Warnings and events, the newest first"));
+      lines.addAll(events);
+    }
+    app.open(TextScreen.of(app, "Report", lines));
+  }
+
+  @Override
+  public boolean type(Key key) {
+    boolean taken = filter.map(line -> line.type(key)).orElse(false);
+    if (taken) {
+      table.filter(filter.orElseThrow().text());
+    }
+    return taken;
+  }
+
+  @Override
+  public void paste(String text) {
+    filter.ifPresent(
+        line -> {
+          line.append(text);
+          table.filter(line.text());
+        });
+  }
+
+  @Override
+  public void refresh() {
+    if (changesDrawn != incident.changes()) {
+      changesDrawn = incident.changes();
+      table.update();
+    }
+    steps.update();
+    cursor.update();
+  }
+
+  @Override
+  public void draw(Canvas canvas) {
+    TitleBar.draw(canvas, session);
+    Optional<ClusterSnapshot> snapshot = incident.snapshot();
+    int stepLines = canvas.height() < 27 ? 2 : canvas.height() < 42 ? 4 : canvas.height() / 6;
+    if (snapshot.isEmpty()) {
+      down.drawWithoutCluster(canvas, steps);
+      return;
+    }
+    BrokersPane brokers =
+        new BrokersPane(
+            incident, snapshot.get(), session.progress()::needsSource, session.collect()::note);
+    int y = 1 + brokers.height(canvas.height() >= 27 ? 5 : 3);
+    if (y > 1) {
+      brokers.draw(canvas.part(0, 1, canvas.width(), y - 1), cursor.on(Cursor.Pane.BROKERS));
+    }
+    y += DiagnosisPane.draw(below(canvas, y), snapshot.get());
+    y +=
+        steps.draw(
+            below(canvas, y),
+            incident.decisions().isEmpty() ? Math.max(5, stepLines) : stepLines,
+            cursor.on(Cursor.Pane.STEPS));
+    int reserved = DetailsPane.reserve(canvas.height());
+    int room = canvas.height() - y - reserved;
+    boolean diagnosed = snapshot.get().quorum().isPresent() || snapshot.get().bootstrapOnly();
+    if (room < 2 || (diagnosed && table.rows().isEmpty() && filter.isEmpty())) {
+      return;
+    }
+    y +=
+        Math.min(
+            room,
+            partitions.draw(
+                canvas.part(0, y, canvas.width(), room), filter, session.live(), onTable()));
+    if (reserved > 0) {
+      DetailsPane details = new DetailsPane(incident, session.now());
+      Optional<Decision> partition =
+          table.cursor().flatMap(TableRows.Row::partition).flatMap(incident::shown);
+      if (onTable() && partition.isPresent()) {
+        details.draw(below(canvas, y), partition.get());
+      } else {
+        details.draw(below(canvas, y), steps.cursor().row());
+      }
+    }
+  }
+
+  private static Canvas below(Canvas canvas, int y) {
+    return canvas.part(0, y, canvas.width(), canvas.height() - y);
+  }
+}

@@ -1,0 +1,203 @@
+package dev.kafkarecovery.tui.screen;
+
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.ElectionResult;
+import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.ReplicaText;
+import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.LedAgain;
+import dev.kafkarecovery.tui.terminal.Canvas;
+import dev.kafkarecovery.tui.terminal.Role;
+import dev.kafkarecovery.tui.terminal.Text;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+
+/** A partition: what each replica's log holds, and what becomes of it if the chosen one leads. */
+final class PartitionPane {
+  private static final List<String> TITLES =
+      List.of("  REPLICA", "STATE", "LOG END", "EPOCH", "LAST RECORD", "AFTER ELECTION");
+  private static final int LAST = TITLES.size() - 1;
+
+  private record Row(List<String> cells, Role role, Role state) {}
+
+  private final Incident incident;
+  private final Instant now;
+
+  PartitionPane(Incident incident, Instant now) {
+    this.incident = incident;
+    this.now = now;
+  }
+
+  /** {@code leader epoch 41 · ISR {} · ELR {102}}. */
+  static String metadata(PartitionState partition) {
+    return "leader epoch %d · ISR %s%s"
+        .formatted(
+            partition.leaderEpoch(),
+            Words.set(partition.isr()),
+            partition.elr().asOptional().map(elr -> " · ELR " + Words.set(elr)).orElse(""));
+  }
+
+  /**
+   * Draws a line for each replica and, where there is room, what it means. Returns the number of
+   * lines needed.
+   */
+  int draw(Canvas canvas, Decision decision) {
+    PartitionState partition = decision.partition();
+    int y = drawTable(canvas, rows(decision, canvas));
+    TopicPartition id = decision.id();
+    Optional<LedAgain> led = incident.ledAgain(id);
+    if (led.isPresent()) {
+      return draw(
+          canvas,
+          y,
+          DecisionText.capital(led.get().how()) + ".",
+          led.get().alarm() ? Role.LOSS : Role.DONE);
+    }
+    Optional<ElectionResult> failure = incident.failure(id);
+    if (failure.isPresent()) {
+      boolean past = incident.isPast(failure.get(), decision);
+      y = draw(canvas, y, RunText.lastElection(failure.get(), past), past ? Role.DIM : Role.LOSS);
+    }
+    Optional<String> choice = incident.choice(decision);
+    if (choice.isPresent()) {
+      y = draw(canvas, y, choice.get(), Role.OVERRIDE);
+    }
+    if (!incident.note(id).isEmpty()) {
+      y = draw(canvas, y, "Note: " + incident.note(id), Role.TEXT);
+    }
+    for (Replica replica : partition.replicas()) {
+      Optional<Long> loaded =
+          Optional.ofNullable(incident.recovery().get(replica.broker()))
+              .filter(any -> replica.latestLog().isEmpty())
+              .map(one -> one.start().loadedEnds().get(id));
+      if (loaded.isPresent()) {
+        y =
+            draw(
+                canvas,
+                y,
+                ReplicaText.provisional(partition, replica.broker(), loaded.get()),
+                Role.WAITING);
+      }
+    }
+    for (String sentence :
+        DecisionText.sentences(decision, incident.leader(decision), incident.recovery())) {
+      y = draw(canvas, y, sentence, Role.DIM);
+    }
+    for (Replica replica : partition.replicas()) {
+      if (replica.storage().isPresent()) {
+        y =
+            draw(
+                canvas,
+                y,
+                "Broker %d: %s in %s"
+                    .formatted(
+                        replica.broker(), ReplicaText.size(replica), ReplicaText.logDir(replica)),
+                Role.DIM);
+      }
+    }
+    return y;
+  }
+
+  /** Gives the row after the sentence. */
+  private static int draw(Canvas canvas, int first, String sentence, Role role) {
+    int y = first;
+    for (String line : Text.wrap(sentence, canvas.width())) {
+      canvas.put(0, y++, line, role);
+    }
+    return y;
+  }
+
+  private List<Row> rows(Decision decision, Canvas canvas) {
+    List<Replica> replicas = new ArrayList<>(decision.partition().replicas());
+    if (replicas.size() >= canvas.height()) {
+      // Those that are cut off should be the ones of which nothing is known.
+      replicas.sort(Comparator.comparing(replica -> replica.latestLog().isEmpty()));
+    }
+    List<Row> rows = rows(decision, replicas, /* racks= */ true);
+    return gap(rows, canvas.width()) < 1 ? rows(decision, replicas, /* racks= */ false) : rows;
+  }
+
+  private List<Row> rows(Decision decision, List<Replica> replicas, boolean racks) {
+    List<String> titles = new ArrayList<>(TITLES);
+    if (incident.leader(decision).isEmpty()) {
+      titles.set(LAST, "");
+    }
+    List<Row> rows = new ArrayList<>(List.of(new Row(titles, Role.COLUMN_HEAD, Role.COLUMN_HEAD)));
+    replicas.forEach(replica -> rows.add(row(decision, replica, racks)));
+    return rows;
+  }
+
+  private Row row(Decision decision, Replica replica, boolean racks) {
+    OptionalInt leader = incident.leader(decision);
+    boolean leads = leader.equals(OptionalInt.of(replica.broker()));
+    Optional<BrokerRecovery> recovery =
+        Optional.ofNullable(incident.recovery().get(replica.broker()));
+    boolean coming = recovery.filter(BrokerRecovery::comingBack).isPresent();
+    String rack =
+        incident
+            .snapshot()
+            .flatMap(snapshot -> snapshot.broker(replica.broker()))
+            .map(broker -> " " + broker.rack())
+            .orElse("");
+    return new Row(
+        List.of(
+            (leads ? "● " : "  ") + replica.broker() + (racks ? rack : ""),
+            ReplicaText.state(replica, recovery),
+            ReplicaText.endOffset(replica),
+            ReplicaText.epoch(replica),
+            ReplicaText.lastRecord(replica, now),
+            leader.isPresent()
+                ? ReplicaText.ifLeads(
+                    decision.partition(), leader.getAsInt(), incident.loss(decision), replica, now)
+                : ""),
+        leads ? Role.STRONG : Role.TEXT,
+        replica.online() && !replica.silent() ? Role.DONE : coming ? Role.WAITING : Role.OFFLINE);
+  }
+
+  private static int width(List<Row> rows, int column) {
+    return Text.widest(rows, row -> row.cells().get(column));
+  }
+
+  private static int gap(List<Row> rows, int width) {
+    int spare = width;
+    for (int column = 0; column <= LAST; column++) {
+      spare -= width(rows, column);
+    }
+    return Math.min(3, spare / LAST);
+  }
+
+  /** A value that does not fit moves to the next line. Returns the line after the table. */
+  private static int drawTable(Canvas canvas, List<Row> rows) {
+    int gap = Math.max(1, gap(rows, canvas.width()));
+    int y = 0;
+    for (Row row : rows) {
+      int x = 0;
+      for (int column = 0; column <= LAST; column++) {
+        String text = row.cells().get(column);
+        int width = width(rows, column);
+        String cell = column == 2 || column == 3 ? Text.right(text, width) : text;
+        Role role = column == 1 ? row.state() : row.role();
+        if (cell.isEmpty() || x + Text.width(cell) <= canvas.width()) {
+          canvas.put(x, y, cell, role);
+        } else if (role != Role.COLUMN_HEAD) {
+          for (String line : Text.wrap(text, canvas.width())) {
+            canvas.putRight(canvas.width(), ++y, line, role);
+          }
+        }
+        x += width + gap;
+      }
+      y++;
+    }
+    return y;
+  }
+}

@@ -1,0 +1,184 @@
+package dev.kafkarecovery.tui.screen;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.node.StoppedCluster;
+import dev.kafkarecovery.node.progress.InvalidOptionException;
+import dev.kafkarecovery.node.progress.RecoveryWatch;
+import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.widget.App;
+import dev.kafkarecovery.tui.widget.Binding;
+import dev.kafkarecovery.tui.widget.Jobs;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/** Keeps the incident's log recovery up to date, also when the sources change. */
+final class ProgressMonitor {
+  private final App app;
+  private final Incident incident;
+  private final ProgressSources sources;
+  private final Jobs jobs;
+  private volatile Optional<RecoveryWatch> watch = Optional.empty();
+  private List<Broker> absent = List.of();
+  private final Map<Integer, BrokerRecovery> earlier = new HashMap<>();
+  private boolean selected;
+
+  private boolean searching;
+  private boolean searched;
+
+  ProgressMonitor(App app, Incident incident, ProgressSources sources, Jobs jobs) {
+    this.app = app;
+    this.incident = incident;
+    this.sources = sources;
+    this.jobs = jobs;
+    restart();
+  }
+
+  /** Watches all brokers that are known, since none answers. */
+  void seeNoCluster() {
+    Optional<ClusterSnapshot> last = incident.snapshot();
+    if (last.isPresent()) {
+      absent =
+          last.get().brokers().stream()
+              .map(
+                  one ->
+                      new Broker(one.id(), one.host(), one.port(), one.rack(), Broker.State.FENCED))
+              .toList();
+      watch.ifPresent(current -> current.watch(absent));
+    } else if (!searching) {
+      searching = true;
+      jobs.start(
+          () -> {
+            sources.readStopped(incident.collector());
+            return incident.collector().stoppedNodes();
+          },
+          found -> {
+            searching = false;
+            searched = true;
+            if (incident.snapshot().isEmpty()) {
+              incident.evidenceChanged();
+              absent = found;
+              watch.ifPresent(current -> current.watch(absent));
+            }
+          });
+    }
+  }
+
+  /** What is known before any broker has answered. */
+  StoppedCluster stopped() {
+    return incident.advice().stopped();
+  }
+
+  /** What to say while no broker is known. */
+  String hint() {
+    boolean hasSource = sources.editor().filter(ProgressSources.Editor::any).isPresent();
+    return hasSource && !searched
+        ? "Looking for the brokers' logs and disks ..."
+        : "If the brokers are down, press p to read their logs and disks.";
+  }
+
+  /** The last snapshot, or else one of the brokers that the sources tell of. */
+  ClusterSnapshot brokers() {
+    return incident
+        .snapshot()
+        .orElseGet(
+            () -> new ClusterSnapshot("", app.clock().instant(), absent, 0, List.of(), List.of()));
+  }
+
+  void see(ClusterSnapshot snapshot) {
+    absent = incident.collector().stoppedNodes();
+    if (!selected) {
+      selected = true;
+      sources.editor().ifPresent(editor -> select(editor, snapshot.clusterId()));
+    }
+    watch.ifPresent(current -> current.watch(absent));
+  }
+
+  private void select(ProgressSources.Editor editor, String clusterId) {
+    try {
+      if (editor.select(clusterId)) {
+        restart();
+      }
+    } catch (InvalidOptionException e) {
+      String sentence =
+          "A saved progress source is ignored: %s (%s)".formatted(e.getMessage(), editor.file());
+      incident.event(sentence);
+      app.say(sentence);
+      restart();
+    }
+  }
+
+  /** What the earlier sources told stands until the new ones have been read. */
+  private void take(Map<Integer, BrokerRecovery> latest) {
+    earlier
+        .keySet()
+        .removeIf(
+            id ->
+                absent.stream().noneMatch(broker -> broker.id() == id)
+                    || Optional.ofNullable(latest.get(id))
+                        .filter(one -> !one.start().pending())
+                        .isPresent());
+    Map<Integer, BrokerRecovery> all = new TreeMap<>(latest);
+    all.putAll(earlier);
+    if (incident.collector().takeNodes(all)) {
+      jobs.start(
+          () -> incident.collector().readJournals(failure -> {}),
+          history -> incident.evidenceChanged());
+    }
+    incident.evidenceChanged();
+  }
+
+  private void restart() {
+    close();
+    earlier.putAll(incident.recovery());
+    watch =
+        sources.apply(known -> app.post(() -> watch.ifPresent(current -> take(current.latest()))));
+    watch.ifPresent(current -> current.watch(absent));
+  }
+
+  /**
+   * Whether to suggest a source for this broker. One that is being asked needs none, nor does one
+   * whose disk shows that it is down.
+   */
+  boolean needsSource(Broker broker) {
+    Optional<BrokerRecovery> known = Optional.ofNullable(incident.recovery().get(broker.id()));
+    return sources.editor().isPresent()
+        && (!sources.editor().get().any()
+            || known.filter(one -> !one.start().pending()).isPresent())
+        && known.filter(one -> one.start().diskChecked()).isEmpty()
+        && broker.needsProgressSource(known);
+  }
+
+  Binding binding() {
+    return Binding.of(
+            'p',
+            "",
+            "set a source: a shell, a broker's log, JMX or an exporter",
+            () ->
+                app.open(
+                    new ProgressSourceScreen(
+                        app,
+                        brokers(),
+                        sources.editor().orElseThrow(),
+                        jobs,
+                        () -> {
+                          restart();
+                          if (incident.snapshot().isEmpty()) {
+                            seeNoCluster();
+                          }
+                        })))
+        .unless(
+            () ->
+                sources.editor().isEmpty()
+                    ? Optional.of("A saved snapshot has no log recovery progress.")
+                    : Optional.empty());
+  }
+
+  void close() {
+    watch.ifPresent(RecoveryWatch::close);
+  }
+}

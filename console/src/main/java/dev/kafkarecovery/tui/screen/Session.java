@@ -1,0 +1,365 @@
+package dev.kafkarecovery.tui.screen;
+
+import dev.kafkarecovery.advice.Collector;
+import dev.kafkarecovery.check.Repair;
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.election.OrderRestoreWorkflow;
+import dev.kafkarecovery.plan.ElectionResult;
+import dev.kafkarecovery.text.ConnectionText;
+import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.GapText;
+import dev.kafkarecovery.text.ResultText;
+import dev.kafkarecovery.text.RunText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.tui.presenter.Checks;
+import dev.kafkarecovery.tui.presenter.CollectStep;
+import dev.kafkarecovery.tui.presenter.Connection;
+import dev.kafkarecovery.tui.presenter.Desk;
+import dev.kafkarecovery.tui.presenter.DiskPrompt;
+import dev.kafkarecovery.tui.presenter.Elections;
+import dev.kafkarecovery.tui.presenter.FilePrompts;
+import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.Memory;
+import dev.kafkarecovery.tui.presenter.Operations;
+import dev.kafkarecovery.tui.presenter.OrderStep;
+import dev.kafkarecovery.tui.presenter.Repairs;
+import dev.kafkarecovery.tui.presenter.ReportKeeper;
+import dev.kafkarecovery.tui.presenter.RestoreStep;
+import dev.kafkarecovery.tui.presenter.StepRow;
+import dev.kafkarecovery.tui.widget.App;
+import dev.kafkarecovery.tui.widget.Jobs;
+import dev.kafkarecovery.tui.widget.QuestionScreen;
+import dev.kafkarecovery.tui.widget.Screen;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.stream.Stream;
+
+/** The console's connection to a cluster, and what its screens share. */
+final class Session {
+
+  /** Brokers that are silent for less than this are taken to be slow. */
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+
+  /** A snapshot that is older is said to be. */
+  private static final Duration OLD = Duration.ofSeconds(15);
+
+  private final App app;
+  private final ConsoleProgram.Setup setup;
+  private final Incident incident;
+  private final Jobs jobs;
+  private final Connection connection;
+  private final Checks checks;
+  private final ReportKeeper reports;
+  private final Memory memory;
+  private final DiskPrompt disks;
+  private final Operations operations;
+  private final FilePrompts files;
+  private final Elections elections;
+  private final Repairs repairs;
+  private final CollectStep collect;
+  private final RestoreStep restore;
+  private final OrderStep orders;
+  private final ProgressMonitor progress;
+  private final QuorumSteps quorum;
+  private final ReaderStep readers;
+  private Optional<ClusterException> trouble = Optional.empty();
+  private Optional<Instant> unansweredSince = Optional.empty();
+  private boolean mayBeSlow;
+  private Optional<Screen> leaving = Optional.empty();
+
+  /**
+   * @param threads run what waits for a cluster
+   */
+  Session(App app, ConsoleProgram.Setup setup, Executor threads) {
+    this.app = app;
+    this.setup = setup;
+    incident = new Incident(new Collector(setup.disks()));
+    jobs = new Jobs(app, threads, this::failed);
+    connection =
+        new Connection(
+            setup.cluster().map(live -> id -> setup.contexts().apply(live, id)),
+            id ->
+                setup.name().isEmpty()
+                    ? setup.settings().profiles().apply(id).name()
+                    : setup.name(),
+            setup.readOnly());
+    Desk desk = new Desk(app, jobs, incident, connection, setup.kafkaTools());
+    checks = new Checks(desk);
+    reports = new ReportKeeper(desk, checks);
+    memory = new Memory(desk, setup.disks());
+    disks = new DiskPrompt(desk, setup.disks(), memory);
+    operations = new Operations(desk, checks, reports);
+    files = new FilePrompts(desk, setup.settings().snapshotFolder());
+    elections = new Elections(desk, operations, reports, files);
+    repairs = new Repairs(desk, checks, operations, files, setup.disks());
+    collect = new CollectStep(desk, checks, operations, setup.disks());
+    restore = new RestoreStep(desk, checks, operations, repairs, collect::open);
+    orders = new OrderStep(desk, operations);
+    progress = new ProgressMonitor(app, incident, setup.progress(), jobs);
+    quorum = new QuorumSteps(app, this, setup.quorum());
+    readers = new ReaderStep(desk, operations, setup.readers());
+    setup.lostBrokers().forEach(incident.choices()::toggleLost);
+    app.ownedBy(new App.Owner(() -> leave(130), operations::running, connection::readOnly));
+  }
+
+  private void failed(RuntimeException failure) {
+    String sentence = DecisionText.capital(RunText.cause(failure));
+    incident.event(sentence);
+    app.say(sentence);
+  }
+
+  Incident incident() {
+    return incident;
+  }
+
+  Memory memory() {
+    return memory;
+  }
+
+  /** Opens the cluster with this ID, and reads its journals before any advice. Blocks. */
+  RecoveryContext context(String clusterId) {
+    RecoveryContext context = connection.open(clusterId);
+    if (incident.collector().connect(context, setup.errorLog())) {
+      // The first check reports a journal that cannot be written.
+      var unused = incident.collector().readJournals(failure -> {});
+    }
+    return context;
+  }
+
+  Instant now() {
+    return app.clock().instant();
+  }
+
+  Jobs jobs() {
+    return jobs;
+  }
+
+  Checks checks() {
+    return checks;
+  }
+
+  Operations operations() {
+    return operations;
+  }
+
+  Elections elections() {
+    return elections;
+  }
+
+  /** Whether quitting prints the result. */
+  boolean hasResult() {
+    return operations.any() || reports.written();
+  }
+
+  /** Whether the exit status has to tell of something that was begun here and is not done. */
+  boolean incomplete() {
+    return operations.failed() || elections.failed();
+  }
+
+  QuorumSteps quorum() {
+    return quorum;
+  }
+
+  ReaderStep readers() {
+    return readers;
+  }
+
+  ProgressMonitor progress() {
+    return progress;
+  }
+
+  Repairs repairs() {
+    return repairs;
+  }
+
+  /** The steps that have a review here, or that run. */
+  List<StepRow> steps() {
+    return Stream.of(
+            elections.rows(), collect.rows(), repairs.rows(), restore.rows(), orders.rows())
+        .flatMap(List::stream)
+        .filter(row -> !collect.replaces(row))
+        .toList();
+  }
+
+  CollectStep collect() {
+    return collect;
+  }
+
+  FilePrompts files() {
+    return files;
+  }
+
+  /** Takes in a look at the cluster, and tells of the first leader that came back with a loss. */
+  void see(Watcher.Look look) {
+    for (Broker broker : incident.snapshot().map(ClusterSnapshot::brokers).orElse(List.of())) {
+      if (!broker.live() && look.snapshot().broker(broker.id()).filter(Broker::live).isPresent()) {
+        operations.finish(
+            StepRow.State.FINISHED,
+            "Broker %d came back".formatted(broker.id()),
+            "",
+            List.of("Seen at %s.".formatted(Words.moment(look.snapshot().takenAt()))));
+      }
+    }
+    List<ElectionResult> returned = incident.see(look.snapshot(), look.led());
+    List<String> surprises =
+        returned.stream()
+            .filter(result -> !result.code().outcome().success())
+            .map(result -> result.id() + ": " + ResultText.clause(result))
+            .toList();
+    surprises.forEach(
+        sentence -> incident.event(Words.moment(look.snapshot().takenAt()) + "  " + sentence));
+    surprises.stream().findFirst().ifPresent(app::say);
+    boolean first = connection.see(look.snapshot().clusterId());
+    progress.see(look.snapshot());
+    if (setup.cluster().isEmpty()) {
+      return;
+    }
+    look.resumed().ifPresent(memory::resume);
+    memory.see(look.snapshot());
+    if (first) {
+      checks.connect();
+    }
+    if (!reports.witness(look.snapshot(), returned, first, checks::refresh)
+        && !elections.running()) {
+      checks.refresh();
+    }
+    collect.see(look.snapshot());
+  }
+
+  String address() {
+    return setup.address();
+  }
+
+  String clusterName() {
+    return connection.name();
+  }
+
+  /** What keeps the cluster from being seen; empty if it is seen, or may only be slow. */
+  Optional<String> trouble() {
+    return mayBeSlow ? Optional.empty() : trouble.map(ConnectionText::summary);
+  }
+
+  /** Whether it is too early for any advice. */
+  boolean connecting() {
+    return setup.cluster().isPresent() && incident.snapshot().isEmpty() && trouble().isEmpty();
+  }
+
+  /** Why the last look failed. */
+  Optional<ClusterException> failure() {
+    return trouble;
+  }
+
+  void trouble(Optional<ClusterException> failure) {
+    boolean wasTold = trouble().isPresent();
+    Instant now = app.clock().instant();
+    Instant since = unansweredSince.orElse(now);
+    trouble = failure;
+    unansweredSince = failure.isPresent() ? Optional.of(since) : Optional.empty();
+    boolean silent = failure.isPresent() && failure.get().onlySilence();
+    mayBeSlow = silent && !wasTold && now.isBefore(since.plus(PATIENCE));
+    if (trouble().isEmpty()) {
+      if (wasTold) {
+        app.say("");
+      }
+      return;
+    }
+    // Without a snapshot the main screen shows it.
+    if (!wasTold && incident.snapshot().isPresent()) {
+      trouble().ifPresent(app::say);
+    }
+    progress.seeNoCluster();
+    if (failure.orElseThrow().kind() == ClusterException.Kind.CONNECTION) {
+      reports.unanswered(since, /* refused= */ !silent);
+    }
+  }
+
+  /** Whether an election from here saves what it truncates. */
+  boolean salvages() {
+    return connection.live().flatMap(RecoveryContext::salvage).isPresent();
+  }
+
+  /** Whether a saved snapshot is shown instead of a cluster. */
+  boolean saved() {
+    return setup.cluster().isEmpty();
+  }
+
+  /** Whether what is shown is true now. */
+  boolean live() {
+    Instant now = app.clock().instant();
+    return setup.cluster().isPresent()
+        && trouble.isEmpty()
+        && incident
+            .snapshot()
+            .filter(seen -> Duration.between(seen.takenAt(), now).compareTo(OLD) <= 0)
+            .isPresent();
+  }
+
+  /** Whether what is shown is true now, and all there is. */
+  boolean whole() {
+    return live() && incident.snapshot().filter(ClusterSnapshot::mayHidePartitions).isEmpty();
+  }
+
+  /** The same in words, for the title. */
+  String state() {
+    Instant now = app.clock().instant();
+    boolean saved = saved();
+    String mode = !saved && connection.readOnly().isPresent() ? "read-only  " : "";
+    if (incident.snapshot().isEmpty()) {
+      return mode + (saved ? "no cluster" : "connecting");
+    }
+    ClusterSnapshot seen = incident.snapshot().get();
+    String unseen = GapText.unseenPartitions(seen);
+    if (live()) {
+      return mode + (whole() ? "● live  %sZ".formatted(Words.time(now, now)) : "▲ " + unseen);
+    }
+    String when =
+        saved
+            ? "saved " + Words.moment(seen.takenAt())
+            : "▲ seen %s ago".formatted(Words.duration(Duration.between(seen.takenAt(), now)));
+    return mode + when + (unseen.isEmpty() ? "" : ", " + unseen);
+  }
+
+  DiskPrompt disks() {
+    return disks;
+  }
+
+  /** The options that reach this cluster, for printed commands. */
+  String options() {
+    return setup.options().get();
+  }
+
+  /** Leaves, after a question if something would be lost by it. */
+  void quit() {
+    leave(0);
+  }
+
+  private void leave(int status) {
+    Optional<String> question =
+        elections.running()
+            ? Optional.of(
+                "Elections are running. If you quit, no new ones start, and those"
+                    + " already sent are verified first. Quit?")
+            : operations.running()
+                ? Optional.of(
+                    operations.running(Repair.class)
+                            || operations.running(OrderRestoreWorkflow.class)
+                        ? "A repair is running. If you quit, nothing new is sent. Kafka continues the copies under way. The remaining moves and temporary settings wait until you come back. Quit?"
+                        : "Records are being saved or restored. If you quit, that stops, and you can continue later. Quit?")
+                : incident.choices().unsaved() && !memory.keeps()
+                    ? Optional.of("Quit without saving your overrides and notes?")
+                    : Optional.empty();
+    // Who presses Ctrl-C again at the question means it.
+    if (question.isEmpty() || leaving.filter(app::isOpen).isPresent()) {
+      app.end(status);
+    } else {
+      leaving = Optional.of(new QuestionScreen(app, question.get(), () -> app.end(status)));
+      leaving.ifPresent(app::open);
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package dev.kafkarecovery.tui.screen;
+
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.Stage;
+import java.util.Optional;
+
+/** The keys of the main screen that take the steps without a review. */
+final class StepKeys {
+  private StepKeys() {}
+
+  /** The key that {@code c} stands for; empty if it shows the step's details. */
+  static Optional<Character> of(Step step) {
+    return switch (step.action()) {
+      case ADD_READER -> Optional.of('R');
+      case KEEP_ALL_DOWN, RESTORE_CONTROLLER, START_CONTROLLERS -> Optional.of('Q');
+      case FINDING -> step.stage() == Stage.CONTROLLER ? Optional.of('Q') : Optional.empty();
+      case HOLD_POD,
+          RESUME_OPERATOR,
+          STOP_STARTING,
+          SAVE_DIFFERENCES,
+          START,
+          START_AT_RISK,
+          START_UNCOMPARED,
+          SAVE_LATER,
+          FIX,
+          FIX_LOG,
+          REPAIR_DIRS,
+          SETTLE_VERDICT,
+          CHECK_PROCESS,
+          KEEP_DOWN,
+          READ_DISK ->
+          Optional.of('f');
+      case SUPPLY_DIRS -> Optional.of('r');
+      case CHECK -> Optional.of('p');
+      case AWAIT_ANSWER -> Optional.of('d');
+      case DECLARE_LOST -> Optional.of('b');
+      case AWAIT_LEADER -> Optional.of('o');
+      case SAVE,
+          INSPECT,
+          STOP_EMPTY_LEADER,
+          AWAIT_VERDICT,
+          WAIT,
+          COPY_SEGMENTS,
+          ELECT,
+          RECREATE,
+          AWAIT_ELECTIONS,
+          RESTORE_ORDER ->
+          Optional.empty();
+    };
+  }
+
+  /** A sentence after a blank, if the step needs a disk that was not read. */
+  static String hint(Advice advice, Step step) {
+    boolean unread =
+        step.action() == Action.SAVE
+            && !step.nodes().stream().allMatch(node -> advice.start(node).diskChecked());
+    return unread || step.action() == Action.READ_DISK ? " r reads a disk." : "";
+  }
+}

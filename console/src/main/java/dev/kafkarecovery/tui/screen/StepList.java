@@ -1,0 +1,290 @@
+package dev.kafkarecovery.tui.screen;
+
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Advice;
+import dev.kafkarecovery.advice.OfflineGroup;
+import dev.kafkarecovery.advice.RecordsAtRisk;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.Finding;
+import dev.kafkarecovery.check.Stage;
+import dev.kafkarecovery.operation.salvage.CollectWorkflow;
+import dev.kafkarecovery.plan.Decision;
+import dev.kafkarecovery.plan.Situation;
+import dev.kafkarecovery.text.CostText;
+import dev.kafkarecovery.text.DecisionText;
+import dev.kafkarecovery.text.NextText;
+import dev.kafkarecovery.text.Words;
+import dev.kafkarecovery.tui.presenter.Checks;
+import dev.kafkarecovery.tui.presenter.Incident;
+import dev.kafkarecovery.tui.presenter.StepRow;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+
+/** The way to the end of the incident: the steps that have ended, the advisor's, and "Done". */
+final class StepList {
+  static final String DONE = "DONE";
+
+  /**
+   * A row at its place in the list.
+   *
+   * @param step the advisor's, if it is one
+   * @param caveat shown under the cursor only
+   */
+  record Item(StepRow row, Optional<Step> step, String caveat) {
+    static Item of(StepRow row) {
+      return new Item(row, Optional.empty(), "");
+    }
+
+    /**
+     * The row while the cursor is elsewhere. The conditions of a broker's return take many words.
+     */
+    StepRow brief() {
+      boolean aboutBrokers =
+          step.isPresent()
+              && !step.get().nodes().isEmpty()
+              && step.get().stage().compareTo(Stage.SAFE_STARTS) >= 0
+              && step.get().stage().compareTo(Stage.OTHER_LOGS) <= 0
+              && !step.get().groups().isEmpty();
+      return aboutBrokers
+          ? StepRow.of(
+              row.key(),
+              row.state(),
+              row.title(),
+              "may help " + Words.count(step.get().partitionCount(), "partition"),
+              row.details())
+          : row;
+    }
+  }
+
+  private final Session session;
+  private final List<Item> items = new ArrayList<>();
+  private int current;
+  private int last;
+
+  /** The advice is worded once, since most frames show the same. */
+  private @Nullable Advice worded;
+
+  private List<Item> advised = List.of();
+  private RecordsAtRisk atRisk;
+
+  StepList(Session session) {
+    this.session = session;
+    atRisk = session.incident().advice().atRisk();
+    update();
+  }
+
+  void update() {
+    Advice advice = session.incident().advice();
+    if (!advice.equals(worded)) {
+      worded = advice;
+      advised = word(advice);
+      atRisk = advice.atRisk();
+    }
+    items.clear();
+    for (String change : session.checks().earlier()) {
+      items.add(
+          Item.of(
+              StepRow.of(
+                  change, StepRow.State.FINISHED, change, "by another run", List.of(change))));
+    }
+    session.operations().finished().forEach(row -> items.add(Item.of(row)));
+    current = items.size();
+    List<StepRow> rows = new ArrayList<>(session.steps());
+    // Advice from a state that may have passed is not shown.
+    boolean holds = session.live() || session.saved() || advice.cluster().isEmpty();
+    if (holds) {
+      advised.forEach(item -> items.add(withReview(item, rows)));
+    }
+    items.addAll(
+        current,
+        rows.stream().filter(row -> row.state() == StepRow.State.RUNNING).map(Item::of).toList());
+    // An election saves what it truncates.
+    if (holds && advice.steps().stream().noneMatch(step -> step.action() == Action.ELECT)) {
+      addSaves(rows);
+    }
+    if (items.size() == current) {
+      doubt().ifPresent(row -> items.add(Item.of(row)));
+    }
+    last = items.size();
+    List<String> checked =
+        done()
+            ? session.checks().coverage()
+            : List.of("Further steps can appear as the earlier ones are taken.");
+    items.add(
+        Item.of(
+            StepRow.of(
+                DONE,
+                done() ? StepRow.State.FINISHED : StepRow.State.OPEN,
+                "Done",
+                session.incident().decisions().isEmpty() && advice.findings().isPresent()
+                    ? ""
+                    : "more steps may come first",
+                checked)));
+    rows.stream()
+        .filter(row -> row.state() == StepRow.State.OPTIONAL)
+        .forEach(row -> items.add(Item.of(row)));
+  }
+
+  private List<Item> word(Advice advice) {
+    List<Item> words = new ArrayList<>();
+    List<Integer> mayBeLost = advice.nodesTo(Action.DECLARE_LOST);
+    boolean offered = false;
+    boolean copies = false;
+    for (Step step : advice.outline()) {
+      // The console checks by itself, and its elections have rows of their own.
+      boolean automatic =
+          step.action() == Action.AWAIT_ELECTIONS
+              || (step.action() == Action.CHECK && advice.cluster().isPresent());
+      if (automatic || (offered && step.action() == Action.DECLARE_LOST)) {
+        continue;
+      }
+      NextText text = new NextText(advice, step);
+      String caveat = text.caveat() + StepKeys.hint(advice, step);
+      if (step.action() != Action.DECLARE_LOST && !Collections.disjoint(step.nodes(), mayBeLost)) {
+        offered = true;
+        caveat += " Press b if a broker will not return.";
+      }
+      boolean unsaved = step.action() == Action.ELECT && !step.loss().none() && !session.salvages();
+      String cost = unsaved ? new CostText(advice.cost(step).unsaved()).brief() : text.why();
+      copies |= step.action() == Action.COPY_SEGMENTS;
+      if (copies && step.action() == Action.ELECT && advice.cost(step).remote()) {
+        cost = "the loss depends on those segments";
+      }
+      String key =
+          List.of(
+                  step.action(),
+                  step.stage(),
+                  step.nodes(),
+                  step.situation(),
+                  step.finding().map(Finding::kind))
+              .toString();
+      words.add(
+          new Item(
+              StepRow.of(key, StepRow.State.OPEN, text.what(), cost, examples(step)),
+              Optional.of(step),
+              caveat.strip()));
+    }
+    return words;
+  }
+
+  /** The reasons for one partition of each cause. */
+  private List<String> examples(Step step) {
+    Incident incident = session.incident();
+    List<String> lines = new ArrayList<>();
+    Set<Situation> told = new HashSet<>();
+    for (OfflineGroup group : step.groups()) {
+      if (told.add(group.situation())) {
+        Decision example = incident.decision(group.first().id()).orElse(group.first());
+        lines.add(
+            "For example %s: %s"
+                .formatted(
+                    example.id(),
+                    String.join(
+                        " ",
+                        DecisionText.sentences(
+                            example, incident.leader(example), incident.recovery()))));
+      }
+    }
+    if (!lines.isEmpty() && step.action() != Action.ELECT && step.action() != Action.RECREATE) {
+      lines.add(
+          "To take a later step meanwhile, move the cursor to it. To review an election all the same, select partitions with space, and press c.");
+    }
+    return lines;
+  }
+
+  /** Takes the step's row out of these, if it has one. */
+  private static Item withReview(Item item, List<StepRow> rows) {
+    Step step = item.step().orElseThrow();
+    for (int i = 0; i < rows.size(); i++) {
+      if (rows.get(i).takes(step)) {
+        StepRow row = rows.remove(i);
+        boolean namesBrokers =
+            step.movesReplicas() || (step.action() == Action.SAVE && row.review().isEmpty());
+        return new Item(
+            namesBrokers && row.state() != StepRow.State.RUNNING
+                ? row.titled(item.row().title())
+                : row,
+            item.step(),
+            item.caveat());
+      }
+    }
+    return item;
+  }
+
+  /** A comparison of disks or segments can be ahead of the advice, and precedes the restore. */
+  private void addSaves(List<StepRow> rows) {
+    int place = current;
+    while (place < items.size()
+        && items
+            .get(place)
+            .step()
+            .filter(step -> step.stage().compareTo(Stage.RESTORE) >= 0)
+            .isEmpty()) {
+      place++;
+    }
+    items.addAll(
+        place,
+        rows.stream()
+            .filter(row -> row.saves() && row.state() != StepRow.State.RUNNING)
+            .map(Item::of)
+            .toList());
+  }
+
+  /** What could hide a step. */
+  private Optional<StepRow> doubt() {
+    Advice advice = session.incident().advice();
+    if (session.saved()) {
+      return unknown("Check the live cluster", "this is a saved snapshot");
+    }
+    if (!session.live()) {
+      return unknown("Wait for the cluster to answer", "what is shown may have passed");
+    }
+    if (!session.whole()) {
+      return unknown("Check the partitions that cannot be seen", "d shows why");
+    }
+    boolean settling =
+        !advice.steps().isEmpty()
+            || !session.incident().decisions().isEmpty()
+            || session.operations().running()
+            || advice.recovery().values().stream().anyMatch(node -> node.start().pending());
+    Optional<String> why = session.checks().doubt();
+    return settling || why.isPresent()
+        ? unknown("Check whether applications work", why.orElse("checking ..."))
+        : Optional.empty();
+  }
+
+  private static Optional<StepRow> unknown(String title, String why) {
+    return Optional.of(StepRow.of("UNKNOWN", StepRow.State.OPEN, title, why, List.of()));
+  }
+
+  /** What is optional follows "Done". */
+  List<Item> items() {
+    return items;
+  }
+
+  /** The index of the step to take now. */
+  int current() {
+    return current;
+  }
+
+  /** The index of "Done". */
+  int last() {
+    return last;
+  }
+
+  boolean done() {
+    return current == last;
+  }
+
+  /** See {@link Checks#sum}. */
+  String sum() {
+    boolean changing =
+        session.operations().awaitsCheck() || session.operations().running(CollectWorkflow.class);
+    return changing ? "counting ..." : session.checks().sum(atRisk);
+  }
+}

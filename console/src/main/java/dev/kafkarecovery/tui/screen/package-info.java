@@ -1,0 +1,2 @@
+/** The main screen with its panes and dialogs. */
+package dev.kafkarecovery.tui.screen;

@@ -1,0 +1,22 @@
+package dev.kafkarecovery.tui.screen;
+
+import java.util.stream.Stream;
+
+/** Counts what a screen asks its reader to read. */
+public final class ScreenWords {
+  private ScreenWords() {}
+
+  /** The words and numbers outside the rows of its table of partitions. */
+  public static long of(String screen) {
+    long count = 0;
+    boolean inTable = false;
+    for (String line : screen.lines().toList()) {
+      boolean belowRows = line.matches(" \\w.*|│ (Press y|.*Type  ).*");
+      if (!inTable || belowRows) {
+        count += Stream.of(line.split(" ")).filter(word -> word.matches(".*\\w.*")).count();
+      }
+      inTable |= line.contains("PARTITION ");
+    }
+    return count;
+  }
+}

@@ -1,0 +1,205 @@
+package dev.kafkarecovery.tui.screen;
+
+import static dev.kafkarecovery.fake.Partitions.partition;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.advice.Action;
+import dev.kafkarecovery.advice.Step;
+import dev.kafkarecovery.check.groups.GroupCheck;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.fake.Advised;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The way from the first step to "Done". */
+final class StepListTest {
+  private static final TopicPartition ORDERS = new TopicPartition("orders", 0);
+  private static final TopicPartition OFFSETS = new TopicPartition("__consumer_offsets", 0);
+
+  @TempDir private Path folder;
+
+  private ConsoleRig show(Scene scene) {
+    return scene.show(folder, /* ascii= */ false).window(120, 35);
+  }
+
+  private ConsoleRig withConfirmedMove() {
+    return show(Scene.REPAIR_REVIEW).press("lower 2", "enter");
+  }
+
+  @Test
+  void one_confirmation_moves_the_internal_topics_and_after_the_rewind_the_others() {
+    ConsoleRig console = withConfirmedMove();
+    assertThat(console.cluster.state(OFFSETS).assignment()).containsOnly(1, 2);
+    assertThat(console.cluster.state(ORDERS).assignment()).containsOnly(3, 4, 1);
+
+    console.press("c", "y");
+
+    assertThat(console.cluster.state(ORDERS).assignment()).containsOnly(1, 2);
+  }
+
+  @Test
+  void the_rest_of_a_move_is_not_sent_if_its_plan_has_grown() {
+    ConsoleRig console = withConfirmedMove();
+    console.cluster.put(partition("new", 0).alive(1, "0:5").dead(3).leader(1).isr(1));
+
+    console.press("c", "y");
+
+    assertThat(console.cluster.state(ORDERS).assignment()).containsOnly(3, 4, 1);
+    assertThat(console.step()).contains("Move");
+  }
+
+  @Test
+  void the_rest_of_a_move_is_not_sent_once_a_declaration_was_taken_back() {
+    ConsoleRig console = withConfirmedMove().press("c");
+    console.session.incident().choices().toggleLost(3);
+
+    console.press("y");
+    console.session.incident().choices().toggleLost(3);
+    console.look();
+
+    assertThat(console.cluster.state(ORDERS).assignment()).containsOnly(3, 4, 1);
+  }
+
+  @Test
+  void the_rest_of_a_move_waits_while_the_check_is_incomplete() {
+    ConsoleRig console = withConfirmedMove();
+    console.cluster.repairs().gaps.add(new Gap(Gap.Kind.HIDDEN_TOPICS, "", ""));
+
+    console.press("c", "y");
+
+    assertThat(console.session.checks().findings().orElseThrow().has(GroupCheck.WILL_SKIP))
+        .isFalse();
+    assertThat(console.cluster.state(ORDERS).assignment()).containsOnly(3, 4, 1);
+  }
+
+  @Test
+  void done_needs_a_recent_look_at_all_partitions() {
+    ConsoleRig console = show(Scene.REPAIRED);
+    assertThat(new StepList(console.session).done()).isTrue();
+
+    console.now = console.now.plusSeconds(20);
+    assertThat(new StepList(console.session).done()).isFalse();
+
+    console.gaps.add(new Gap(Gap.Kind.HIDDEN_TOPICS, "", ""));
+    console.look();
+    assertThat(new StepList(console.session).done()).isFalse();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true,27", "false,927"})
+  void the_step_and_its_review_count_as_lost_what_cannot_be_put_back(boolean salvages, int lost) {
+    ConsoleRig console = show(Scene.CONNECTING);
+    console.salvage = salvages ? Optional.of(folder.resolve("salvage")) : Optional.empty();
+    console.cluster.put(
+        partition("orders", 0).alive(1, "0:100").onDisk(3, "0:1000").isr(3),
+        partition("__consumer_offsets", 0).alive(1, "0:10").onDisk(3, "0:37").isr(3));
+    console.look();
+    console.session.incident().choices().toggleLost(3);
+
+    assertThat(console.session.incident().advice().atRisk().unsaved()).isEqualTo(927);
+    assertThat(console.step()).contains("lost: " + lost + " ");
+    assertThat(console.press("c").row("Lost")).contains(": " + lost + " ");
+    assertThat(ScreenWords.of(console.text())).isLessThanOrEqualTo(80);
+  }
+
+  @Test
+  void every_failed_row_is_unfolded_with_the_cursor_on_the_first() {
+    ConsoleRig console = show(Scene.MAIN);
+    for (int number = 8; number < 18; number++) {
+      console.cluster.refuse(new TopicPartition("orders.events", number), "POLICY_VIOLATION");
+    }
+
+    console.press("@104 was last", " c", "elect 18", "enter");
+
+    assertThat(console.steps().get(0)).startsWith("✖").contains("8 elected", "10 failed");
+    assertThat(console.text().lines().filter(line -> line.contains("✖ orders"))).hasSize(10);
+    assertThat(console.row("▶")).contains("orders.events-8");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"80,24", "120,35", "200,50"})
+  void the_columns_stay_while_partitions_and_brokers_change(int width, int height) {
+    ConsoleRig console = show(Scene.MAIN).window(width, height);
+    String head = console.row("PARTITION");
+
+    assertThat(console.press("c", "y").row("PARTITION")).isEqualTo(head);
+    assertThat(console.press("@102 was last", "o", "up", "up", "enter").row("PARTITION"))
+        .isEqualTo(head);
+    console.cluster.freeze(103);
+    console.look();
+    assertThat(console.row("PARTITION")).isEqualTo(head);
+    assertThat(console.press("@102 was last", " c", "elect 10", "enter").row("PARTITION"))
+        .isEqualTo(head);
+  }
+
+  @ParameterizedTest
+  @EnumSource(names = {"MAIN", "FAILED", "REPAIRS", "REPAIRED"})
+  void the_main_screen_has_150_words_at_most(Scene scene) {
+    assertThat(ScreenWords.of(show(scene).text())).isBetween(50L, 150L);
+  }
+
+  @Test
+  void six_groups_leave_room_for_twelve_partitions() {
+    assertThat(show(Scene.MAIN).text().lines().filter(line -> line.matches(" +\\S+-\\d+ +│.*")))
+        .hasSizeGreaterThanOrEqualTo(12);
+  }
+
+  @Test
+  void no_repair_is_advised_from_a_check_that_saw_other_brokers() {
+    ConsoleRig console = show(Scene.REPAIRS);
+    assertThat(console.session.incident().advice().steps()).anyMatch(Step::movesReplicas);
+    console.hold();
+    console.cluster.put(
+        partition("orders", 0).alive(3, "0:9").alive(4, "0:9").alive(1, "0:9").leader(1).isr(1),
+        partition("__consumer_offsets", 0)
+            .alive(3, "0:9")
+            .alive(4, "0:9")
+            .alive(2, "0:9")
+            .leader(2)
+            .isr(2));
+
+    console.look();
+
+    assertThat(console.session.incident().advice().steps())
+        .extracting(Step::action)
+        .containsExactly(Action.CHECK);
+  }
+
+  @Test
+  void a_verdict_does_not_outlast_the_return_of_another_broker() {
+    ConsoleRig console = show(Scene.CONNECTING);
+    StartVerdict safe = new StartVerdict(List.of(), List.of(), Set.of(ORDERS), Set.of(1));
+    console.recovery.put(4, Advised.node(4, BrokerRecovery.State.UNKNOWN, safe));
+    console.cluster.put(
+        partition("orders", 0).alive(1, "0:5").onDisk(3, "0:9").onDisk(4, "0:9").isr(4));
+    console.look();
+    assertThat(console.session.incident().advice().nodesTo(Action.START)).containsExactly(4);
+
+    console.cluster.put(
+        partition("orders", 0).alive(1, "0:5").alive(3, "0:9").onDisk(4, "0:9").isr(4));
+    console.look();
+
+    assertThat(console.session.incident().verdict(4).orElseThrow().outcome().startable()).isFalse();
+  }
+
+  @Test
+  void the_records_of_a_partition_without_any_readable_log_are_at_risk() {
+    ConsoleRig console = show(Scene.CONNECTING);
+    console.cluster.put(
+        partition("orders", 0).dead(3).isr(3),
+        partition("led", 0).alive(1, "0:5").leader(1).isr(1));
+    console.look();
+
+    assertThat(console.session.incident().advice().atRisk().unknown()).isTrue();
+  }
+}

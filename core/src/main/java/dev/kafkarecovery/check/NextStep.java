@@ -1,0 +1,59 @@
+package dev.kafkarecovery.check;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * What to do about a finding. Its label, its command and its key in the console all follow from
+ * this.
+ *
+ * @param repair empty if no repair helps
+ * @param after the stages that have to be repaired first
+ */
+public record NextStep(Action action, Optional<RepairRequest> repair, List<Stage> after) {
+  /** A kind of step. Each family has an enum of them. */
+  public interface Action {
+    Mode mode();
+
+    /** Whether its command must not be given to scripts, although it is no repair. */
+    default boolean needsOperator() {
+      return false;
+    }
+  }
+
+  /** How a step is taken. */
+  public enum Mode {
+    /** It is taken before any later step. */
+    IN_ORDER,
+    /** It takes a decision or work by hand, which may be impossible, so it hides no later step. */
+    IF_POSSIBLE,
+    WAIT
+  }
+
+  public static NextStep manual(Action action) {
+    return new NextStep(action, Optional.empty(), List.of());
+  }
+
+  public static NextStep repair(Action action, RepairRequest request) {
+    return new NextStep(action, Optional.of(request), List.of());
+  }
+
+  /** The same step, which has to wait for that stage if the condition holds. */
+  public NextStep after(Stage stage, boolean condition) {
+    if (!condition) {
+      return this;
+    }
+    return new NextStep(action, repair, Stream.concat(after.stream(), Stream.of(stage)).toList());
+  }
+
+  /** Whether nothing can be done about it before an earlier step, or before time has passed. */
+  public boolean waits() {
+    return !after.isEmpty() || action.mode() == Mode.WAIT;
+  }
+
+  /** The repair as a script may run it unread; empty if there is none, or it needs the operator. */
+  public Optional<RepairRequest> unattended() {
+    return repair.flatMap(RepairRequest::unattended);
+  }
+}

@@ -1,0 +1,28 @@
+package dev.kafkarecovery.check;
+
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.plan.UnsavedRecords;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+
+/**
+ * What is known about the brokers that have offline replicas.
+ *
+ * @param failedDirs the offline log directories of live brokers
+ * @param unsaved what stopped brokers would remove from their logs
+ * @param nodes what the logs, disks and pods of the stopped ones show
+ * @param lost those that the journals record as declared lost
+ */
+public record OfflineBrokers(
+    Map<Integer, List<String>> failedDirs,
+    UnsavedRecords unsaved,
+    Map<Integer, BrokerRecovery> nodes,
+    Set<Integer> lost) {
+
+  public boolean anyInPod(Collection<Integer> brokers) {
+    return nodes.values().stream()
+        .anyMatch(node -> brokers.contains(node.broker()) && node.start().pod().isPresent());
+  }
+}

@@ -1,0 +1,21 @@
+package dev.kafkarecovery.check;
+
+import dev.kafkarecovery.journal.repairs.RepairResult;
+import dev.kafkarecovery.operation.Operation;
+import java.util.List;
+
+/** A proposed repair. Only a move tells its progress. */
+public interface Repair extends Operation<MoveProgress, Repaired> {
+
+  /** What would be sent, and what is skipped. */
+  List<RepairResult> changes();
+
+  @Override
+  default Repaired dryRun() {
+    return new Repaired(changes());
+  }
+
+  default long planned() {
+    return changes().stream().filter(one -> one.status() == RepairResult.Status.PLANNED).count();
+  }
+}

@@ -1,0 +1,6 @@
+/**
+ * Clocks, deadlines, background tasks and the debug log.
+ *
+ * <p>Imports no other package of the product.
+ */
+package dev.kafkarecovery.common;

@@ -1,2 +1,0 @@
-/** The debug log, which every package may write to. */
-package dev.kafkarecovery.debug;

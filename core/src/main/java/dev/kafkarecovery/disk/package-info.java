@@ -1,2 +1,0 @@
-/** Reads the log directories of stopped brokers, and never writes to them. */
-package dev.kafkarecovery.disk;

@@ -1,2 +1,0 @@
-/** Plans, lists of partitions, snapshots and journals as files. */
-package dev.kafkarecovery.files;

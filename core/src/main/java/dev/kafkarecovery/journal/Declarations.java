@@ -1,0 +1,79 @@
+package dev.kafkarecovery.journal;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import java.time.Instant;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+
+/** The brokers that the operator declared lost, and the disks that were supplied. */
+public final class Declarations {
+  /**
+   * A broker that was declared lost.
+   *
+   * @param by {@code user@host}
+   * @param holds false once the broker has served again, or the incident has rested for a day
+   */
+  public record Lost(int broker, Instant at, String by, boolean holds) {
+    Lost ended() {
+      return new Lost(broker, at, by, /* holds= */ false);
+    }
+  }
+
+  /** A log directory of a stopped broker. */
+  public record Disk(int broker, String directory, Instant at) {}
+
+  private final Map<Integer, Lost> lost = new TreeMap<>();
+  private final Map<String, Disk> disks = new TreeMap<>();
+
+  Declarations() {}
+
+  void take(IncidentEvent event, Instant at, String by) {
+    if (event instanceof IncidentEvent.Declared declared) {
+      if (declared.lost()) {
+        lost.put(declared.broker(), new Lost(declared.broker(), at, by, /* holds= */ true));
+      } else {
+        lost.remove(declared.broker());
+      }
+    } else if (event instanceof IncidentEvent.DiskSupplied disk) {
+      disks.put(disk.directory(), new Disk(disk.broker(), disk.directory(), at));
+    } else if (event instanceof IncidentEvent.BrokerSeen seen && seen.change().serving()) {
+      int broker = seen.change().broker();
+      lost.computeIfPresent(
+          broker, (id, one) -> one.at().isAfter(seen.change().at()) ? one : one.ended());
+      disks.values().removeIf(disk -> disk.broker() == broker);
+    }
+  }
+
+  /** What was decided before this time is no longer resumed. */
+  void end(Instant before) {
+    lost.replaceAll((id, one) -> one.at().isAfter(before) ? one : one.ended());
+    disks.values().removeIf(disk -> !disk.at().isAfter(before));
+  }
+
+  /** What was decided before this time belongs to an earlier incident. */
+  void forget(Instant before) {
+    end(before);
+    lost.values().removeIf(one -> !one.at().isAfter(before));
+  }
+
+  /** Every declaration of the incident, by broker. */
+  public List<Lost> all() {
+    return List.copyOf(lost.values());
+  }
+
+  /** Those that still hold: their brokers are not seen to serve. */
+  public List<Lost> holding(ClusterSnapshot now) {
+    return all().stream()
+        .filter(one -> one.holds() && now.broker(one.broker()).filter(now::responds).isEmpty())
+        .toList();
+  }
+
+  /** The disks of brokers that are not live. */
+  public List<Disk> disks(ClusterSnapshot now) {
+    return disks.values().stream()
+        .filter(disk -> now.broker(disk.broker()).filter(Broker::live).isEmpty())
+        .toList();
+  }
+}

@@ -1,0 +1,278 @@
+package dev.kafkarecovery.journal;
+
+import com.fasterxml.jackson.annotation.JsonSubTypes;
+import com.fasterxml.jackson.annotation.JsonTypeInfo;
+import dev.kafkarecovery.cluster.Dependents;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.Uptimes;
+import dev.kafkarecovery.common.Chunks;
+import dev.kafkarecovery.journal.file.Journal;
+import dev.kafkarecovery.journal.file.JournalReader;
+import dev.kafkarecovery.journal.repairs.RepairEvent;
+import dev.kafkarecovery.journal.repairs.Unfinished;
+import dev.kafkarecovery.plan.ElectionResult;
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.plan.OrderResult;
+import dev.kafkarecovery.plan.RecoveryReport.Note;
+import dev.kafkarecovery.plan.RemoteRange;
+import dev.kafkarecovery.plan.ResultCode;
+import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.RecordSpan;
+import dev.kafkarecovery.salvage.RemoteSegment;
+import dev.kafkarecovery.salvage.SavedContent;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import dev.kafkarecovery.salvage.topics.TopicKind;
+import dev.kafkarecovery.store.Json;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.util.Collection;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+
+/** A fact about an incident. Events are appended to the journal and never changed. */
+@JsonTypeInfo(use = JsonTypeInfo.Id.NAME, property = "type")
+@JsonSubTypes({
+  @JsonSubTypes.Type(name = "offline", value = IncidentEvent.Offline.class),
+  @JsonSubTypes.Type(name = "silence", value = IncidentEvent.Silence.class),
+  @JsonSubTypes.Type(name = "decided", value = IncidentEvent.Decided.class),
+  @JsonSubTypes.Type(name = "settled", value = IncidentEvent.Settled.class),
+  @JsonSubTypes.Type(name = "saved", value = IncidentEvent.Saved.class),
+  @JsonSubTypes.Type(name = "restored", value = IncidentEvent.Restored.class),
+  @JsonSubTypes.Type(name = "accounted", value = IncidentEvent.Accounted.class),
+  @JsonSubTypes.Type(name = "collected", value = IncidentEvent.Collected.class),
+  @JsonSubTypes.Type(name = "repair", value = IncidentEvent.Repairs.class),
+  @JsonSubTypes.Type(name = "order", value = IncidentEvent.Order.class),
+  @JsonSubTypes.Type(name = "noted", value = IncidentEvent.Noted.class),
+  @JsonSubTypes.Type(name = "broker", value = IncidentEvent.BrokerSeen.class),
+  @JsonSubTypes.Type(name = "declared", value = IncidentEvent.Declared.class),
+  @JsonSubTypes.Type(name = "disk", value = IncidentEvent.DiskSupplied.class),
+  @JsonSubTypes.Type(name = "remote", value = IncidentEvent.Remote.class),
+  @JsonSubTypes.Type(name = "segments", value = IncidentEvent.Segments.class),
+  @JsonSubTypes.Type(name = "untracked", value = IncidentEvent.Untracked.class),
+  @JsonSubTypes.Type(name = "unsaved", value = IncidentEvent.Unsaved.class),
+  @JsonSubTypes.Type(name = "quorum", value = IncidentEvent.QuorumSeen.class),
+  @JsonSubTypes.Type(name = "quorum-rebuilt", value = IncidentEvent.QuorumRebuilt.class),
+  @JsonSubTypes.Type(name = "voter-rebuilt", value = IncidentEvent.VoterRebuilt.class),
+  @JsonSubTypes.Type(name = "classified", value = IncidentEvent.Classified.class),
+  @JsonSubTypes.Type(name = "dismissed", value = IncidentEvent.Dismissed.class)
+})
+public sealed interface IncidentEvent {
+  /** A partition was seen without a leader. The leader epoch tells its outages apart. */
+  record Offline(TopicPartition id, int leaderEpoch, Instant since) implements IncidentEvent {}
+
+  /** No broker answered, so that it is unknown which partitions were offline. */
+  record Silence(Instant since, Instant until) implements IncidentEvent {
+    /** The time that covers both. */
+    public Silence with(Silence other) {
+      return new Silence(
+          since.isBefore(other.since) ? since : other.since,
+          until.isAfter(other.until) ? until : other.until);
+    }
+  }
+
+  /**
+   * The operator agreed to an election. Written before anything is sent.
+   *
+   * @param overrides the recommended leader, if another was chosen
+   * @param empty whether the leader is a new, empty replica
+   */
+  record Decided(
+      TopicPartition id,
+      int leader,
+      OptionalInt overrides,
+      String note,
+      boolean empty,
+      Impact impact)
+      implements IncidentEvent {}
+
+  /**
+   * An election ended, or a partition got a leader without one.
+   *
+   * @param impact of a leader other than the one decided on, if its log could be judged
+   */
+  record Settled(
+      TopicPartition id,
+      Instant at,
+      ResultCode code,
+      OptionalInt leader,
+      String detail,
+      Optional<Impact> impact)
+      implements IncidentEvent {
+    public static Settled of(ElectionResult result, Instant at, Dependents clients) {
+      Optional<Impact> impact = OtherLeader.of(result).map(leader -> leader.impact(clients));
+      return new Settled(result.id(), at, result.code(), result.leader(), result.detail(), impact);
+    }
+
+    /** Whether the leader came back with a log that was read before, and lacks nothing of it. */
+    boolean returnedWhole() {
+      return code == ResultCode.CAME_BACK
+          && leader.isPresent()
+          && impact.isPresent()
+          && impact.get().loss().none()
+          && impact.get().unreadLeader().isEmpty();
+    }
+
+    /** The divergence of a leader other than the one decided on. */
+    public static Optional<RepairEvent> divergence(ElectionResult result) {
+      return OtherLeader.of(result).map(leader -> new RepairEvent.Diverged(leader.divergence()));
+    }
+  }
+
+  /** Records were saved in a salvage directory. */
+  record Saved(RecordSpan span, String directory, Optional<SavedContent.Detail> detail)
+      implements IncidentEvent {
+    public Saved(RecordSpan span, String directory) {
+      this(span, directory, Optional.empty());
+    }
+
+    public Saved(SavedContent content, String directory) {
+      this(content.span(), directory, Optional.of(content.detail()));
+    }
+  }
+
+  /**
+   * The salvage of a stopped broker's disk began or ended.
+   *
+   * @param complete the partitions of which the disk holds nothing unsaved
+   */
+  record Collected(int broker, boolean running, List<TopicPartition> complete)
+      implements IncidentEvent {}
+
+  /**
+   * What a restore found or did with a partition's saved records. For the offsets that it names, it
+   * replaces earlier events.
+   *
+   * @param topic to which the records go
+   * @param running whether more records are about to be sent
+   */
+  record Accounted(
+      TopicPartition id,
+      String topic,
+      List<String> directories,
+      List<FateRange> fates,
+      boolean running,
+      Optional<String> stoppedBy)
+      implements IncidentEvent {}
+
+  /** Saved records were produced to a topic and acknowledged. */
+  record Restored(RecordSpan span, String topic) implements IncidentEvent {}
+
+  /** A replica order was left changed, or one that was left has been dealt with. */
+  record Order(OrderResult result) implements IncidentEvent {}
+
+  /** Evidence for the repairs after the elections, or one of their changes. */
+  record Repairs(RepairEvent event) implements IncidentEvent {
+    public static List<Repairs> of(List<RepairEvent> events) {
+      return events.stream().map(Repairs::new).toList();
+    }
+  }
+
+  /** The KRaft quorum was seen without a leader, or with one again. */
+  record QuorumSeen(boolean active) implements IncidentEvent {}
+
+  /**
+   * The operator was given the steps that replace a voter's metadata log, or remove its broker
+   * role.
+   */
+  record VoterRebuilt(int node) implements IncidentEvent {}
+
+  /**
+   * The operator was given the steps to rebuild a lost quorum from one node's metadata log.
+   *
+   * @param lostTopics topics on the nodes' disks that the copy lacks
+   * @param unread nodes whose metadata logs were not read, and may be newer
+   */
+  record QuorumRebuilt(
+      int source, int epoch, long endOffset, Set<String> lostTopics, Set<Integer> unread)
+      implements IncidentEvent {}
+
+  /** The operator said what a topic is for. */
+  record Classified(String topic, TopicKind kind) implements IncidentEvent {}
+
+  /** Something else that a run reported. */
+  record Noted(Note note) implements IncidentEvent {}
+
+  /** A broker went down or came back. */
+  record BrokerSeen(Uptimes.Change change) implements IncidentEvent {}
+
+  /** The operator declared a broker lost, or took that back. */
+  record Declared(int broker, boolean lost) implements IncidentEvent {
+    public static List<Declared> lost(Collection<Integer> brokers) {
+      return brokers.stream()
+          .sorted()
+          .map(broker -> new Declared(broker, /* lost= */ true))
+          .toList();
+    }
+  }
+
+  /** A console was given a log directory of a stopped broker. */
+  record DiskSupplied(int broker, String directory) implements IncidentEvent {}
+
+  /** Offsets that an election or a disk has only in remote storage. */
+  record Remote(RemoteRange range) implements IncidentEvent {}
+
+  /**
+   * A partition's remote segments were compared with its leader.
+   *
+   * @param nextLeader present if the partition was offline
+   * @param segments those that hold the lost offsets
+   * @param lost offsets that the leader lacks and no disk has
+   * @param intact offsets that the leader has only in segments which lie within its own history
+   * @param saved the lost offsets that a salvage directory holds
+   * @param dismissed offsets that the operator will not copy
+   */
+  record Segments(
+      TopicPartition id,
+      OptionalInt nextLeader,
+      List<RemoteSegment> segments,
+      List<Offsets> lost,
+      List<Offsets> intact,
+      List<Offsets> saved,
+      List<Offsets> dismissed)
+      implements IncidentEvent {}
+
+  /**
+   * A release before 0.3.0 elected this partition. It did not journal restores.
+   *
+   * @param directory where it began to save records, if it journalled that
+   * @param offsets the most that one replica had to save
+   */
+  record Untracked(TopicPartition id, Optional<String> directory, OptionalLong offsets)
+      implements IncidentEvent {}
+
+  /**
+   * The disks of stopped brokers were compared with the cluster.
+   *
+   * @param found records that their brokers would remove, and that were not known before
+   * @param saved those known before that a salvage directory now holds
+   */
+  record Unsaved(List<LogTail> found, List<LogTail> saved) implements IncidentEvent {}
+
+  /** The operator no longer wants to be told of this. */
+  record Dismissed(Unfinished work, String subject) implements IncidentEvent {}
+
+  /**
+   * Appends events to a journal, in lines of bounded size.
+   *
+   * @throws UncheckedIOException if it cannot be written
+   */
+  static void append(Journal journal, String clusterId, List<? extends IncidentEvent> events) {
+    for (List<? extends IncidentEvent> chunk : Chunks.of(events, 10_000)) {
+      // Jackson writes the type names for an array, and not for a list of an erased type.
+      journal.write(
+          JournalReader.HISTORY,
+          new TreeMap<>(
+              Map.of(
+                  "clusterId",
+                  clusterId,
+                  "events",
+                  Json.written(chunk.toArray(IncidentEvent[]::new)))));
+    }
+  }
+}

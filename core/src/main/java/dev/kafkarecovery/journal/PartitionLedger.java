@@ -1,0 +1,512 @@
+package dev.kafkarecovery.journal;
+
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.IncidentEvent.Restored;
+import dev.kafkarecovery.journal.IncidentEvent.Saved;
+import dev.kafkarecovery.journal.SalvageBalance.Gone;
+import dev.kafkarecovery.plan.DataLoss;
+import dev.kafkarecovery.plan.Impact;
+import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.RecordSpan;
+import dev.kafkarecovery.salvage.SavedContent;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.IntPredicate;
+import java.util.stream.Stream;
+
+/** The salvage events of one partition, and what follows from them. */
+final class PartitionLedger {
+  private final TopicPartition id;
+  private final Set<Saved> saved = new LinkedHashSet<>();
+
+  /** Those saved since the partition last went offline. */
+  private final Set<Saved> savedInOutage = new HashSet<>();
+
+  /** Those of them whose broker then led with its whole log. */
+  private final Set<Saved> kept = new HashSet<>();
+
+  /** Newest first. */
+  private final Deque<IncidentEvent.Accounted> accounts = new ArrayDeque<>();
+
+  private final Set<String> directories = new LinkedHashSet<>();
+
+  /** Brokers whose disks were compared with the leader in full. */
+  private final Set<Integer> collected = new HashSet<>();
+
+  private final RemoteLedger remote = new RemoteLedger();
+  private Optional<IncidentEvent.Untracked> untracked = Optional.empty();
+  private int beforeElection;
+
+  /** Who is to end this outage, or has, and where its log ended then. */
+  private OptionalInt nextLeader = OptionalInt.empty();
+
+  private OptionalLong leaderEnd = OptionalLong.empty();
+  private boolean led;
+
+  PartitionLedger(TopicPartition id) {
+    this.id = id;
+  }
+
+  void add(Saved event) {
+    saved.add(event);
+    savedInOutage.add(event);
+
+    directories.add(event.directory());
+  }
+
+  void add(IncidentEvent.Accounted event) {
+    accounts.addFirst(event);
+    directories.addAll(event.directories());
+  }
+
+  RemoteLedger remote() {
+    return remote;
+  }
+
+  void add(IncidentEvent.Untracked event) {
+    untracked = Optional.of(event);
+  }
+
+  /** Takes over the saved and restored records of a later incident. */
+  void addAll(PartitionLedger later) {
+    later.saved.forEach(this::add);
+    later.accounts.descendingIterator().forEachRemaining(this::add);
+    beforeElection = accounts.size() - later.accounts.size() + later.beforeElection;
+  }
+
+  /** The events that give the same fates. */
+  Stream<IncidentEvent> events() {
+    List<IncidentEvent> oldestFirst = new ArrayList<>(saved);
+    accounts.descendingIterator().forEachRemaining(oldestFirst::add);
+    return oldestFirst.stream();
+  }
+
+  /** Whether these are records that were saved here. */
+  boolean holds(FateRange range) {
+    return fates().stream()
+        .anyMatch(
+            own ->
+                own.fromOffset() < range.toOffset()
+                    && range.fromOffset() < own.toOffset()
+                    && (own.leaderEpoch() == range.leaderEpoch()
+                        || own.leaderEpoch() == FateLayers.ANY_EPOCH));
+  }
+
+  void add(Restored event) {
+    add(
+        new IncidentEvent.Accounted(
+            id,
+            event.topic(),
+            List.of(),
+            whole(Fate.RESTORED, event.span()),
+            /* running= */ false,
+            Optional.empty()));
+  }
+
+  /** Whoever leads next may truncate what was kept so far. */
+  void wentOffline() {
+    savedInOutage.clear();
+    kept.clear();
+
+    nextLeader = OptionalInt.empty();
+    led = false;
+  }
+
+  void decided(int broker) {
+    nextLeader = OptionalInt.of(broker);
+    leaderEnd = OptionalLong.empty();
+    led = false;
+  }
+
+  /** Journalled before an election, and after the return of any other leader. */
+  void leaderEndsAt(long offset) {
+    leaderEnd = OptionalLong.of(offset);
+    keepWhatTheLeaderHas();
+  }
+
+  void ledBy(int broker) {
+    if (!nextLeader.equals(OptionalInt.of(broker))) {
+      decided(broker);
+    }
+    led = true;
+    keepWhatTheLeaderHas();
+  }
+
+  /**
+   * A broker that leads with the very log that was saved from its disk has truncated none of it.
+   */
+  private void keepWhatTheLeaderHas() {
+    for (Saved event : savedInOutage) {
+      if (led
+          && nextLeader.equals(OptionalInt.of(event.span().broker()))
+          && leaderEnd.equals(OptionalLong.of(end(event)))) {
+        kept.add(event);
+      }
+    }
+  }
+
+  void returnedWhole(int broker) {
+    remote.returnedWhole();
+    savedInOutage.stream().filter(one -> one.span().broker() == broker).forEach(kept::add);
+  }
+
+  /** Another election may truncate what was restored so far. */
+  void elected() {
+    beforeElection = accounts.size();
+  }
+
+  /**
+   * No salvage preceded that election, so what was restored is pending until a restore finds it.
+   */
+  void mayHaveLostRestored() {
+    List<FateRange> pending =
+        restoredTo(id.topic()).stream().map(range -> range.withFate(Fate.PENDING)).toList();
+    if (!pending.isEmpty()) {
+      add(
+          new IncidentEvent.Accounted(
+              id, id.topic(), List.of(), pending, /* running= */ false, Optional.empty()));
+    }
+    elected();
+  }
+
+  /** What was restored to a topic since the partition's last lossy election. */
+  List<FateRange> restoredSinceElection(String topic) {
+    FateLayers layers = new FateLayers();
+    accounts.stream()
+        .limit(accounts.size() - beforeElection)
+        .filter(one -> one.topic().equals(topic))
+        .forEach(one -> layers.addBelow(one.fates()));
+    return layers.toList().stream().filter(range -> range.fate() == Fate.RESTORED).toList();
+  }
+
+  void collected(int broker) {
+    collected.add(broker);
+  }
+
+  boolean isCollected(int broker) {
+    return collected.contains(broker);
+  }
+
+  private static List<FateRange> whole(Fate fate, RecordSpan span) {
+    return List.of(
+        new FateRange(
+            fate,
+            span.broker(),
+            FateLayers.ANY_EPOCH,
+            span.fromOffset(),
+            span.toOffset(),
+            span.records(),
+            /* mixed= */ false));
+  }
+
+  Set<String> directories() {
+    return directories;
+  }
+
+  /** Without their details, which {@link #balance} sums up. */
+  List<Saved> saved() {
+    if (saved.isEmpty()) {
+      return List.of();
+    }
+    return saved.stream()
+        .filter(one -> one.span().records() > 0)
+        .map(one -> new Saved(one.span(), one.directory()))
+        .distinct()
+        .toList();
+  }
+
+  private FateLayers accountsOf(String topic) {
+    FateLayers layers = new FateLayers();
+    accounts.stream()
+        .filter(one -> one.topic().equals(topic))
+        .forEach(one -> layers.addBelow(one.fates()));
+    return layers;
+  }
+
+  private List<FateRange> restoredTo(String topic) {
+    return accountsOf(topic).toList().stream()
+        .filter(range -> range.fate() == Fate.RESTORED)
+        .toList();
+  }
+
+  private List<String> targets() {
+    Set<String> topics = new LinkedHashSet<>();
+    accounts.forEach(account -> topics.add(account.topic()));
+    return List.copyOf(topics);
+  }
+
+  List<Restored> restored() {
+    List<Restored> restored = new ArrayList<>();
+    for (String topic : targets()) {
+      for (FateRange range : restoredTo(topic)) {
+        restored.add(new Restored(span(range), topic));
+      }
+    }
+    return restored;
+  }
+
+  /** Write times are known only for whole saved ranges. */
+  private RecordSpan span(FateRange range) {
+    return saved.stream()
+        .map(Saved::span)
+        .filter(
+            span ->
+                span.broker() == range.broker()
+                    && span.fromOffset() == range.fromOffset()
+                    && span.records() == range.records())
+        .findFirst()
+        .orElseGet(
+            () ->
+                new RecordSpan(
+                    id,
+                    range.broker(),
+                    range.fromOffset(),
+                    range.toOffset(),
+                    range.records(),
+                    Optional.empty(),
+                    Optional.empty()));
+  }
+
+  List<FateRange> fates() {
+    if (saved.isEmpty() && accounts.isEmpty()) {
+      return List.of();
+    }
+    FateLayers source = accountsOf(id.topic());
+    FateLayers layers = new FateLayers();
+    List<String> others = targets().stream().filter(topic -> !topic.equals(id.topic())).toList();
+    if (!others.isEmpty()) {
+      layers.addBelow(
+          source.toList().stream().filter(range -> range.fate() != Fate.PENDING).toList());
+      others.forEach(
+          topic ->
+              layers.addBelow(
+                  restoredTo(topic).stream().map(range -> range.withFate(Fate.COPIED)).toList()));
+    }
+    layers.addBelow(source.toList());
+    others.forEach(
+        topic ->
+            layers.addBelow(
+                accountsOf(topic).toList().stream()
+                    .filter(range -> range.fate() != Fate.PENDING && range.fate() != Fate.RESTORED)
+                    .toList()));
+    // Copies of what the leader has kept are not lost. The longest replica knows best how
+    // transactions ended.
+    saved.stream()
+        .sorted(
+            Comparator.<Saved, Boolean>comparing(kept::contains)
+                .thenComparingLong(PartitionLedger::end)
+                .reversed())
+        .forEach(one -> layers.addBelow(fatesWhenSaved(one)));
+    return layers.toList();
+  }
+
+  private List<FateRange> fatesWhenSaved(Saved one) {
+    List<FateRange> fates =
+        one.detail()
+            .map(SavedContent.Detail::fates)
+            .orElseGet(() -> whole(id.internal() ? Fate.INTERNAL : Fate.PENDING, one.span()));
+    return kept.contains(one)
+        ? fates.stream().map(range -> range.withFate(Fate.NOT_TRUNCATED)).toList()
+        : fates;
+  }
+
+  private static OptionalInt lastEpoch(Saved event) {
+    return event.detail().stream()
+        .flatMap(detail -> detail.fates().stream())
+        .mapToInt(FateRange::leaderEpoch)
+        .max();
+  }
+
+  private static long end(Saved one) {
+    return covered(one).stream().mapToLong(Offsets::to).reduce(one.span().toOffset(), Math::max);
+  }
+
+  private static List<Offsets> covered(Saved one) {
+    return one.detail()
+        .map(SavedContent.Detail::covered)
+        .orElseGet(() -> List.of(new Offsets(one.span().fromOffset(), one.span().toOffset())));
+  }
+
+  /** The unsaved offsets that the leader lacks, unless an election has counted its loss. */
+  private List<Gone> uncounted(List<LogTail> unsaved, List<Outage> outages, OptionalInt leader) {
+    for (Outage outage : outages) {
+      DataLoss loss = outage.impact().map(Impact::loss).orElse(DataLoss.UNKNOWN);
+      if (outage.state().open() || loss.lost().orElse(0) + loss.abandoned() > 0) {
+        return List.of();
+      }
+    }
+    List<Offsets> covered = new ArrayList<>();
+    saved.forEach(range -> covered.addAll(covered(range)));
+    List<Gone> gone = new ArrayList<>();
+    for (LogTail tail : unsaved) {
+      if (!leader.equals(OptionalInt.of(tail.broker()))) {
+        Offsets offsets = new Offsets(tail.from(), tail.to());
+        offsets.without(covered).forEach(hole -> gone.add(Gone.of(hole)));
+        covered.add(offsets);
+      }
+    }
+    return gone;
+  }
+
+  long savedInOutage(Offsets wanted) {
+    List<Offsets> covered = new ArrayList<>();
+    savedInOutage.forEach(event -> covered.addAll(covered(event)));
+    return wanted.within(covered);
+  }
+
+  /**
+   * @param savable the unsaved offsets that a stopped broker may still have
+   */
+  SalvageBalance balance(List<Outage> outages, List<LogTail> unsaved, List<Offsets> savable) {
+    List<Gone> gone = new ArrayList<>();
+    List<FateRange> fates = fates();
+    int previousEpoch = Integer.MIN_VALUE;
+    for (Outage outage : outages) {
+      int after = previousEpoch;
+      // Where no disk was read, remote segments show how far the lost log reached at least.
+      long remoteEnd = outages.size() == 1 ? remote.lostEnd(outage.leader()) : 0;
+      outage
+          .impact()
+          .ifPresent(
+              impact ->
+                  gone.addAll(
+                      gone(
+                          impact,
+                          remoteEnd,
+                          fates,
+                          epoch ->
+                              epoch < 0
+                                  || outage.leaderEpoch() < 0
+                                  || (epoch > after && epoch <= outage.leaderEpoch()))));
+      previousEpoch =
+          outage.impact().filter(impact -> !impact.loss().none()).isPresent()
+              ? outage.leaderEpoch()
+              : after;
+    }
+    Optional<IncidentEvent.Accounted> last = Optional.ofNullable(accounts.peekFirst());
+    OptionalInt leader =
+        outages.isEmpty() ? OptionalInt.empty() : outages.get(outages.size() - 1).leader();
+    gone.addAll(uncounted(unsaved, outages, leader));
+    long intact = 0;
+    for (Offsets part : remote.intact(leader)) {
+      intact += part.to() - part.from();
+    }
+    return new SalvageBalance(
+        id.partition(),
+        fates,
+        gone,
+        interrupted(),
+        last.flatMap(IncidentEvent.Accounted::stoppedBy),
+        remote.open(leader),
+        intact,
+        untracked(),
+        savable);
+  }
+
+  /**
+   * @param epochs those in which the history that this election cut was written
+   */
+  private List<Gone> gone(
+      Impact impact, long remoteEnd, List<FateRange> fates, IntPredicate epochs) {
+    List<Saved> own = new ArrayList<>(saved);
+    own.removeIf(event -> !lastEpoch(event).stream().allMatch(epochs));
+    List<Offsets> covered = new ArrayList<>();
+    own.forEach(one -> covered.addAll(covered(one)));
+    for (FateRange range : fates) {
+      if (own.isEmpty() && range.fate() != Fate.ABANDONED && epochs.test(range.leaderEpoch())) {
+        covered.add(new Offsets(range.fromOffset(), range.toOffset()));
+      }
+    }
+    DataLoss loss = impact.loss();
+    List<Integer> unread = new ArrayList<>(loss.unreadBrokers());
+    unread.removeAll(collected);
+    OptionalLong none = OptionalLong.empty();
+    if (impact.fromOffset().isEmpty()) {
+      OptionalLong offsets =
+          unread.isEmpty() && covered.isEmpty() && untracked().isEmpty() ? loss.lost() : none;
+      return unread.isEmpty() && loss.lost().equals(OptionalLong.of(0))
+          ? List.of()
+          : List.of(new Gone(none, none, offsets, unread));
+    }
+    List<Gone> gone = new ArrayList<>();
+    long from = impact.fromOffset().getAsLong();
+    long end = Math.max(remoteEnd, from + loss.lost().orElse(0) - loss.older());
+    for (Offsets part : covered) {
+      end = Math.max(end, part.to());
+    }
+    long to = impact.toOffset().orElse(end);
+    if (loss.older() > 0) {
+      gone.add(new Gone(none, none, OptionalLong.of(loss.older()), List.of()));
+    }
+    for (Offsets hole : new Offsets(from, to).without(covered)) {
+      gone.add(Gone.of(hole));
+    }
+    if (!unread.isEmpty()) {
+      gone.add(new Gone(OptionalLong.of(to), none, none, unread));
+    }
+    return gone;
+  }
+
+  /** The directory whose unrestored records lead up to this offset. */
+  Optional<String> directoryBefore(long offset) {
+    for (Saved one : saved) {
+      long from = one.span().fromOffset();
+      boolean leadsUp = from < offset && offset <= end(one);
+      if (leadsUp
+          && fates().stream()
+              .anyMatch(
+                  range ->
+                      range.fate() == Fate.PENDING
+                          && range.fromOffset() < offset
+                          && from < range.toOffset())) {
+        return Optional.of(one.directory());
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The last directory in which these records were saved from their beginning. */
+  Optional<String> directoryOf(FateRange range) {
+    return saved.stream()
+        .filter(
+            one ->
+                one.span().broker() == range.broker()
+                    && one.span().fromOffset() < range.toOffset()
+                    && range.fromOffset() < one.span().toOffset())
+        .reduce(
+            (earlier, later) ->
+                later.span().fromOffset()
+                        > Math.max(range.fromOffset(), earlier.span().fromOffset())
+                    ? earlier
+                    : later)
+        .map(Saved::directory)
+        .or(() -> directories.stream().findFirst());
+  }
+
+  /** A run that could not read the target does not settle what a killed one wrote. */
+  private boolean interrupted() {
+    for (IncidentEvent.Accounted account : accounts) {
+      if (account.running() || !account.fates().isEmpty() || account.stoppedBy().isEmpty()) {
+        return account.running();
+      }
+    }
+    return false;
+  }
+
+  /** Empty once a later salvage or restore has accounted for the records. */
+  Optional<IncidentEvent.Untracked> untracked() {
+    return untracked.filter(any -> saved.isEmpty() && accounts.isEmpty());
+  }
+}

@@ -1,0 +1,92 @@
+package dev.kafkarecovery.journal;
+
+import com.fasterxml.jackson.annotation.JsonIgnore;
+import com.fasterxml.jackson.annotation.JsonProperty;
+import dev.kafkarecovery.plan.RemoteRange;
+import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Where the records that one partition lost are now.
+ *
+ * @param fates every saved record once, however many replicas held it
+ * @param gone lost offsets that were not saved
+ * @param interrupted a restore began and did not record its end, so it may have written more
+ * @param stoppedBy why the last restore did not finish
+ * @param remote what is still to be copied from remote storage
+ * @param intactRemote offsets that the leader has only there, in segments within its own history
+ * @param untracked set if a release that did not journal it may have saved and restored records
+ * @param onStoppedDisks unsaved offsets that were seen on brokers which have not served since
+ */
+public record SalvageBalance(
+    int partition,
+    List<FateRange> fates,
+    List<Gone> gone,
+    boolean interrupted,
+    Optional<String> stoppedBy,
+    @JsonIgnore List<RemoteRange> remote,
+    @JsonIgnore long intactRemote,
+    @JsonIgnore Optional<IncidentEvent.Untracked> untracked,
+    @JsonIgnore List<Offsets> onStoppedDisks) {
+  /**
+   * Lost offsets that no salvage directory holds. What is unknown is empty.
+   *
+   * @param toOffset exclusive
+   * @param unreadBrokers whose disks may still hold them
+   */
+  public record Gone(
+      OptionalLong fromOffset,
+      OptionalLong toOffset,
+      OptionalLong offsets,
+      List<Integer> unreadBrokers) {
+    static Gone of(Offsets range) {
+      return new Gone(
+          OptionalLong.of(range.from()),
+          OptionalLong.of(range.to()),
+          OptionalLong.of(range.to() - range.from()),
+          List.of());
+    }
+  }
+
+  /** Released schemas know applications' own topics only as internal ones. */
+  @JsonProperty("fates")
+  List<FateRange> releasedFates() {
+    List<FateRange> released = new ArrayList<>();
+    for (FateRange range : fates) {
+      boolean ofApplication =
+          range.fate() == Fate.APPLICATION_STATE || range.fate() == Fate.OUT_OF_ORDER;
+      released.add(ofApplication ? range.withFate(Fate.INTERNAL) : range);
+    }
+    return released;
+  }
+
+  public long records(Fate fate) {
+    return fates.stream().filter(range -> range.fate() == fate).mapToLong(FateRange::records).sum();
+  }
+
+  /** How many of these offsets were last seen in remote storage. */
+  public long remote(Gone lost) {
+    long offsets = 0;
+    for (RemoteRange range : remote) {
+      if (range.lost()) {
+        long to = Math.min(range.to(), lost.toOffset().orElse(0));
+        offsets += Math.max(0, to - Math.max(range.from(), lost.fromOffset().orElse(0)));
+      }
+    }
+    return offsets;
+  }
+
+  /** How many of the others can still be saved from a disk. */
+  public long onStoppedDisks(Gone lost) {
+    if (lost.fromOffset().isEmpty() || lost.toOffset().isEmpty()) {
+      return 0;
+    }
+    Offsets range = new Offsets(lost.fromOffset().getAsLong(), lost.toOffset().getAsLong());
+    return Math.min(range.within(onStoppedDisks), range.to() - range.from() - remote(lost));
+  }
+}

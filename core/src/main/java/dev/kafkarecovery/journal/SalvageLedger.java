@@ -1,0 +1,424 @@
+package dev.kafkarecovery.journal;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.repairs.RepairEvent;
+import dev.kafkarecovery.journal.repairs.Unfinished;
+import dev.kafkarecovery.plan.RemoteRange;
+import dev.kafkarecovery.salvage.Fate;
+import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import dev.kafkarecovery.salvage.Unrestored;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.EnumMap;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** What the journals say about saved and restored records. */
+public final class SalvageLedger {
+  private final Map<TopicPartition, PartitionLedger> partitions = new TreeMap<>();
+
+  /**
+   * Of earlier incidents, as far as their directories hold records that are still to be restored.
+   */
+  private final Map<TopicPartition, PartitionLedger> earlier = new TreeMap<>();
+
+  /** The directories whose records the operator does not want restored. */
+  private final Set<Path> dismissed = new HashSet<>();
+
+  private final Set<Integer> collecting = new TreeSet<>();
+
+  private final ApplicationLedger applications = new ApplicationLedger();
+
+  SalvageLedger() {}
+
+  public ApplicationLedger applications() {
+    return applications;
+  }
+
+  void take(IncidentEvent event) {
+    applications.take(event);
+    followLeader(event);
+    if (event instanceof IncidentEvent.Saved saved) {
+      open(saved.span().partition()).add(saved);
+      if (!dismissed.isEmpty()) {
+        dismissed.remove(Path.of(saved.directory()));
+      }
+    } else if (event instanceof IncidentEvent.Restored restored) {
+      open(restored.span().partition()).add(restored);
+    } else if (event instanceof IncidentEvent.Accounted account) {
+      account(account);
+    } else if (event instanceof IncidentEvent.Remote remote) {
+      open(remote.range().id()).remote().add(remote.range());
+    } else if (event instanceof IncidentEvent.Segments segments) {
+      open(segments.id()).remote().add(segments);
+    } else if (event instanceof IncidentEvent.Untracked old) {
+      open(old.id()).add(old);
+    } else if (event instanceof IncidentEvent.Dismissed done && done.work() == Unfinished.RECORDS) {
+      Path named = Path.of(done.subject());
+      restorable().stream()
+          .filter(one -> one.equals(named) || root(one).equals(named))
+          .forEach(dismissed::add);
+    } else if (event instanceof IncidentEvent.Decided decided && !decided.impact().loss().none()) {
+      Optional.ofNullable(partitions.get(decided.id())).ifPresent(PartitionLedger::elected);
+      Optional.ofNullable(earlier.get(decided.id())).ifPresent(PartitionLedger::elected);
+    } else if (event instanceof IncidentEvent.Settled settled && settled.returnedWhole()) {
+      Optional.ofNullable(partitions.get(settled.id()))
+          .ifPresent(ledger -> ledger.returnedWhole(settled.leader().orElseThrow()));
+    } else if (event instanceof IncidentEvent.Collected disk) {
+      disk.complete().forEach(id -> open(id).collected(disk.broker()));
+      if (disk.running()) {
+        collecting.add(disk.broker());
+      } else {
+        collecting.remove(disk.broker());
+      }
+    }
+  }
+
+  private void followLeader(IncidentEvent event) {
+    if (event instanceof IncidentEvent.Decided decided && partitions.containsKey(decided.id())) {
+      of(decided.id()).decided(decided.leader());
+    } else if (event instanceof IncidentEvent.Repairs repair
+        && repair.event() instanceof RepairEvent.Diverged diverged
+        && partitions.containsKey(diverged.divergence().id())) {
+      of(diverged.divergence().id()).leaderEndsAt(diverged.divergence().leaderEnd());
+    } else if (event instanceof IncidentEvent.Settled settled
+        && settled.leader().isPresent()
+        && partitions.containsKey(settled.id())) {
+      of(settled.id()).ledBy(settled.leader().getAsInt());
+    }
+  }
+
+  /**
+   * @param later whether it came after the election whose records may have been restored
+   */
+  void electedByOthers(TopicPartition id, boolean later) {
+    applications.lostRecords();
+    if (later) {
+      Optional.ofNullable(partitions.get(id)).ifPresent(PartitionLedger::mayHaveLostRestored);
+      Optional.ofNullable(earlier.get(id)).ifPresent(PartitionLedger::mayHaveLostRestored);
+    }
+  }
+
+  void wentOffline(TopicPartition id) {
+    Optional.ofNullable(partitions.get(id)).ifPresent(PartitionLedger::wentOffline);
+  }
+
+  /** One restore can cover the records of this incident and of earlier ones. */
+  private void account(IncidentEvent.Accounted account) {
+    PartitionLedger old = earlier.get(account.id());
+    if (old == null || Collections.disjoint(old.directories(), account.directories())) {
+      open(account.id()).add(account);
+      return;
+    }
+    Map<Boolean, List<String>> directories =
+        account.directories().stream()
+            .collect(Collectors.partitioningBy(old.directories()::contains));
+    boolean onlyOld =
+        directories.getOrDefault(false, List.of()).isEmpty()
+            && Collections.disjoint(of(account.id()).directories(), account.directories());
+    Map<Boolean, List<FateRange>> fates =
+        account.fates().stream()
+            .collect(Collectors.partitioningBy(range -> onlyOld || old.holds(range)));
+    for (boolean isOld : onlyOld ? List.of(true) : List.of(true, false)) {
+      (isOld ? old : open(account.id()))
+          .add(
+              new IncidentEvent.Accounted(
+                  account.id(),
+                  account.topic(),
+                  directories.getOrDefault(isOld, List.of()),
+                  fates.getOrDefault(isOld, List.of()),
+                  account.running(),
+                  account.stoppedBy()));
+    }
+  }
+
+  /** Forgets all but the directories with records that are still to be restored. */
+  void newIncident() {
+    partitions.forEach(
+        (id, ledger) -> earlier.computeIfAbsent(id, PartitionLedger::new).addAll(ledger));
+    partitions.clear();
+    collecting.clear();
+    Set<Path> needed = pending().keySet();
+    earlier
+        .values()
+        .removeIf(
+            ledger -> ledger.directories().stream().map(Path::of).noneMatch(needed::contains));
+  }
+
+  /** The events that give the same unfinished work of earlier incidents. */
+  List<IncidentEvent> earlierEvents() {
+    return Stream.concat(
+            Stream.concat(
+                applications.events().stream(),
+                earlier.values().stream().flatMap(PartitionLedger::events)),
+            directories(earlier).stream()
+                .filter(dismissed::contains)
+                .map(one -> new IncidentEvent.Dismissed(Unfinished.RECORDS, one.toString())))
+        .toList();
+  }
+
+  private PartitionLedger open(TopicPartition id) {
+    return partitions.computeIfAbsent(id, PartitionLedger::new);
+  }
+
+  PartitionLedger of(TopicPartition id) {
+    return partitions.getOrDefault(id, new PartitionLedger(id));
+  }
+
+  public Set<TopicPartition> partitions() {
+    return Collections.unmodifiableSet(partitions.keySet());
+  }
+
+  /** How many of these offsets were saved since the partition last went offline. */
+  public long savedOffsets(TopicPartition id, long from, long to) {
+    return of(id).savedInOutage(new Offsets(from, to));
+  }
+
+  /** Each once, however many replicas held it. */
+  public long savedRecords(TopicPartition id) {
+    return of(id).fates().stream().mapToLong(FateRange::records).sum();
+  }
+
+  /** Those of them that belong to aborted transactions. */
+  public long abortedRecords(TopicPartition id) {
+    return of(id).fates().stream()
+        .filter(range -> range.fate() == Fate.ABORTED)
+        .mapToLong(FateRange::records)
+        .sum();
+  }
+
+  /** What a report cannot cover because it was not journalled. */
+  List<String> unfinished() {
+    return Stream.concat(
+            collecting.stream()
+                .map(
+                    "the end of the salvage of broker %d, which was killed or is still running. Save its disk again"
+                        ::formatted),
+            partitions.values().stream()
+                .filter(one -> one.untracked().isPresent())
+                .limit(1)
+                .map(
+                    any ->
+                        "what a release before 0.3.0 saved and restored. A restore counts the records of its salvage directory"))
+        .toList();
+  }
+
+  /** Every directory in which records of this incident were saved. */
+  public List<Path> directories() {
+    return directories(partitions);
+  }
+
+  private static List<Path> directories(Map<TopicPartition, PartitionLedger> ledgers) {
+    return ledgers.values().stream()
+        .flatMap(one -> one.directories().stream())
+        .distinct()
+        .map(Path::of)
+        .toList();
+  }
+
+  /**
+   * Those, and the directories that earlier incidents left to restore, unless they are dismissed.
+   */
+  public List<Path> restorable() {
+    Set<Path> needed = earlier.isEmpty() ? Set.of() : pending().keySet();
+    return Stream.concat(
+            directories(earlier).stream().filter(needed::contains), directories().stream())
+        .distinct()
+        .filter(one -> !dismissed.contains(one))
+        .toList();
+  }
+
+  /** Where the copies of remote segments were saved that have to be restored before this offset. */
+  public Optional<Path> segmentsBefore(TopicPartition id, long offset) {
+    if (segments(id).isEmpty()) {
+      return Optional.empty();
+    }
+    return of(id).directoryBefore(offset).map(Path::of).filter(one -> !dismissed.contains(one));
+  }
+
+  /** The records of a partition that were restored to a topic since its last election. */
+  public List<FateRange> restored(TopicPartition source, String topic) {
+    List<FateRange> restored = new ArrayList<>();
+    for (Map<TopicPartition, PartitionLedger> ledgers : List.of(earlier, partitions)) {
+      PartitionLedger ledger = ledgers.get(source);
+      if (ledger != null) {
+        restored.addAll(ledger.restoredSinceElection(topic));
+      }
+    }
+    return restored;
+  }
+
+  /** How many records of this incident have each fate, without those that are dismissed. */
+  public Map<Fate, Long> totals() {
+    Map<Fate, Long> totals = new EnumMap<>(Fate.class);
+    partitions
+        .values()
+        .forEach(
+            one ->
+                one.fates().stream()
+                    .filter(
+                        range ->
+                            dismissed.isEmpty()
+                                || one.directoryOf(range)
+                                    .map(Path::of)
+                                    .filter(dismissed::contains)
+                                    .isEmpty())
+                    .forEach(range -> totals.merge(range.fate(), range.records(), Long::sum)));
+    return totals;
+  }
+
+  /** Whether this broker's disk was compared with the partition's leader in full, and saved. */
+  public boolean collected(TopicPartition id, int broker) {
+    return of(id).isCollected(broker);
+  }
+
+  /** The partitions that had offsets only in remote storage. */
+  public Set<TopicPartition> tiered() {
+    return partitions.keySet().stream()
+        .filter(id -> of(id).remote().any())
+        .collect(Collectors.toSet());
+  }
+
+  /** Those offsets under this leader, whether or not they were copied since. */
+  public List<RemoteRange> remote(TopicPartition id, int leader) {
+    return of(id).remote().all(OptionalInt.of(leader));
+  }
+
+  /** The last comparison of a partition's remote segments with its leader. */
+  public Optional<IncidentEvent.Segments> segments(TopicPartition id) {
+    return of(id).remote().compared();
+  }
+
+  /** Whether these remote offsets need no copy any more if this broker leads. */
+  public boolean settles(RemoteRange range, int leader) {
+    return of(range.id()).remote().unsaved(range, OptionalInt.of(leader)).isEmpty();
+  }
+
+  /** Whether they still need one, and the operator has not given them up. */
+  public boolean toCopy(RemoteRange range, int leader) {
+    List<Offsets> givenUp =
+        segments(range.id()).map(IncidentEvent.Segments::dismissed).orElse(List.of());
+    return of(range.id()).remote().unsaved(range, OptionalInt.of(leader)).stream()
+        .anyMatch(left -> !left.without(givenUp).isEmpty());
+  }
+
+  /** Whether every offset that is known to be lost under this leader is saved or dismissed. */
+  public boolean nothingToCopy(TopicPartition id, int leader) {
+    return of(id).remote().open(OptionalInt.of(leader)).stream().noneMatch(RemoteRange::lost);
+  }
+
+  public boolean anySavedFrom(int broker) {
+    return partitions.values().stream()
+        .flatMap(one -> one.saved().stream())
+        .anyMatch(one -> one.span().broker() == broker);
+  }
+
+  /**
+   * The records still to restore, in the order for that. Several run folders are named by their
+   * parent.
+   */
+  List<Unrestored> unrestored() {
+    List<Path> all = restorable();
+    Map<Path, Long> siblings =
+        new HashMap<>(
+            all.stream()
+                .collect(Collectors.groupingBy(SalvageLedger::root, Collectors.counting())));
+    // A parent that also holds an earlier incident would restore too much.
+    siblings.keySet().removeIf(root -> !all.containsAll(Salvage.runFolders(root)));
+    Map<Path, Map<TopicPartition, Long>> pending = new LinkedHashMap<>();
+    pending()
+        .forEach(
+            (directory, records) -> {
+              Map<TopicPartition, Long> sums =
+                  pending.computeIfAbsent(
+                      siblings.getOrDefault(root(directory), 0L) > 1 ? root(directory) : directory,
+                      any -> new TreeMap<>());
+              records.forEach((id, count) -> sums.merge(id, count, Long::sum));
+            });
+    Set<Path> first = new HashSet<>();
+    for (TopicPartition id : tiered()) {
+      of(id)
+          .saved()
+          .forEach(one -> segmentsBefore(id, one.span().fromOffset()).ifPresent(first::add));
+    }
+    return pending.entrySet().stream()
+        .sorted(
+            Comparator.comparing((Map.Entry<Path, ?> one) -> !first.contains(one.getKey()))
+                .thenComparing(Map.Entry::getKey))
+        .map(
+            one ->
+                new Unrestored(
+                    one.getKey(),
+                    one.getValue().values().stream().mapToLong(Long::longValue).sum(),
+                    one.getValue().keySet()))
+        .toList();
+  }
+
+  private Map<Path, Map<TopicPartition, Long>> pending() {
+    Map<Path, Map<TopicPartition, Long>> pending = new LinkedHashMap<>();
+    for (Map<TopicPartition, PartitionLedger> ledgers : List.of(earlier, partitions)) {
+      ledgers.forEach(
+          (id, ledger) -> {
+            for (FateRange range : ledger.fates()) {
+              if (range.fate() == Fate.PENDING) {
+                ledger
+                    .directoryOf(range)
+                    .map(Path::of)
+                    .filter(directory -> !dismissed.contains(directory))
+                    .ifPresent(
+                        directory ->
+                            pending
+                                .computeIfAbsent(directory, any -> new TreeMap<>())
+                                .merge(id, range.records(), Long::sum));
+              }
+            }
+          });
+    }
+    return pending;
+  }
+
+  private static Path root(Path directory) {
+    Path parent = directory.getParent();
+    return parent != null && Salvage.isRunFolder(directory) ? parent : directory;
+  }
+
+  /** The directory with this partition's records that are restored only if their topic is named. */
+  public Optional<Path> withheldIn(TopicPartition id) {
+    PartitionLedger ledger = of(id);
+    for (FateRange range : ledger.fates()) {
+      if (range.fate() == Fate.APPLICATION_STATE) {
+        return ledger
+            .directoryOf(range)
+            .map(Path::of)
+            .filter(directory -> !dismissed.contains(directory));
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** How many salvaged records are restored only if the operator chooses them. */
+  public long optionalRecords() {
+    Map<Fate, Long> totals = totals();
+    return Fate.OPTIONAL.stream().mapToLong(fate -> totals.getOrDefault(fate, 0L)).sum();
+  }
+
+  /** The parts of a tiered log share a directory, so that one restore has them all in order. */
+  public Optional<Path> sharedDirectory() {
+    List<Path> used = tiered().isEmpty() ? List.of() : directories();
+    return used.isEmpty() ? Optional.empty() : Optional.of(used.get(used.size() - 1));
+  }
+}

@@ -1,0 +1,54 @@
+package dev.kafkarecovery.journal;
+
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.salvage.SavedRange;
+import dev.kafkarecovery.salvage.TruncatedRange;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** The ranges that this incident has saved, and whose files are still in place. */
+public final class SavedRanges {
+  private final Map<TopicPartition, List<SavedRange>> ranges = new HashMap<>();
+
+  public SavedRanges(IncidentHistory history) {
+    for (Path directory : history.salvage().directories()) {
+      try {
+        for (SavedRange saved : Salvage.read(directory).ranges()) {
+          if (saved.files().stream()
+              .allMatch(
+                  file ->
+                      saved.directory(directory).resolve(file.name()).toFile().length()
+                          == file.bytes())) {
+            ranges.computeIfAbsent(saved.range().partition(), id -> new ArrayList<>()).add(saved);
+          }
+        }
+      } catch (SalvageException e) {
+        // Records in a directory that was moved or damaged count as not saved.
+      }
+    }
+  }
+
+  public List<SavedRange> of(TopicPartition id) {
+    return ranges.getOrDefault(id, List.of());
+  }
+
+  public boolean hold(LogTail tail) {
+    for (SavedRange saved : of(tail.id())) {
+      TruncatedRange range = saved.range();
+      boolean sameLog = range.broker() == tail.broker() && range.topicId().equals(tail.topicId());
+      if (sameLog
+          && range.from() <= tail.from()
+          && range.to() == tail.to()
+          && tail.mayEndIn(saved.lastEpoch())) {
+        return true;
+      }
+    }
+    return false;
+  }
+}

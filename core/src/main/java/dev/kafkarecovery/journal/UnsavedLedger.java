@@ -1,0 +1,113 @@
+package dev.kafkarecovery.journal;
+
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.cluster.Uptimes;
+import dev.kafkarecovery.journal.repairs.Unfinished;
+import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.salvage.SavedRange.Offsets;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.stream.Collectors;
+
+/** The records on stopped brokers that were seen to be unsaved. They outlast their incident. */
+public final class UnsavedLedger {
+  private final Set<LogTail> open = new LinkedHashSet<>();
+
+  /** By their ranges. */
+  private final Map<LogTail, LogTail> dismissed = new LinkedHashMap<>();
+
+  /**
+   * Those that a check of this incident saw. A check also journals which partitions are offline.
+   */
+  private final Set<LogTail> checked = new LinkedHashSet<>();
+
+  UnsavedLedger() {}
+
+  void take(IncidentEvent event) {
+    if (event instanceof IncidentEvent.Unsaved unsaved) {
+      open.addAll(unsaved.found());
+      unsaved.saved().forEach(open::remove);
+      unsaved.saved().forEach(checked::remove);
+    } else if (IncidentHistory.isCheck(event)) {
+      checked.addAll(open);
+    } else if (event instanceof IncidentEvent.Dismissed done && done.work() == Unfinished.UNSAVED) {
+      open.stream()
+          .filter(tail -> tail.subject().equals(done.subject()))
+          .forEach(tail -> dismissed.put(tail.range(), tail));
+      open.removeIf(this::isDismissed);
+    }
+  }
+
+  /** Neither saved nor dismissed, as far as the journals know. */
+  public Set<LogTail> open() {
+    return Collections.unmodifiableSet(open);
+  }
+
+  void newIncident() {
+    checked.clear();
+  }
+
+  /** What the checks of this incident found unsaved, also if it was dismissed since. */
+  Map<TopicPartition, List<LogTail>> checked() {
+    return checked.stream().collect(Collectors.groupingBy(LogTail::id));
+  }
+
+  /**
+   * The offsets that were seen on disks, unless they are dismissed or their brokers serve again.
+   */
+  Map<TopicPartition, List<Offsets>> savable(
+      Collection<ForeignElection> elections, Uptimes uptimes) {
+    List<LogTail> tails = new ArrayList<>(open);
+    for (ForeignElection election : elections) {
+      for (ForeignElection.Tail tail : election.tails()) {
+        if (!tail.truncated()) {
+          tails.add(
+              new LogTail(
+                  election.id(), election.topicId(), tail.broker(), tail.from(), tail.to()));
+        }
+      }
+    }
+    Map<TopicPartition, List<Offsets>> savable = new HashMap<>();
+    for (LogTail tail : tails) {
+      if (!isDismissed(tail) && !uptimes.serving(tail.broker())) {
+        savable
+            .computeIfAbsent(tail.id(), id -> new ArrayList<>())
+            .add(new Offsets(tail.from(), tail.to()));
+      }
+    }
+    return savable;
+  }
+
+  /** Whether some are open, and the checks of this incident saw none of them. */
+  boolean allNew() {
+    return !open.isEmpty() && Collections.disjoint(checked, open);
+  }
+
+  public boolean isDismissed(LogTail tail) {
+    LogTail known = dismissed.get(tail.range());
+    return known != null && tail.mayEndIn(known.epoch());
+  }
+
+  /** The events that give the same state. */
+  List<IncidentEvent> events() {
+    List<LogTail> all = new ArrayList<>(open);
+    all.addAll(dismissed.values());
+    List<IncidentEvent> events = new ArrayList<>();
+    if (!all.isEmpty()) {
+      events.add(new IncidentEvent.Unsaved(all, List.of()));
+    }
+    dismissed
+        .values()
+        .forEach(
+            tail -> events.add(new IncidentEvent.Dismissed(Unfinished.UNSAVED, tail.subject())));
+    return events;
+  }
+}

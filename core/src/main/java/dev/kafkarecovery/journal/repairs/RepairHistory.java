@@ -1,0 +1,456 @@
+package dev.kafkarecovery.journal.repairs;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.GroupCommit;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.SettingKey;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.repairs.RepairEvent.CommitSeen;
+import dev.kafkarecovery.journal.repairs.RepairEvent.Moving;
+import dev.kafkarecovery.journal.repairs.RepairEvent.Setting;
+import dev.kafkarecovery.plan.Divergence;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** The state that the repair events of a cluster add up to. */
+public final class RepairHistory {
+  /** For so long an election is evidence about commits, unless its journal is named. */
+  public static final Duration EVIDENCE = Duration.ofDays(14);
+
+  /** A result, with when and by whom it was journalled. */
+  public record Entry(Instant at, String by, RepairResult result) {}
+
+  /** What a check found, and since when. */
+  public record LastCheck(Instant at, List<FindingSummary> findings) {}
+
+  /** Who made an election. */
+  public enum Origin {
+    JOURNALLED,
+    FOREIGN,
+    /** Somebody else, and its divergence is the lowest that is possible. */
+    NOT_LOCATED,
+    /** A replica has records that the leader lacks, as it may after a clean election too. */
+    UNPROVEN
+  }
+
+  /**
+   * A divergence, and the groups that were compared with it.
+   *
+   * @param at when it was journalled, which for an election by others may be much later
+   */
+  public record Election(
+      Divergence divergence, Instant at, List<RepairEvent.Examined> examined, Origin origin) {
+    public boolean examined(String group) {
+      for (RepairEvent.Examined one : examined) {
+        if (one.all() != one.groups().contains(group)) {
+          return true;
+        }
+      }
+      return false;
+    }
+
+    /** Whether it holds for groups that did not exist then. */
+    public boolean fullyExamined() {
+      return examined.stream().anyMatch(RepairEvent.Examined::all);
+    }
+  }
+
+  private record CommitKey(String group, TopicPartition id) {}
+
+  private final Map<TopicPartition, List<Election>> elections = new HashMap<>();
+  private final ForeignLedger foreign = new ForeignLedger();
+  private final Map<CommitKey, CommitSeen> commits = new LinkedHashMap<>();
+  private final Map<CommitKey, GroupCommit> kept = new HashMap<>();
+  private final Set<String> abandoned = new HashSet<>();
+
+  private final Set<TopicPartition> earlierMoves = new HashSet<>();
+  private final Set<String> accepted = new HashSet<>();
+  private final Map<SettingKey, Setting> settings = new LinkedHashMap<>();
+  private final Map<TopicPartition, Moving> moves = new HashMap<>();
+  private final Map<List<Object>, Entry> results = new LinkedHashMap<>();
+  private final Map<TopicPartition, RepairEvent.Swapping> swaps = new HashMap<>();
+  private final Map<TopicPartition, Set<String>> storedGroups = new HashMap<>();
+  private final Map<TopicPartition, RepairEvent.Recreating> recreations = new HashMap<>();
+
+  /** Finished recreations. A check that read the cluster before the journal can still see them. */
+  private final Map<TopicPartition, List<Integer>> reduced = new HashMap<>();
+
+  private final List<LastCheck> checks = new ArrayList<>();
+
+  private AffectedGroups affected = new AffectedGroups();
+
+  public void take(RepairEvent event, Instant at, String by) {
+    affected.take(event);
+    if (event instanceof RepairEvent.Diverged one) {
+      List<Election> known =
+          elections.computeIfAbsent(one.divergence().id(), any -> new ArrayList<>(1));
+      storedGroups.remove(one.divergence().id());
+      known.removeIf(old -> old.divergence().epoch() >= one.divergence().epoch());
+      known.add(new Election(one.divergence(), at, new ArrayList<>(), Origin.JOURNALLED));
+    } else if (event instanceof RepairEvent.Foreign one) {
+      foreign.replace(one);
+    } else if (event instanceof CommitSeen one) {
+      // The first sighting of a commit knows of the earliest election that concerns it.
+      commits.merge(
+          new CommitKey(one.group(), one.id()),
+          one,
+          (old, next) ->
+              old.offset() == next.offset() && old.epoch() < next.epoch()
+                  ? new CommitSeen(
+                      old.group(),
+                      old.id(),
+                      old.offset(),
+                      old.rewindTo(),
+                      old.epoch(),
+                      old.predates() || next.predates(),
+                      next.epochless())
+                  : next);
+      kept.remove(new CommitKey(one.group(), one.id()));
+    } else if (event instanceof RepairEvent.CommitClosed one) {
+      CommitKey key = new CommitKey(one.group(), one.id());
+      commits.remove(key);
+      one.kept().ifPresent(commit -> kept.put(key, commit));
+    } else if (event instanceof RepairEvent.Examined one) {
+      one.partitions()
+          .forEach(id -> withUnproven(id).forEach(election -> election.examined().add(one)));
+    } else if (event instanceof RepairEvent.GroupsStored one) {
+      storedGroups.putIfAbsent(one.coordinator(), one.groups());
+    } else if (event instanceof RepairEvent.Accepted one) {
+      accepted.add(one.group());
+    } else if (event instanceof Setting one) {
+      settings.put(one.key(), one);
+    } else if (event instanceof RepairEvent.SettingClosed one) {
+      settings.remove(one.key());
+    } else if (event instanceof Moving one) {
+      moves.put(one.id(), one);
+      earlierMoves.remove(one.id());
+      reduced.remove(one.id());
+
+      report(
+          ReplicaMove.planned(one.id(), one.from(), one.to())
+              .as(RepairResult.Status.UNVERIFIED, ""),
+          at,
+          by);
+    } else if (event instanceof RepairEvent.MoveClosed one) {
+      moves.remove(one.id());
+    } else if (event instanceof RepairEvent.Readded one) {
+      Optional.ofNullable(recreations.remove(one.id()))
+          .ifPresent(done -> reduced.put(one.id(), done.without()));
+    } else if (event instanceof RepairEvent.Recreating one) {
+      recreations.put(one.id(), one);
+    } else if (event instanceof RepairEvent.Swapping one) {
+      swaps.put(one.id(), one);
+    } else if (event instanceof RepairEvent.Reported one) {
+      report(one.result(), at, by);
+    } else if (event instanceof RepairEvent.Checked one) {
+      checks.add(new LastCheck(at, one.findings()));
+    }
+  }
+
+  private void report(RepairResult result, Instant at, String by) {
+    // A change that was sent and is now found in place was done by the run that sent it.
+    results.merge(
+        result.what().identity(),
+        new Entry(at, by, result),
+        (old, next) ->
+            result.status() == RepairResult.Status.NOT_NEEDED && old.result().sent()
+                ? new Entry(old.at(), old.by(), result.done())
+                : next);
+    if (result.what() instanceof RepairChange.Move move && result.success()) {
+      moves.remove(move.id());
+    } else if (result.what() instanceof RepairChange.Advance advance
+        && result.status() != RepairResult.Status.UNVERIFIED) {
+      swaps.remove(advance.id());
+    } else if (result.what() instanceof RepairChange.Abandon abandon) {
+      abandoned.add(abandon.transactionalId());
+    }
+  }
+
+  /** A disk that was read after the election can show that the histories part earlier. */
+  public void salvaged(TopicPartition id, long from, long to) {
+    List<Election> known = journalled(id);
+    if (known.isEmpty()) {
+      return;
+    }
+    Election last = known.get(known.size() - 1);
+    Divergence divergence = last.divergence();
+    if (from < divergence.lowest()
+        && to > divergence.leaderEnd()
+        && divergence.branches().stream().anyMatch(branch -> branch.to().isEmpty())) {
+      known.set(
+          known.size() - 1,
+          new Election(
+              divergence.with(
+                  new Divergence.Branch(from, OptionalLong.of(to), /* current= */ false)),
+              last.at(),
+              last.examined(),
+              last.origin()));
+    }
+  }
+
+  /** Forgets what belongs to the last report. Evidence and what is left to undo stay. */
+  public void newIncident() {
+    results.clear();
+    accepted.clear();
+    earlierMoves.addAll(moves.keySet());
+    checks.clear();
+    affected = new AffectedGroups();
+  }
+
+  /** The events from which a later incident learns what is left to do, or was decided for good. */
+  public List<RepairEvent> unfinished() {
+    List<RepairEvent> events = new ArrayList<>(commits.values());
+    kept.forEach(
+        (key, commit) ->
+            events.add(new RepairEvent.CommitClosed(key.group(), key.id(), Optional.of(commit))));
+    abandoned.forEach(
+        id ->
+            events.add(
+                new RepairEvent.Reported(
+                    RepairResult.planned(new RepairChange.Abandon(id)).done())));
+    events.addAll(settings.values());
+    events.addAll(moves.values());
+    events.addAll(swaps.values());
+    events.addAll(recreations.values());
+    return events;
+  }
+
+  /**
+   * The groups that a partition of __consumer_offsets stored when it first served after its
+   * election.
+   */
+  public Optional<Set<String>> storedGroups(TopicPartition coordinator) {
+    return Optional.ofNullable(storedGroups.get(coordinator));
+  }
+
+  /** Forgets the elections until this time. The commits that they put in doubt stay. */
+  public void forgetElections(Instant until) {
+    elections.values().forEach(all -> all.removeIf(one -> !one.at().isAfter(until)));
+    elections.values().removeIf(List::isEmpty);
+    foreign.forget(until);
+  }
+
+  /** Those of the journalled runs, oldest first. */
+  public List<Election> journalled(TopicPartition id) {
+    return elections.getOrDefault(id, List.of());
+  }
+
+  public ForeignLedger foreign() {
+    return foreign;
+  }
+
+  /** Whoever made them, oldest first. */
+  public List<Election> elections(TopicPartition id) {
+    return foreign.merged(id, journalled(id), /* unproven= */ false);
+  }
+
+  private List<Election> withUnproven(TopicPartition id) {
+    return foreign.merged(id, journalled(id), /* unproven= */ true);
+  }
+
+  /** The elections of this partition, if its topic was not recreated since. */
+  public List<Election> elections(PartitionHealth partition) {
+    return ofTopic(partition, elections(partition.id()));
+  }
+
+  /** The same, and the changes of leader that may have been clean but left a divergence. */
+  public List<Election> withUnproven(PartitionHealth partition) {
+    return ofTopic(partition, withUnproven(partition.id()));
+  }
+
+  private static List<Election> ofTopic(PartitionHealth partition, List<Election> all) {
+    List<Election> own = new ArrayList<>(1);
+    for (Election election : all) {
+      String topicId = election.divergence().topicId();
+      if (topicId.isEmpty() || topicId.equals(partition.topicId())) {
+        own.add(election);
+      }
+    }
+    return own;
+  }
+
+  /** Whether an election may have removed records of this partition that clients had seen. */
+  public boolean diverged(PartitionHealth partition) {
+    for (Election election : elections(partition)) {
+      if (!election.divergence().branches().isEmpty()) {
+        return !partition.offline();
+      }
+    }
+    return false;
+  }
+
+  /** The partitions in which an election has cut a log that was not read. */
+  public Set<TopicPartition> withUnreadLogs() {
+    Set<TopicPartition> ids = new HashSet<>(elections.keySet());
+    foreign.proven().forEach(one -> ids.add(one.id()));
+    ids.removeIf(
+        id ->
+            elections(id).stream()
+                .flatMap(one -> one.divergence().branches().stream())
+                .allMatch(branch -> branch.to().isPresent()));
+    return ids;
+  }
+
+  public Optional<Instant> lastElection() {
+    Stream<Instant> journalled =
+        elections.values().stream().flatMap(List::stream).map(Election::at);
+    Stream<Instant> others = foreign.proven().stream().flatMap(one -> one.at().stream());
+    return Stream.concat(journalled, others).max(Comparator.naturalOrder());
+  }
+
+  public Optional<CommitSeen> seen(String group, TopicPartition id) {
+    return Optional.ofNullable(commits.get(new CommitKey(group, id)));
+  }
+
+  public boolean kept(String group, TopicPartition id, long offset) {
+    GroupCommit commit = kept.get(new CommitKey(group, id));
+    return commit != null && commit.offset() == offset;
+  }
+
+  public boolean abandoned(String transactionalId) {
+    return abandoned.contains(transactionalId);
+  }
+
+  public boolean accepted(String group) {
+    return accepted.contains(group);
+  }
+
+  /** The temporary settings that were not seen to be restored. */
+  public Map<SettingKey, Setting> settings() {
+    return Collections.unmodifiableMap(settings);
+  }
+
+  /** The reassignment that this tool began, if it was not seen to complete. */
+  public Optional<Moving> move(TopicPartition id) {
+    return Optional.ofNullable(moves.get(id));
+  }
+
+  /**
+   * The same if only its first step was sent, in this incident, and the brokers that it leaves are
+   * still down.
+   */
+  public Optional<Moving> partlySent(PartitionHealth partition) {
+    return move(partition.id())
+        .filter(move -> !earlierMoves.contains(move.id()))
+        .filter(move -> ReplicaMove.partlySent(partition, move.from(), move.to()))
+        .filter(
+            move ->
+                partition.replicas().stream()
+                    .allMatch(id -> move.to().contains(id) || partition.down().contains(id)));
+  }
+
+  /**
+   * Ends the moves that have completed, and those whose partitions became healthy on other
+   * replicas, as when a broker returns.
+   */
+  public List<RepairEvent> endedMoves(ClusterHealth health) {
+    List<RepairEvent> events = new ArrayList<>();
+    for (Moving move : moves.values()) {
+      PartitionHealth now = health.partitions().get(move.id());
+      if (now == null
+          || recreating(now).isPresent()
+          || now.replicas().equals(reduced.get(move.id()))
+          || !health.reassignmentsKnown()
+          || !now.down().isEmpty()
+          || now.reassignment().inFlight()) {
+        continue;
+      }
+      RepairResult planned = ReplicaMove.planned(move.id(), move.from(), move.to());
+      if (!now.replicas().containsAll(move.to())) {
+        events.add(new RepairEvent.MoveClosed(move.id()));
+        events.add(
+            new RepairEvent.Reported(
+                planned.skipped(
+                    "not completed: its replicas are %s, and all are live"
+                        .formatted(now.replicas()))));
+      } else if (now.served() && ReplicaMove.completed(now, move.to())) {
+        events.add(new RepairEvent.Reported(planned.as(RepairResult.Status.NOT_NEEDED, "")));
+      }
+    }
+    return events;
+  }
+
+  /** Ends the recreations that no run saw complete, and whose followers are now in sync. */
+  public List<RepairEvent> endedRecreations(ClusterHealth health) {
+    List<RepairEvent> events = new ArrayList<>();
+    for (Entry entry : results.values()) {
+      if (entry.result().status() == RepairResult.Status.UNVERIFIED
+          && entry.result().what() instanceof RepairChange.Recreate recreate) {
+        Optional<PartitionHealth> now = health.partition(recreate.id());
+        if (now.isPresent() && now.get().served() && now.get().isr().contains(recreate.broker())) {
+          events.add(
+              new RepairEvent.Reported(entry.result().as(RepairResult.Status.NOT_NEEDED, "")));
+          if (recreations.containsKey(recreate.id())) {
+            events.add(new RepairEvent.Readded(recreate.id()));
+          }
+        }
+      }
+    }
+    return events;
+  }
+
+  /** The swap of two replicas that was not seen to be undone, unless they have changed since. */
+  public Optional<RepairEvent.Swapping> swap(PartitionHealth partition) {
+    return swaps.isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(swaps.get(partition.id()))
+            .filter(one -> List.of(one.before(), one.swapped()).contains(partition.replicas()));
+  }
+
+  /** The replica that was removed from this partition and not added again. */
+  public Optional<RepairEvent.Recreating> recreating(PartitionHealth partition) {
+    return recreations.isEmpty()
+        ? Optional.empty()
+        : Optional.ofNullable(recreations.get(partition.id()))
+            .filter(one -> one.without().equals(partition.replicas()));
+  }
+
+  /** Whether the last attempt at this change failed. */
+  public boolean failed(RepairChange change) {
+    Entry last = results.get(change.identity());
+    return last != null && last.result().status() == RepairResult.Status.FAILED;
+  }
+
+  /** Whether this change was sent and not seen since. */
+  public boolean unverified(RepairChange change) {
+    Entry last = results.get(change.identity());
+    return last != null && last.result().status() == RepairResult.Status.UNVERIFIED;
+  }
+
+  public List<Entry> results() {
+    return List.copyOf(results.values());
+  }
+
+  public Optional<LastCheck> lastCheck() {
+    return checks.isEmpty() ? Optional.empty() : Optional.of(checks.get(checks.size() - 1));
+  }
+
+  /** The checks of this incident whose findings differed from the ones before, oldest first. */
+  public List<LastCheck> checks() {
+    return List.copyOf(checks);
+  }
+
+  public AffectedGroups affectedGroups() {
+    return affected;
+  }
+
+  public boolean anyElection() {
+    return anyJournalled() || foreign.any();
+  }
+
+  public boolean anyJournalled() {
+    return !elections.isEmpty();
+  }
+}

@@ -1,0 +1,17 @@
+package dev.kafkarecovery.journal.repairs;
+
+/** What stays among the findings until it is done or dismissed. */
+public enum Unfinished {
+  /** Salvaged records that are not restored; named by their directory. */
+  RECORDS,
+  /** Records that a stopped broker would remove when it starts, and that are not saved. */
+  UNSAVED,
+  /** A temporary setting. */
+  SETTINGS,
+  /** What could not be read of a journal. */
+  JOURNALS,
+  /**
+   * Steps in an application, which this tool cannot see; named by topic, application or connector.
+   */
+  APPLICATIONS
+}

@@ -1,0 +1,340 @@
+package dev.kafkarecovery.node;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.BrokerStart;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.common.DebugLog;
+import dev.kafkarecovery.common.Ticker;
+import dev.kafkarecovery.host.HostException;
+import dev.kafkarecovery.node.DiskInspection.FromLog;
+import dev.kafkarecovery.node.causes.Cause;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.BrokerSite;
+import dev.kafkarecovery.node.disk.DiskCheck;
+import dev.kafkarecovery.node.disk.NodeDisk;
+import dev.kafkarecovery.node.log.BrokerLog;
+import dev.kafkarecovery.node.log.BrokerRun;
+import dev.kafkarecovery.node.log.LogFeed;
+import dev.kafkarecovery.node.log.LogSources;
+import dev.kafkarecovery.node.log.LogVerdict;
+import java.io.IOException;
+import java.nio.file.InvalidPathException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Reads one broker's log and checks its disk again and again. Each has a thread of its own, since
+ * either can hang.
+ */
+final class BrokerInspection implements AutoCloseable {
+  private static final Duration LOG_INTERVAL = Duration.ofMillis(500);
+  private static final Duration DISK_INTERVAL = Duration.ofSeconds(3);
+
+  /** How long the disk waits for the log, which may name its directories and its fault. */
+  private static final Duration LOG_WAIT = Duration.ofSeconds(10);
+
+  private final Broker broker;
+  private final LogSources logs;
+  private final BrokerDisks disks;
+  private final DiskInspection inspection;
+  private final List<Thread> threads =
+      List.of(new Thread(this::followLog, "broker-log"), new Thread(this::checkDisk, "disk-check"));
+  private final CrashLoop crashLoop = new CrashLoop(System::nanoTime);
+  private final CountDownLatch logRead = new CountDownLatch(1);
+
+  /** Wakes the thread that publishes the result, and the one that reads the disk. */
+  private final Semaphore diskChanged = new Semaphore(0);
+
+  private final Semaphore logChanged = new Semaphore(0);
+  private volatile FromLog fromLog = FromLog.NOTHING;
+  private volatile boolean starting;
+  private volatile boolean beforeLoading;
+  private volatile Optional<DiskCheck> disk = Optional.empty();
+  private volatile Optional<Diagnosis> diagnosis = Optional.empty();
+  private volatile Optional<BrokerRecovery> latest = Optional.empty();
+  private Optional<LogFeed> feed = Optional.empty();
+  private List<String> loggedDirectories = List.of();
+  private boolean lockSeen;
+  private Set<Cause> stuckOn = Set.of();
+  private OptionalLong logOwner = OptionalLong.empty();
+
+  BrokerInspection(
+      Broker broker, LogSources logs, BrokerDisks disks, StartInspector.Clusters clusters) {
+    this.broker = broker;
+    this.logs = logs;
+    this.disks = disks;
+    inspection = new DiskInspection(broker.id(), disks, clusters);
+  }
+
+  BrokerInspection start() {
+    for (Thread thread : threads) {
+      thread.setDaemon(true);
+      thread.start();
+    }
+    return this;
+  }
+
+  /** Empty before the first reading. */
+  Optional<BrokerRecovery> latest() {
+    return latest;
+  }
+
+  private BrokerSite site() throws InterruptedException {
+    try {
+      return disks.site(broker).get();
+    } catch (ExecutionException e) {
+      DebugLog.failure("finding a broker's files", e);
+      throw new HostException(
+          String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+    }
+  }
+
+  private void checkDisk() {
+    try {
+      var unused = logRead.await(LOG_WAIT.toMillis(), TimeUnit.MILLISECONDS);
+      while (true) {
+        long began = System.nanoTime();
+        logChanged.drainPermits();
+        diagnosis = Optional.of(diagnose(fromLog));
+        diskChanged.release();
+        long pause =
+            Math.max(
+                DISK_INTERVAL.toMillis(),
+                10 * Math.min(3_000, Ticker.SYSTEM.since(began).toMillis()));
+        unused = logChanged.tryAcquire(pause, TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private Diagnosis diagnose(FromLog log) throws InterruptedException {
+    String problem;
+    try {
+      BrokerSite site = site();
+      if (!site.directories().isEmpty()) {
+        NodeDisk read = inspection.read(site, log);
+        disk = Optional.of(read.check());
+        // Its lock may be invisible from here.
+        boolean runs = starting || read.running();
+
+        return runs
+            ? inspection.diagnoseRunning(read, log, beforeLoading)
+            : inspection.diagnose(read, log);
+      }
+      boolean searchedClaims =
+          disks
+              .podOfFiles(broker.id())
+              .filter(pod -> !pod.claims().isEmpty() && pod.state() != NodePod.State.READY)
+              .isPresent();
+      if (searchedClaims) {
+        return inspection.diagnoseEmptyClaims(log);
+      }
+      problem = site.problem();
+    } catch (IOException | HostException | InvalidPathException e) {
+      problem = String.valueOf(e.getMessage());
+    } catch (RuntimeException e) {
+      DebugLog.failure("evaluating a broker's disk", e);
+      problem = "it could not be evaluated (%s)".formatted(e.getClass().getSimpleName());
+    }
+    return inspection.diagnoseUnread(
+        log,
+        problem.isEmpty() ? List.of() : List.of("Its disk was not read: %s.".formatted(problem)));
+  }
+
+  private void followLog() {
+    try {
+      while (true) {
+        // A pod tells sooner than its disk whether Kafka runs.
+        Optional<DiskCheck> checked =
+            disk.filter(any -> pod().map(pod -> pod.runs() == any.running()).orElse(true));
+        Optional<BrokerRecovery> read = byLog(checked).map(byLog -> withPod(byLog, checked));
+        if (read.isPresent()) {
+          tellDisk(read.get());
+          BrokerRecovery whole = withDisk(read.get(), checked);
+          latest = Optional.of(pod().map(pod -> crashLoop.steady(whole, pod)).orElse(whole));
+        }
+        var unused = diskChanged.tryAcquire(LOG_INTERVAL.toMillis(), TimeUnit.MILLISECONDS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    } finally {
+      feed.ifPresent(LogFeed::close);
+    }
+  }
+
+  private Optional<NodePod> pod() {
+    return disks.pods().flatMap(pods -> pods.of(broker.id()));
+  }
+
+  private BrokerRecovery withPod(BrokerRecovery byLog, Optional<DiskCheck> checked) {
+    Optional<NodePod> pod = pod();
+    return pod.isPresent() ? PodEvidence.add(byLog, pod.get()) : unlessEnded(byLog, checked);
+  }
+
+  /** A broker holds its lock while it loads logs. Once the lock was seen, its absence counts. */
+  private BrokerRecovery unlessEnded(BrokerRecovery byLog, Optional<DiskCheck> checked) {
+    boolean locked = checked.filter(DiskCheck::running).isPresent();
+    lockSeen |= locked;
+    boolean loading =
+        byLog.state() == BrokerRecovery.State.RECOVERING
+            || byLog.state() == BrokerRecovery.State.LOADED;
+    if (locked || !lockSeen || !loading) {
+      return byLog;
+    }
+    // It may have been restarted since the lock was looked at, so it does not count as down.
+    String detail = "its process seems to have ended while it was starting";
+    return new BrokerRecovery(
+        broker.id(),
+        BrokerRecovery.State.UNKNOWN,
+        OptionalInt.empty(),
+        OptionalInt.empty(),
+        Observed.unknown(Reason.RECOVERING, detail),
+        byLog.restarts(),
+        detail,
+        byLog.start());
+  }
+
+  private void tellDisk(BrokerRecovery byLog) {
+    FromLog now = new FromLog(byLog.start().faults(), stuckOn, loggedDirectories, logOwner);
+    boolean changed = !now.equals(fromLog) || starting != byLog.comingBack();
+    fromLog = now;
+    starting = byLog.comingBack();
+    // Without its log, nothing shows that it has begun to load.
+    beforeLoading =
+        byLog.state() == BrokerRecovery.State.STARTING
+            || (pod().isEmpty() && byLog.state() == BrokerRecovery.State.UNKNOWN);
+    if (changed) {
+      logChanged.release();
+    }
+    logRead.countDown();
+  }
+
+  private Optional<BrokerRecovery> byLog(Optional<DiskCheck> checked) throws InterruptedException {
+    try {
+      feed = feed.isPresent() ? feed : logs.command(broker, disks);
+      if (feed.isEmpty()) {
+        BrokerSite site = site();
+        feed = logs.file(broker, site);
+        if (feed.isEmpty()) {
+          return Optional.of(
+              LogVerdict.unknown(
+                  broker.id(),
+                  Reason.NOT_REQUESTED,
+                  site.host().remote()
+                      ? "its server.log is in none of the usual places: add --broker-log or --broker-log-command"
+                      : ""));
+        }
+      }
+      LogFeed source = feed.get();
+      synchronized (source) {
+        Optional<LogFeed.Reading> read = source.read();
+        if (read.isEmpty()) {
+          return Optional.empty();
+        }
+        // A file of several brokers, or of another one, names other directories.
+        Optional<BrokerLog> own =
+            read.get()
+                .logs()
+                .of(broker.id())
+                .asOptional()
+                .filter(log -> log.namesOnly(broker.id()));
+        loggedDirectories = own.map(BrokerLog::directories).orElse(List.of());
+        List<BrokerRun> runs = own.map(BrokerLog::runs).orElse(List.of());
+        stuckOn = runs.isEmpty() ? Set.of() : runs.get(runs.size() - 1).stuckOn();
+        logOwner = logOwner.isPresent() ? logOwner : source.owner();
+        return Optional.of(
+            LogVerdict.of(broker.id(), read.get(), checked, /* alone= */ pod().isPresent()));
+      }
+    } catch (IOException | HostException | InvalidPathException e) {
+      return Optional.of(
+          LogVerdict.unknown(broker.id(), Reason.FAILED, String.valueOf(e.getMessage())));
+    } catch (RuntimeException e) {
+      DebugLog.failure("evaluating a broker's log", e);
+      // Else the thread would end, and its last reading would stand for good. The message may quote
+      // the log.
+      return Optional.of(
+          LogVerdict.unknown(
+              broker.id(),
+              Reason.FAILED,
+              "its log could not be evaluated (%s)".formatted(e.getClass().getSimpleName())));
+    }
+  }
+
+  private BrokerRecovery withDisk(BrokerRecovery byLog, Optional<DiskCheck> checked) {
+    List<StartFault> logged = byLog.start().faults();
+    // What was decided before the log changed is no longer known to hold.
+    Optional<Diagnosis> current = diagnosis.filter(one -> one.logged().equals(logged));
+    Diagnosis known = current.orElse(Diagnosis.ofLog(logged, List.of()));
+    List<StartFault> faults = known.faults();
+    List<String> notes = new ArrayList<>(byLog.start().notes());
+    known.notes().stream()
+        .filter(note -> byLog.detail().isEmpty() || !note.contains(byLog.detail()))
+        .forEach(notes::add);
+    if (byLog.timeLeft().isUnknown(Reason.NOT_REQUESTED) && !byLog.detail().isEmpty()) {
+      notes.add("I%s.".formatted(byLog.detail().substring(1)));
+    }
+    boolean locked = checked.filter(DiskCheck::running).isPresent();
+    boolean diskChecked =
+        known
+            .verdict()
+            .filter(
+                one -> !one.has(StartRisk.Kind.RUNNING) && !one.has(StartRisk.Kind.DISK_NOT_READ))
+            .isPresent();
+    BrokerStart start =
+        new BrokerStart(
+            faults,
+            byLog.start().loadedEnds(),
+            notes,
+            diskChecked,
+            current.isEmpty(),
+            known.verdict(),
+            known.remedy());
+    if (faults.isEmpty() || byLog.comingBack() || byLog.silent()) {
+      return (locked && byLog.timeLeft().isUnknown(Reason.NOT_REQUESTED) ? byLock() : byLog)
+          .with(start);
+    }
+    String detail = "will not start: " + start.why();
+    return new BrokerRecovery(
+        broker.id(),
+        BrokerRecovery.State.UNKNOWN,
+        OptionalInt.empty(),
+        OptionalInt.empty(),
+        Observed.unknown(Reason.NOT_LIVE, detail),
+        byLog.restarts(),
+        detail,
+        start);
+  }
+
+  private BrokerRecovery byLock() {
+    String detail = "a process holds its lock: it is starting, or cut off";
+    return new BrokerRecovery(
+        broker.id(),
+        BrokerRecovery.State.UNKNOWN,
+        OptionalInt.empty(),
+        OptionalInt.empty(),
+        Observed.unknown(Reason.RECOVERING, detail),
+        0,
+        detail);
+  }
+
+  @Override
+  public void close() {
+    threads.forEach(Thread::interrupt);
+  }
+}

@@ -1,0 +1,25 @@
+package dev.kafkarecovery.node;
+
+import dev.kafkarecovery.cluster.LogTail;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The records that some brokers' disks have and others lack. Without a controller nothing tells
+ * which replica will lead, so a start may truncate any of them.
+ *
+ * @param clusterId that of most of the disks
+ * @param unread the brokers with a log that could not be compared
+ * @param directory a new salvage directory for the tails; empty if none is known
+ */
+public record DiskDifferences(
+    String clusterId, List<LogTail> tails, Set<Integer> unread, Optional<Path> directory) {
+  public static final DiskDifferences NONE =
+      new DiskDifferences("", List.of(), Set.of(), Optional.empty());
+
+  public DiskDifferences withTails(List<LogTail> others) {
+    return new DiskDifferences(clusterId, others, unread, directory);
+  }
+}

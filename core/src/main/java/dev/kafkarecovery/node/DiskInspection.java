@@ -1,0 +1,204 @@
+package dev.kafkarecovery.node;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.Remedy;
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.node.causes.Cause;
+import dev.kafkarecovery.node.causes.Causes;
+import dev.kafkarecovery.node.causes.ClusterView;
+import dev.kafkarecovery.node.causes.Evidence;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.BrokerSite;
+import dev.kafkarecovery.node.disk.DiskCheck;
+import dev.kafkarecovery.node.disk.NodeDisk;
+import dev.kafkarecovery.node.disk.NodeLayout;
+import dev.kafkarecovery.node.log.BrokerRun;
+import dev.kafkarecovery.node.log.LogFeed;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+
+/** Reads one node's disk again and again, and diagnoses it. Its methods block. */
+final class DiskInspection {
+  private static final StartVerdict NO_WARNINGS = new StartVerdict(List.of(), List.of(), Set.of());
+
+  private final int node;
+  private final BrokerDisks disks;
+  private final StartInspector.Clusters clusters;
+  private Optional<NodeDisk> last = Optional.empty();
+
+  /** What spoke against a start when the disk was last judged. */
+  private StartVerdict warnings = NO_WARNINGS;
+
+  /** Stays while the disk does, so that the undo on the screen fits a script that was copied. */
+  private String suffix = "";
+
+  /**
+   * What the node's log contributes.
+   *
+   * @param stuckOn see {@link BrokerRun#stuckOn}
+   * @param directories the log directories that it last named; may be empty
+   * @param owner see {@link LogFeed#owner}
+   */
+  record FromLog(
+      List<StartFault> faults, Set<Cause> stuckOn, List<String> directories, OptionalLong owner) {
+    static final FromLog NOTHING =
+        new FromLog(List.of(), Set.of(), List.of(), OptionalLong.empty());
+  }
+
+  DiskInspection(int node, BrokerDisks disks, StartInspector.Clusters clusters) {
+    this.node = node;
+    this.disks = disks;
+    this.clusters = clusters;
+  }
+
+  /** Lists the directories and reads their small files. */
+  NodeDisk read(BrokerSite site, FromLog log) throws IOException {
+    // A recovery changes the files, and its work was measured at the first reading.
+    if (last.isPresent()
+        && last.get().running()
+        && DiskCheck.running(site.host(), last.get().layout().directories())) {
+      return last.get();
+    }
+    NodeLayout layout =
+        NodeLayout.of(site, node, log.directories().stream().map(Path::of).toList());
+    NodeDisk now = NodeDisk.read(site.host(), node, layout, last, disks);
+    if (last.isPresent() && !now.running() && now.differsFrom(last.get())) {
+      disks.reload(node);
+      suffix = "";
+    }
+    if (now.running() && last.isPresent() && !last.get().running()) {
+      disks.started(node);
+    }
+    last = Optional.of(now);
+    return now;
+  }
+
+  /**
+   * The files of a running node change, so they are judged only where they confirm what its start
+   * is stuck on. Kafka retries a wrong cluster ID for a minute, and then is often restarted at
+   * once.
+   */
+  private Diagnosis confirmStuck(NodeDisk disk, FromLog log)
+      throws IOException, InterruptedException {
+    if (log.stuckOn().stream().anyMatch(cause -> cause.probe().isPresent())) {
+      Diagnosis found = diagnose(disk, log);
+      if (found.faults().stream().map(Causes::of).anyMatch(log.stuckOn()::contains)) {
+        return disk.running() ? found.whileRunning() : found;
+      }
+    }
+    return Diagnosis.ofRunning(log.faults());
+  }
+
+  /**
+   * A supervisor may have started the node, and it can still be stopped, so its warnings stay.
+   *
+   * @param beforeLoading Kafka has not touched its partitions yet, so they can be judged now
+   */
+  Diagnosis diagnoseRunning(NodeDisk disk, FromLog log, boolean beforeLoading)
+      throws IOException, InterruptedException {
+    if (beforeLoading) {
+      var unused = diagnose(disk, log);
+    }
+    return confirmStuck(disk, log).with(warnings);
+  }
+
+  /** For a node whose disk was not read. */
+  Diagnosis diagnoseUnread(FromLog log, List<String> notes) throws InterruptedException {
+    Diagnosis found = Diagnosis.ofLog(log.faults(), notes);
+    if (log.faults().stream().noneMatch(Causes::needsController)) {
+      return found;
+    }
+    Optional<Cluster> cluster = open(() -> new BrokerDisks(List.of()));
+    try {
+      boolean active = cluster.isPresent() && ClusterLookup.hasController(cluster.get());
+      return active ? found.withActiveController() : found;
+    } finally {
+      cluster.ifPresent(Cluster::close);
+    }
+  }
+
+  /** For a pod whose claims were searched, and have no log directory of its node. */
+  Diagnosis diagnoseEmptyClaims(FromLog log) throws InterruptedException {
+    Optional<Set<TopicPartition>> offline = Optional.empty();
+    Optional<Cluster> cluster = open(() -> new BrokerDisks(List.of()));
+    try {
+      if (cluster.isPresent()) {
+        offline = ClusterLookup.offlineOn(cluster.get(), node);
+      }
+    } finally {
+      cluster.ifPresent(Cluster::close);
+    }
+    List<StartRisk> risks =
+        new ArrayList<>(
+            List.of(
+                StartRisk.of(
+                    StartRisk.Kind.DISK_NOT_READ,
+                    "its claims have no log directory of this broker")));
+    if (offline.filter(Set::isEmpty).isEmpty()) {
+      risks.add(StartRisk.of(StartRisk.Kind.CLAIMS_EMPTY, ""));
+    }
+    StartVerdict verdict = new StartVerdict(risks, List.of(), offline.orElse(Set.of()));
+    warnings = verdict.warnings();
+    return new Diagnosis(
+        log.faults(), log.faults(), List.of(), Optional.of(verdict), Optional.empty());
+  }
+
+  /** Compares the disk with the cluster, and rehearses the remedies. */
+  Diagnosis diagnose(NodeDisk disk, FromLog log) throws IOException, InterruptedException {
+    Optional<Cluster> cluster = open(() -> disks.with(disk));
+    try {
+      Optional<ClusterView> view =
+          cluster.isPresent() ? ClusterLookup.of(cluster.get(), disk) : Optional.empty();
+      if (view.flatMap(seen -> seen.snapshot().broker(node)).filter(Broker::serving).isPresent()) {
+        warnings = NO_WARNINGS;
+        return Diagnosis.ofRunning(List.of());
+      }
+      Set<Cause> logged = log.faults().stream().map(Causes::of).collect(Collectors.toSet());
+      if (suffix.isEmpty()) {
+        suffix = Evidence.suffix(disk.host().now());
+      }
+      Diagnosis found =
+          Diagnosis.of(
+              new Evidence(disk, view, logged, ownerOnHost(disk, log), suffix), log.faults());
+      found
+          .remedy()
+          .map(Remedy::after)
+          .or(found::verdict)
+          .ifPresent(one -> warnings = one.warnings());
+      return found;
+    } finally {
+      cluster.ifPresent(Cluster::close);
+    }
+  }
+
+  /** A log on this machine may be a copy, unless the directories that it names are here too. */
+  private static OptionalLong ownerOnHost(NodeDisk disk, FromLog log) throws IOException {
+    for (StartFault fault : log.faults()) {
+      if (!fault.path().isEmpty() && disk.contains(Path.of(fault.path()))) {
+        return log.owner();
+      }
+    }
+    return disk.host().remote() ? log.owner() : OptionalLong.empty();
+  }
+
+  /** Asking a cluster that has never answered would only delay what the disk shows. */
+  private Optional<Cluster> open(Supplier<BrokerDisks> view) {
+    try {
+      return disks.clusterId().isEmpty() ? Optional.empty() : clusters.open(view.get());
+    } catch (ClusterException e) {
+      return Optional.empty();
+    }
+  }
+}

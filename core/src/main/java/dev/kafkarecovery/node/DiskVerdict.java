@@ -1,0 +1,298 @@
+package dev.kafkarecovery.node;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.StartRisk;
+import dev.kafkarecovery.cluster.StartRisk.Kind;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.host.Host;
+import dev.kafkarecovery.node.causes.ClusterView;
+import dev.kafkarecovery.node.causes.Evidence;
+import dev.kafkarecovery.node.disk.LogFolder;
+import dev.kafkarecovery.node.disk.MetadataFolder;
+import dev.kafkarecovery.node.disk.MetadataRecords;
+import dev.kafkarecovery.node.disk.NodeDisk;
+import dev.kafkarecovery.node.disk.RecoveryDamage;
+import dev.kafkarecovery.node.disk.StorageDirectory;
+import dev.kafkarecovery.plan.StartRisks;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+
+/**
+ * Decides what a start on one disk would do. {@link StartRisks} judges the partitions; this adds
+ * what depends on the directories as a whole and on the metadata log. The disk may be a rehearsed
+ * one.
+ */
+final class DiskVerdict {
+  private final Evidence evidence;
+  private final NodeDisk disk;
+  private final List<StartRisk> risks = new ArrayList<>();
+
+  private DiskVerdict(Evidence evidence) {
+    this.evidence = evidence;
+    this.disk = evidence.disk();
+  }
+
+  /** Without regard to the faults that the probes find. */
+  static StartVerdict of(Evidence evidence) {
+    DiskVerdict verdict = new DiskVerdict(evidence);
+    verdict.checkDirectories();
+    verdict.checkMetadataLog();
+    verdict.checkTieredLogs();
+    if (evidence.cluster().isEmpty()) {
+      verdict.checkDiskAlone("no broker answers");
+      return new StartVerdict(verdict.risks, List.of(), Set.of());
+    }
+    return verdict.compare(evidence.cluster().get()).with(verdict.risks);
+  }
+
+  private void add(Kind kind, String detail) {
+    risks.add(StartRisk.of(kind, detail));
+  }
+
+  private void add(Kind kind, Collection<TopicPartition> partitions) {
+    if (!partitions.isEmpty()) {
+      risks.add(new StartRisk(kind, List.copyOf(new TreeSet<>(partitions)), List.of(), ""));
+    }
+  }
+
+  private void checkDirectories() {
+    disk.layout().missing().forEach(path -> add(Kind.DATA_MISSING, path + " does not exist"));
+    if (!disk.layout().doubt().isEmpty()) {
+      add(Kind.DIRECTORIES_UNCONFIRMED, disk.layout().doubt());
+    }
+    disk.unread().stream().limit(1).forEach(why -> add(Kind.DISK_NOT_READ, why));
+  }
+
+  private void checkTieredLogs() {
+    if (disk.directories().stream().noneMatch(StorageDirectory::usesTieredStorage)) {
+      return;
+    }
+    List<TopicPartition> withoutEpochs = new ArrayList<>();
+    for (StorageDirectory directory : disk.directories()) {
+      for (Map.Entry<TopicPartition, LogFolder> entry : directory.logs().entrySet()) {
+        LogFolder log = entry.getValue();
+        Host.Stat epochs = log.files().get(LogFolder.EPOCH_FILE);
+        boolean beginsLater = !log.segments().isEmpty() && log.segments().firstKey() > 0;
+        if (beginsLater && (epochs == null || epochs.size() == 0)) {
+          withoutEpochs.add(entry.getKey());
+        }
+      }
+    }
+    add(Kind.TIERED_EPOCHS_MISSING, withoutEpochs);
+  }
+
+  private void checkMetadataLog() {
+    if (evidence.zooKeeper().orElse(false)) {
+      return;
+    }
+    Optional<StorageDirectory> holder =
+        disk.directories().stream().filter(one -> one.metadataFiles().isPresent()).findFirst();
+    Optional<MetadataRecords> records = disk.metadata().flatMap(MetadataFolder::records);
+    if (holder.isEmpty() || !holder.get().metadataFiles().orElseThrow().hasRecords()) {
+      boolean hasSnapshot = records.filter(known -> known.endOffset() > 0).isPresent();
+      if (evidence.voter().orElse(false) && !hasSnapshot) {
+        add(
+            Kind.HARMS_QUORUM,
+            "it is a controller, and none of the directories that were read has its metadata log");
+      } else if (evidence.voter().isEmpty() && evidence.cluster().isPresent() && holder.isEmpty()) {
+        add(
+            Kind.DIRECTORIES_UNCONFIRMED,
+            "it may be a controller, and its metadata.log.dir was not read");
+      }
+      return;
+    }
+    Optional<String> voterId = evidence.voterDirectoryId();
+    String own = holder.get().meta().directoryId();
+    if (voterId.isPresent()
+        && holder.get().meta().nodeId().isPresent()
+        && !voterId.get().equals(own)) {
+      add(
+          Kind.HARMS_QUORUM,
+          "the quorum knows this voter by another directory ID, " + voterId.get());
+    }
+    if (records.isEmpty()) {
+      if (evidence.voter().orElse(false)) {
+        add(Kind.DISK_NOT_READ, "the metadata log of this controller cannot be read to its end");
+      }
+    } else if (isForeign(records.get())) {
+      add(
+          Kind.HARMS_QUORUM,
+          "the metadata log in %s is not this cluster's".formatted(holder.get().path()));
+    }
+  }
+
+  /** It is ahead of the quorum's leader, or it has topics and none of those that the node holds. */
+  private boolean isForeign(MetadataRecords records) {
+    if (evidence.controllers().filter(known -> records.epoch() > known.epoch()).isPresent()) {
+      return true;
+    }
+    if (evidence.cluster().isEmpty() || records.topicIds().isEmpty()) {
+      return false;
+    }
+    List<PartitionState> known = evidence.cluster().get().snapshot().partitions();
+    boolean holdsPresentTopics = false;
+    for (StorageDirectory directory : disk.directories()) {
+      holdsPresentTopics |= hasPresentTopic(evidence.cluster().get(), directory);
+    }
+    return holdsPresentTopics
+        && known.stream().noneMatch(one -> records.topicIds().contains(one.topicId()));
+  }
+
+  private static boolean hasPresentTopic(ClusterView cluster, StorageDirectory directory) {
+    return directory.logs().values().stream().anyMatch(log -> cluster.partitionOf(log).isPresent());
+  }
+
+  /** The disk's own records of what it held are all that there is to compare it with. */
+  private void checkDiskAlone(String why) {
+    add(Kind.NO_CLUSTER, why);
+    Set<TopicPartition> expected = new HashSet<>();
+    disk.directories().forEach(directory -> expected.addAll(directory.checkpointed()));
+    evidence.records().ifPresent(records -> expected.addAll(records.partitions()));
+    expected.removeIf(id -> disk.logs(id).stream().anyMatch(log -> !log.segments().isEmpty()));
+    add(Kind.DATA_MISSING, expected);
+    if (disk.directories().stream().allMatch(directory -> directory.folders().isEmpty())) {
+      add(Kind.DATA_MISSING, "its directories have no logs");
+    }
+    List<TopicPartition> all = List.copyOf(new TreeSet<>(disk.partitions()));
+    add(Kind.NOT_COMPARED, damage(all).keySet());
+  }
+
+  private StartVerdict compare(ClusterView cluster) {
+    ClusterSnapshot seen = cluster.snapshot();
+    if (seen.has(Gap.Kind.CONTROLLER)) {
+      checkDiskAlone("no controller responds");
+    }
+    if (seen.has(Gap.Kind.TOPIC)) {
+      add(Kind.NOT_COMPARED, "some of its topics are hidden from this user");
+    }
+    disk.directories().forEach(directory -> checkTopics(cluster, directory));
+    List<PartitionState> described = disk.describe(seen.partitions(), cluster.topicPolicies());
+    disk.outdated(described).ifPresent(why -> add(Kind.DIRECTORIES_UNCONFIRMED, why));
+    List<TopicPartition> offline = new ArrayList<>();
+    List<TopicPartition> movedAway = new ArrayList<>();
+
+    for (PartitionState partition : described) {
+      if (!partition.offline()) {
+        continue;
+      }
+      boolean assigned = partition.replica(disk.node()).isPresent();
+      if (assigned) {
+        offline.add(partition.id());
+      }
+      for (LogFolder log : disk.logs(partition.id())) {
+        if (!assigned && log.hasRecords() && cluster.partitionOf(log).isPresent()) {
+          movedAway.add(partition.id());
+        }
+      }
+    }
+    add(Kind.REMOVES_FORMER_REPLICA, movedAway);
+    checkTopicIds(described);
+    add(Kind.LOGS_NOT_FOUND, inOtherDirectories(seen.partitions()));
+    Map<TopicPartition, Long> damage = damage(offline);
+    List<PartitionState> verified = new ArrayList<>();
+    for (PartitionState partition : described) {
+      Long offset = damage.get(partition.id());
+      verified.add(offset == null ? partition : partition.damagedAt(disk.node(), offset));
+    }
+    return StartRisks.of(disk.node(), seen.with(verified), cluster.topicPolicies());
+  }
+
+  /** Such a folder is usually of a deleted topic, but its ID may be what is wrong. */
+  private void checkTopicIds(List<PartitionState> partitions) {
+    List<TopicPartition> ids = new ArrayList<>();
+    for (PartitionState partition : partitions) {
+      boolean absent =
+          partition
+              .replica(disk.node())
+              .filter(own -> own.log().isUnknown(Reason.NO_REPLICA))
+              .isPresent();
+      if (absent && disk.logs(partition.id()).stream().anyMatch(LogFolder::hasRecords)) {
+        ids.add(partition.id());
+      }
+    }
+    if (!ids.isEmpty()) {
+      risks.add(
+          new StartRisk(
+              Kind.UNUSUAL_LOG,
+              ids,
+              List.of(),
+              "the folder has another topic ID; copy it first unless the topic was recreated"));
+    }
+  }
+
+  /** The node's replicas that may be in a directory which was not read, with unsaved records. */
+  private List<TopicPartition> inOtherDirectories(List<PartitionState> partitions) {
+    List<TopicPartition> absent = new ArrayList<>();
+    if (disk.layout().complete()) {
+      return absent;
+    }
+    for (PartitionState partition : partitions) {
+      TopicPartition id = partition.id();
+      if (!partition.offline()
+          && partition.replica(disk.node()).isPresent()
+          && disk.logs(id).isEmpty()) {
+        boolean assignedSince =
+            evidence.records().filter(known -> known.topicId(id).isEmpty()).isPresent();
+        boolean wasHere = disk.directories().stream().anyMatch(directory -> directory.held(id));
+        if (!assignedSince && !wasHere) {
+          absent.add(id);
+        }
+      }
+    }
+    return absent;
+  }
+
+  /**
+   * Kafka removes the logs of topics that the cluster does not have, which is right for its own.
+   */
+  private void checkTopics(ClusterView cluster, StorageDirectory directory) {
+    List<LogFolder> logs =
+        directory.logs().values().stream()
+            .filter(log -> log.hasRecords() && log.topicId().isPresent())
+            .toList();
+    if (logs.isEmpty() || hasPresentTopic(cluster, directory)) {
+      return;
+    }
+
+    boolean wereItsOwn =
+        evidence.records().isPresent()
+            ? logs.stream()
+                .anyMatch(
+                    log ->
+                        evidence.records().get().topicIds().contains(log.topicId().orElseThrow()))
+            : directory.meta().clusterId().equals(cluster.snapshot().clusterId());
+    if (!knowsNode(cluster.snapshot()) || !wereItsOwn) {
+      add(Kind.TOPICS_UNKNOWN, directory.path().toString());
+    }
+  }
+
+  /** A snapshot also lists the nodes that only the operator has named. */
+  private boolean knowsNode(ClusterSnapshot seen) {
+    boolean registered =
+        seen.broker(disk.node())
+            .filter(one -> one.state() != Broker.State.NOT_REGISTERED)
+            .isPresent();
+    return registered
+        || seen.partitions().stream().anyMatch(one -> one.replica(disk.node()).isPresent());
+  }
+
+  private Map<TopicPartition, Long> damage(List<TopicPartition> partitions) {
+    RecoveryDamage damage = RecoveryDamage.of(disk, partitions);
+    add(Kind.NOT_COMPARED, damage.unreadable());
+    if (damage.skippedBytes() > 0) {
+      add(Kind.SEGMENTS_NOT_VERIFIED, "");
+    }
+    return damage.offsets();
+  }
+}

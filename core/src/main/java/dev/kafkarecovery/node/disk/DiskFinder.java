@@ -1,0 +1,457 @@
+package dev.kafkarecovery.node.disk;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterPaths;
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.host.BrokerShells;
+import dev.kafkarecovery.host.HostException;
+import dev.kafkarecovery.host.PerBroker;
+import dev.kafkarecovery.host.ShellCommand;
+import dev.kafkarecovery.host.ShellHost;
+import dev.kafkarecovery.host.kubernetes.Pods;
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+
+/** Finds brokers' log directories behind their shells. Each search has a thread of its own. */
+final class DiskFinder {
+  /** Of Kafka's defaults, its images, Strimzi, Bitnami and Confluent. */
+  private static final List<String> USUAL =
+      List.of(
+          "/var/lib/kafka/data*",
+          "/var/lib/kafka/data*/kafka-log*",
+          "/var/lib/kafka",
+          "/bitnami/kafka/data",
+          "/mnt/data/data*/logs",
+          "/kafka/kafka-logs*",
+          "/data*/kafka*",
+          "/tmp/kafka-logs",
+          "/tmp/kraft-*-logs");
+
+  /**
+   * Their {@code log.dirs} are looked at too. The last is where a pod's reader has single files.
+   */
+  private static final List<String> CONFIGURATIONS =
+      List.of(
+          "/etc/kafka/server.properties",
+          "/etc/kafka/kraft/*.properties",
+          "/opt/kafka*/config/server.properties",
+          "/opt/kafka*/config/kraft/*.properties",
+          "/usr/local/kafka*/config/server.properties",
+          "/opt/bitnami/kafka/config/server.properties",
+          "/opt/kafka/custom-config/server.config",
+          "/opt/confluentinc/etc/kafka/kafka.properties",
+          "/recovery/*/server.properties");
+
+  private static final Duration RETRY = Duration.ofSeconds(5);
+
+  /** Takes a directory that was found; false if it has to be offered again. */
+  interface Taker {
+    boolean take(DiskFile directory, int broker, boolean named);
+  }
+
+  /**
+   * @param complete nothing is left to look for
+   */
+  private record Found(BrokerSite site, boolean complete) {}
+
+  /**
+   * @param before the result of the previous search
+   */
+  private record Search(
+      CompletableFuture<Found> result, Deadline retry, Optional<CompletableFuture<Found>> before) {}
+
+  /** How long a host without directories waits for what the processes on the others show. */
+  private static final Duration OTHER_HOSTS = Duration.ofSeconds(5);
+
+  private final KnownPaths known = new KnownPaths();
+  private final BrokerShells shells;
+  private final Optional<Pods> pods;
+  private final List<String> bootstrapHosts;
+  private final Taker taker;
+  private final Map<Integer, List<String>> named = new HashMap<>();
+  private final List<String> unnamed = new ArrayList<>();
+  private final Map<Integer, Search> searches = new ConcurrentHashMap<>();
+  private final Set<Integer> controllers = ConcurrentHashMap.newKeySet();
+  private volatile Map<Integer, List<String>> liveDirectories = Map.of();
+  private PerBroker commands = PerBroker.NONE;
+
+  DiskFinder(BrokerShells shells, Optional<Pods> pods, List<String> bootstrapHosts, Taker taker) {
+    this.shells = shells;
+    this.pods = pods;
+    this.bootstrapHosts = List.copyOf(bootstrapHosts);
+    this.taker = taker;
+  }
+
+  boolean hasShell(int broker) {
+    return pods.isPresent() || shells.commands().of(broker).isPresent();
+  }
+
+  /** Takes a directory that the user named, if it is behind a shell. */
+  synchronized boolean claim(Optional<Integer> broker, String directory) {
+    if (broker.map(this::hasShell).orElse(pods.isPresent() || !shells.commands().isEmpty())) {
+      broker
+          .map(id -> named.computeIfAbsent(id, any -> new ArrayList<>()))
+          .orElse(unnamed)
+          .add(directory);
+      broker.ifPresentOrElse(searches::remove, searches::clear);
+      return true;
+    }
+    return false;
+  }
+
+  /** Where the live brokers have their directories. */
+  void hint(Map<Integer, List<String>> directories) {
+    liveDirectories = Map.copyOf(directories);
+    known.reported(directories);
+  }
+
+  /** The nodes whose configuration was found, and has that role. */
+  Set<Integer> controllers() {
+    return Set.copyOf(controllers);
+  }
+
+  KnownPaths known() {
+    return known;
+  }
+
+  /** Repeats a search soon, since there may be more to find. Its result stands until then. */
+  void searchAgain(int broker) {
+    searches.computeIfPresent(
+        broker,
+        (id, last) ->
+            new Search(
+                last.result().thenApply(found -> new Found(found.site(), /* complete= */ false)),
+                last.retry(),
+                last.before()));
+  }
+
+  /** The first process that is seen shows where the other nodes' files may be. */
+  private Map<Integer, ClusterPaths.Node> running(ShellHost host) {
+    boolean first = known.paths().nodes().stream().allMatch(node -> node.configFile().isEmpty());
+    Map<Integer, ClusterPaths.Node> running = known.running(host);
+    if (first && !running.isEmpty()) {
+      searches.keySet().forEach(this::searchAgain);
+    }
+    return running;
+  }
+
+  boolean lacksHint() {
+    return liveDirectories.isEmpty();
+  }
+
+  /** The next search starts anew, as after the broker has served. */
+  void forget(int broker) {
+    searches.remove(broker);
+  }
+
+  /** The latest result, or the first search if it is still under way. Does not block. */
+  synchronized CompletableFuture<BrokerSite> find(Broker broker) {
+    if (!commands.equals(shells.commands())) {
+      commands = shells.commands();
+      searches.clear();
+    }
+    Search search = searches.get(broker.id());
+    if (search == null
+        || (search.result().isDone()
+            && search.retry().passed()
+            && (search.result().isCompletedExceptionally()
+                || !search.result().join().complete()))) {
+      List<String> typed = List.copyOf(named.getOrDefault(broker.id(), unnamed));
+      search =
+          new Search(
+              CompletableFuture.supplyAsync(
+                  () -> search(broker, typed), BrokerDisks::startInBackground),
+              Deadline.after(RETRY),
+              Optional.ofNullable(search).map(Search::result));
+      searches.put(broker.id(), search);
+    }
+    return (search.result().isDone() ? search.result() : search.before().orElse(search.result()))
+        .thenApply(Found::site);
+  }
+
+  private Found search(Broker broker, List<String> typed) {
+    int id = broker.id();
+    known.expect(List.of(broker.port()));
+    ShellHost host = host(broker, typed);
+    List<String> patterns = patterns(id, typed);
+    boolean exact = named.containsKey(id) && typed.stream().noneMatch(one -> one.contains("*"));
+    ClusterPaths.Node process = running(host).get(id);
+    Map<Path, Integer> all = Map.of();
+    List<Path> found;
+    if (exact) {
+      found = patterns.stream().map(Path::of).toList();
+    } else if (process != null && typed.isEmpty()) {
+      found = process.directories().stream().map(Path::of).toList();
+    } else {
+      all = survey(host, patterns);
+      found =
+          all.entrySet().stream()
+              .filter(one -> one.getValue() == id)
+              .map(Map.Entry::getKey)
+              .toList();
+    }
+    boolean spelledOut = spelledOut(typed);
+    BrokerSite.Hints hints;
+    if (!typed.isEmpty() && ofAnotherCluster(host, found)) {
+      hints = withConfigFiles(BrokerSite.Hints.NONE, host, patterns);
+    } else if (process != null) {
+      hints = BrokerSite.Hints.ofRunning(process);
+    } else {
+      // Known paths count only on a host where meta.properties shows the node.
+      boolean confirmed = all.containsValue(id);
+      hints =
+          withConfigFiles(
+              confirmed ? known.hints(id, all.values()) : BrokerSite.Hints.NONE, host, patterns);
+    }
+    List<Path> directories = used(new BrokerSite(host, found, "", spelledOut, hints), id);
+    String problem = "";
+    if (directories.isEmpty()) {
+      problem =
+          "no log directory of broker %d was found on its host%s: name it with --log-dirs %d=DIR, or log in as a user who may read it"
+              .formatted(
+                  id,
+                  all.entrySet().stream()
+                      .findFirst()
+                      .map(
+                          one -> " (%s belongs to node %d)".formatted(one.getKey(), one.getValue()))
+                      .orElse(""),
+                  id);
+    }
+    boolean complete = !directories.isEmpty();
+    for (Path directory : directories) {
+      try {
+        complete &= taker.take(new DiskFile(host, directory), id, spelledOut);
+      } catch (ClusterException e) {
+        problem = String.valueOf(e.getMessage());
+        complete = false;
+      }
+    }
+    List<Path> given = spelledOut || !found.isEmpty() ? found : directories;
+    return new Found(new BrokerSite(host, given, problem, spelledOut, hints), complete);
+  }
+
+  private ShellHost host(Broker broker, List<String> typed) {
+    int id = broker.id();
+    Optional<ShellCommand> command = shells.command(id);
+    if (command.isEmpty()) {
+      return pods.orElseThrow().host(id);
+    }
+    return command.get().needsHost() && broker.host().isEmpty()
+        ? amongBootstrapHosts(command.get(), id, patterns(id, typed))
+        : shells.host(command.get().of(id, broker.host()));
+  }
+
+  /** Whether the paths that processes have shown are not those of these directories' cluster. */
+  private boolean ofAnotherCluster(ShellHost host, List<Path> directories) {
+    String shown = known.paths().clusterId();
+    if (shown.isEmpty()) {
+      return false;
+    }
+    Set<String> clusters = new HashSet<>();
+    try {
+      for (Path directory : directories) {
+        clusters.add(MetaProperties.of(BrokerDisk.meta(new DiskFile(host, directory))).clusterId());
+      }
+    } catch (IOException e) {
+      // Reading the directory reports it.
+      return false;
+    }
+    clusters.remove("");
+    return !clusters.isEmpty() && !clusters.contains(shown);
+  }
+
+  /** A pattern can match a copy, so only a directory that is spelt out counts as named. */
+  private static boolean spelledOut(List<String> typed) {
+    return !typed.isEmpty() && typed.stream().noneMatch(one -> one.contains("*"));
+  }
+
+  /** The directories to read: each once, and no copy that the configuration does not name. */
+  private List<Path> used(BrokerSite site, int broker) {
+    try {
+      NodeLayout layout = NodeLayout.of(site, broker, List.of());
+      if (layout.config().filter(NodeConfig::controller).isPresent()) {
+        controllers.add(broker);
+      }
+      // What the operator named is read, also if it is a copy or does not exist.
+      boolean asNamed =
+          site.named() && (!layout.doubt().isEmpty() || layout.directories().isEmpty());
+      return asNamed ? site.directories() : layout.directories();
+    } catch (IOException e) {
+      return site.directories();
+    }
+  }
+
+  /** Adds the configuration files in the usual places, and beside the directories to look for. */
+  private static BrokerSite.Hints withConfigFiles(
+      BrokerSite.Hints hints, ShellHost host, List<String> patterns) {
+    Set<String> places = new LinkedHashSet<>(CONFIGURATIONS);
+    hints.configFiles().forEach(file -> places.add(file.toString()));
+    for (String pattern : patterns) {
+      if (!USUAL.contains(pattern)) {
+        places.add(Path.of(pattern).resolveSibling("server.properties").toString());
+      }
+    }
+    try {
+      return new BrokerSite.Hints(
+          host.existing(places), hints.overridden(), hints.logFiles(), /* running= */ false);
+    } catch (IOException e) {
+      return hints;
+    }
+  }
+
+  private List<String> patterns(int broker, List<String> typed) {
+    if (!typed.isEmpty()) {
+      return typed.stream().map(one -> one.replace("{id}", Integer.toString(broker))).toList();
+    }
+    Set<String> patterns = new LinkedHashSet<>(USUAL);
+    liveDirectories.forEach(
+        (live, paths) ->
+            paths.forEach(path -> patterns.add(KnownPaths.replaceId(path, live, "*"))));
+    return List.copyOf(patterns);
+  }
+
+  /** The log directories that these configuration files name, as far as they can be read. */
+  static List<String> configured(ShellHost host, List<String> files) throws IOException {
+    List<String> directories = new ArrayList<>();
+    for (Path file : host.existing(files)) {
+      NodeConfig.read(host, file)
+          .ifPresent(
+              config -> config.directories().forEach(one -> directories.add(one.toString())));
+    }
+    return directories;
+  }
+
+  /**
+   * The node ID in each of these directories that has one; unless they were named, in the known
+   * ones too.
+   */
+  private Map<Path, Integer> survey(ShellHost host, List<String> patterns) {
+    Map<Path, Integer> found = new TreeMap<>();
+    try {
+      Stream<String> configured = Stream.empty();
+      if (patterns.containsAll(USUAL)) {
+        configured = configured(host, CONFIGURATIONS).stream();
+        found.putAll(known.directories(host));
+      }
+      for (Path meta :
+          host.existing(
+              Stream.concat(patterns.stream(), configured)
+                  .map(one -> one + "/" + BrokerDisk.META)
+                  .toList())) {
+        Path directory = Objects.requireNonNullElse(meta.getParent(), Path.of("."));
+        BrokerDisk.nodeId(BrokerDisk.meta(new DiskFile(host, directory)))
+            .ifPresent(id -> found.put(directory, id));
+      }
+      return found;
+    } catch (IOException e) {
+      throw new HostException(
+          BrokerDisk.reason(e)
+              + (e instanceof AccessDeniedException
+                  ? ": log in as the broker's user, or add sudo -n -u kafka"
+                  : ""));
+    }
+  }
+
+  /**
+   * Before Kafka 4.0, and without a cluster, the metadata does not name a stopped broker's host.
+   */
+  private ShellHost amongBootstrapHosts(ShellCommand command, int broker, List<String> patterns) {
+    for (Map.Entry<String, CompletableFuture<Set<Integer>>> one :
+        surveyAll(command, broker, patterns).entrySet()) {
+      if (one.getValue().exceptionally(failure -> Set.of()).join().contains(broker)) {
+        return shells.host(command.of(broker, one.getKey()));
+      }
+    }
+    throw new HostException(
+        "its host is not known, and no bootstrap host has its disk: add --broker-shell '%d=COMMAND'"
+            .formatted(broker));
+  }
+
+  private Map<String, CompletableFuture<Set<Integer>>> surveyAll(
+      ShellCommand command, int broker, List<String> patterns) {
+    Map<String, CompletableFuture<Set<Integer>>> surveys = new LinkedHashMap<>();
+    List<String> names = command.needsHost() ? bootstrapHosts : List.of("");
+    CountDownLatch unseen = new CountDownLatch(names.size());
+    for (String name : names) {
+      surveys.put(
+          name,
+          CompletableFuture.supplyAsync(
+              () -> nodesOn(() -> shells.host(command.of(broker, name)), patterns, unseen),
+              BrokerDisks::startInBackground));
+    }
+    return surveys;
+  }
+
+  /**
+   * The nodes with directories on a host.
+   *
+   * @param unseen counts the hosts whose processes are still to be looked at
+   */
+  private Set<Integer> nodesOn(
+      Supplier<ShellHost> login, List<String> patterns, CountDownLatch unseen) {
+    ShellHost host;
+    try {
+      host = login.get();
+      var unused = running(host);
+    } finally {
+      unseen.countDown();
+    }
+    ClusterPaths before = known.paths();
+    Map<Path, Integer> found = survey(host, patterns);
+    if (found.isEmpty()) {
+      try {
+        var unused = unseen.await(OTHER_HOSTS.toMillis(), TimeUnit.MILLISECONDS);
+      } catch (InterruptedException e) {
+        Thread.currentThread().interrupt();
+      }
+      found = known.paths().equals(before) ? found : survey(host, patterns);
+    }
+    return Set.copyOf(found.values());
+  }
+
+  synchronized Set<Integer> withDirectories() {
+    return new TreeSet<>(named.keySet());
+  }
+
+  /** The brokers that the options name. */
+  synchronized Set<Integer> named() {
+    Set<Integer> ids = new TreeSet<>(named.keySet());
+    ids.addAll(shells.commands().named().keySet());
+    pods.ifPresent(all -> ids.addAll(all.shown()));
+    return ids;
+  }
+
+  /** Asks each bootstrap host which nodes have disks there. */
+  synchronized Map<String, CompletableFuture<Set<Integer>>> discover() {
+    List<String> patterns =
+        unnamed.isEmpty() ? USUAL : unnamed.stream().map(one -> one.replace("{id}", "*")).toList();
+    return shells
+        .commands()
+        .others()
+        .map(ShellCommand::parse)
+        .filter(command -> !command.needsId())
+        .map(command -> surveyAll(command, 0, patterns))
+        .orElse(Map.of());
+  }
+}

@@ -1,0 +1,260 @@
+package dev.kafkarecovery.node.disk;
+
+import dev.kafkarecovery.cluster.LogChunk;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.host.Host;
+import dev.kafkarecovery.node.disk.Segment.ValidBatch;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.nio.file.NoSuchFileException;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.Uuid;
+import org.jspecify.annotations.Nullable;
+
+/** One partition's folder in a log directory of a stopped broker. It is scanned once. */
+final class DiskLog {
+  static final String EPOCH_FILE = "leader-epoch-checkpoint";
+
+  private static final Pattern TOPIC_ID = Pattern.compile("topic_id: *([\\w-]{22})\\s*$");
+  static final String NO_TOPIC_ID = Uuid.ZERO_UUID.toString();
+
+  /** What a folder is to its broker. */
+  enum Role {
+    CURRENT,
+    /** Set aside by the broker, because the partition was moved away while it was down. */
+    STRAY,
+    /** An unfinished copy from another log directory. */
+    FUTURE
+  }
+
+  private final TopicPartition id;
+  private final DiskFile folder;
+  private final Role role;
+  private final DirectoryCheckpoints checkpoints;
+  private final PlainLog plain;
+  private final Set<String> damage = new ConcurrentSkipListSet<>();
+  private final Set<String> ignored = new ConcurrentSkipListSet<>();
+  private final Map<Long, OptionalLong> verified = new ConcurrentHashMap<>();
+  private volatile @Nullable Observed<ReplicaLog> log;
+  private volatile String topicId = NO_TOPIC_ID;
+  private volatile long sizeBytes;
+  private volatile Optional<Integer> recordedEpoch = Optional.empty();
+  private volatile Optional<String> notLoadable = Optional.empty();
+
+  DiskLog(TopicPartition id, DiskFile folder, Role role, DirectoryCheckpoints checkpoints) {
+    this.id = id;
+    this.folder = folder;
+    this.role = role;
+    this.checkpoints = role == Role.CURRENT ? checkpoints : DirectoryCheckpoints.NONE;
+    plain = new PlainLog(id, folder, this.checkpoints);
+  }
+
+  /** The log in this folder, by its name; empty if Kafka does not take it for a partition's. */
+  static Optional<DiskLog> in(DiskFile folder, DirectoryCheckpoints checkpoints) {
+    Matcher name = BrokerDisk.PARTITION.matcher(folder.name());
+    if (!name.matches() || name.group(1).equals("__cluster_metadata")) {
+      return Optional.empty();
+    }
+    TopicPartition id = new TopicPartition(name.group(1), Integer.parseInt(name.group(2)));
+    Role role =
+        name.group(3) == null ? Role.CURRENT : Role.valueOf(name.group(3).toUpperCase(Locale.ROOT));
+    return Optional.of(new DiskLog(id, folder, role, checkpoints));
+  }
+
+  TopicPartition id() {
+    return id;
+  }
+
+  /**
+   * Reads the segments from this base offset on in full, unless that was done.
+   *
+   * @return the offset at which a recovery would truncate the log, if intact records follow it
+   */
+  OptionalLong firstDamage(long baseOffset) throws IOException {
+    OptionalLong known = verified.get(baseOffset);
+    if (known == null) {
+      known = search(baseOffset);
+      verified.put(baseOffset, known);
+    }
+    return known;
+  }
+
+  private OptionalLong search(long baseOffset) throws IOException {
+    OptionalLong cut = OptionalLong.empty();
+    for (Map.Entry<Long, DiskFile> file :
+        SegmentFiles.list(folder).present().tailMap(baseOffset).entrySet()) {
+      long expected = file.getKey();
+      int position = 0;
+      try (Segment segment = new Segment(file.getKey(), file.getValue())) {
+        for (ValidBatch next = segment.first(); next != null; next = segment.after(next)) {
+          if (cut.isPresent() || next.position() != position) {
+            return OptionalLong.of(cut.orElse(expected));
+          }
+          expected = next.batch().nextOffset();
+          position = next.end();
+        }
+      }
+      // Kafka deletes all later segments, whatever the bytes behind the last batch are.
+      if (cut.isEmpty() && position < file.getValue().stat().size()) {
+        cut = OptionalLong.of(expected);
+      }
+    }
+    return OptionalLong.empty();
+  }
+
+  PlainLog plain() {
+    return plain;
+  }
+
+  Role role() {
+    return role;
+  }
+
+  /**
+   * Reads it, unless that was done. Blocks while its disk hangs.
+   *
+   * @param tiered the topic's {@code remote.storage.enable}, if known
+   */
+  synchronized void scan(String wantedTopicId, Optional<Boolean> tiered) {
+    if (log != null) {
+      return;
+    }
+    try {
+      SegmentFiles segments = SegmentFiles.list(folder);
+      if (segments.present().isEmpty()) {
+        log = Observed.unknown(Reason.NO_REPLICA, folder + " has no segment files");
+        return;
+      }
+      long bytes = 0;
+      for (DiskFile file : segments.present().values()) {
+        bytes += file.host().stat(file.path()).map(Host.Stat::size).orElse(0L);
+      }
+      sizeBytes = bytes;
+      readTopicId(wantedTopicId);
+      Checkpoint epochs = Checkpoint.ofEpochs(folder.resolve(EPOCH_FILE));
+      epochs.fault().ifPresent(ignored::add);
+      recordedEpoch = epochs.epochStarts().keySet().stream().max(Integer::compare);
+      Observed<ReplicaLog> found =
+          new LogScan(id, folder, segments, checkpoints, epochs, damage, plain).read(tiered);
+      if (found instanceof Observed.Known<ReplicaLog> known) {
+        plain.check(known.value(), segments, epochs);
+      }
+      found.why().ifPresent(why -> damage.add(why.detail()));
+      log = found;
+    } catch (IOException | UncheckedIOException | KafkaException e) {
+      damage.add(BrokerDisk.reason(e));
+      log = Observed.unknown(Reason.FAILED, BrokerDisk.reason(e));
+    }
+  }
+
+  private void readTopicId(String wanted) {
+    DiskFile file = folder.resolve("partition.metadata");
+    String fault;
+    try {
+      Matcher found = TOPIC_ID.matcher(file.text(256));
+      if (found.find()) {
+        topicId = found.group(1);
+        return;
+      }
+      fault = "corrupt";
+    } catch (IOException e) {
+      fault = e instanceof NoSuchFileException ? "missing" : "unreadable";
+    }
+    // Kafka writes the file before the first record, and only for topics with an ID.
+    if (sizeBytes > 0 && !wanted.equals(NO_TOPIC_ID)) {
+      notLoadable = Optional.of("%s is %s".formatted(file, fault));
+      ignored.add("%s is %s, so the log is matched by its name alone".formatted(file, fault));
+    }
+  }
+
+  /** The last epoch of its checkpoint, also if no record was written in it. */
+  Optional<Integer> recordedEpoch() {
+    return recordedEpoch;
+  }
+
+  boolean scanned() {
+    return log != null;
+  }
+
+  /** What it holds of this topic. Never blocks. */
+  Observed<ReplicaLog> log(String wantedTopicId) {
+    Observed<ReplicaLog> found = log;
+    if (found == null) {
+      return Observed.unknown(Reason.NOT_LIVE, "");
+    }
+    return topicId.equals(wantedTopicId)
+            || topicId.equals(NO_TOPIC_ID)
+            || wantedTopicId.equals(NO_TOPIC_ID)
+        ? found
+        : Observed.unknown(Reason.NO_REPLICA, folder + " belongs to an earlier topic of that name");
+  }
+
+  Replica.Storage storage() {
+    return new Replica.Storage(
+        String.valueOf(folder.path().getParent()),
+        sizeBytes,
+        role == Role.STRAY ? Optional.of(folder + " is a stray directory") : notLoadable);
+  }
+
+  /** The signs so far that it held more than can be read. Each names a file. */
+  Set<String> damage() {
+    return damage;
+  }
+
+  /** Bad files that cost no record. */
+  Set<String> ignored() {
+    return ignored;
+  }
+
+  /** Reads batches up to the next damage. The chunk starts behind what had to be skipped. */
+  LogChunk chunk(ReplicaLog known, long offset, int maxBytes) throws IOException {
+    SegmentFiles segments = SegmentFiles.list(folder);
+    long start = known.localStartOffset().orElse(known.startOffset());
+    if (offset < start) {
+      return new LogChunk(ByteBuffer.allocate(0), start, known.endOffset());
+    }
+    Long base = segments.present().floorKey(offset);
+    boolean skipped = base == null;
+    long from = base == null ? 0 : base;
+    for (Map.Entry<Long, DiskFile> file : segments.present().tailMap(from).entrySet()) {
+      skipped |= !segments.missing().subMap(from, file.getKey()).isEmpty();
+      try (Segment segment = new Segment(file.getKey(), file.getValue())) {
+        ValidBatch first = segment.find(offset);
+        if (segment.damaged()) {
+          skipped = true;
+          damage.add("damaged: " + file.getValue());
+        }
+        if (first != null) {
+          return new LogChunk(
+              segment.read(first, maxBytes),
+              skipped ? Math.max(start, first.batch().baseOffset()) : start,
+              known.endOffset());
+        }
+      }
+    }
+    return new LogChunk(
+        ByteBuffer.allocate(0), skipped ? known.endOffset() : start, known.endOffset());
+  }
+
+  DiskFile folder() {
+    return folder;
+  }
+
+  String topicId() {
+    return topicId;
+  }
+}

@@ -1,0 +1,239 @@
+package dev.kafkarecovery.node.disk;
+
+import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.node.disk.Segment.ValidBatch;
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Works out the start, end and leader epochs of one log from its files. The batches are the
+ * authority; a checkpoint counts only as far as they do not contradict it
+ * (docs/reference/disks.md).
+ */
+final class LogScan {
+  /** The default {@code log.flush.start.offset.checkpoint.interval.ms}. */
+  private static final Duration LOG_START_INTERVAL = Duration.ofMinutes(1);
+
+  private final TopicPartition id;
+  private final DiskFile folder;
+  private final SegmentFiles segments;
+  private final DirectoryCheckpoints directory;
+  private final Checkpoint epochFile;
+  private final Set<String> damage;
+  private final PlainLog plain;
+
+  /**
+   * @param damage takes each sign that the log held more than can be read
+   */
+  LogScan(
+      TopicPartition id,
+      DiskFile folder,
+      SegmentFiles segments,
+      DirectoryCheckpoints directory,
+      Checkpoint epochFile,
+      Set<String> damage,
+      PlainLog plain) {
+    this.plain = plain;
+    this.id = id;
+    this.folder = folder;
+    this.segments = segments;
+    this.directory = directory;
+    this.epochFile = epochFile;
+    this.damage = damage;
+  }
+
+  /**
+   * Reads the first batch and the last ones; all of them only if the epoch checkpoint is unusable.
+   *
+   * @param tiered the topic's {@code remote.storage.enable}, if known
+   */
+  Observed<ReplicaLog> read(Optional<Boolean> tiered) throws IOException {
+    segments.missing().values().forEach(file -> damage.add("missing: " + file));
+    RecordBatch last = lastBatch();
+    long end = Math.max(segments.present().lastKey(), last == null ? 0 : last.nextOffset());
+    checkEnd(end);
+    RecordBatch first = last == null ? null : firstBatch();
+    long localStart = segments.present().firstKey();
+    long start = start(first, end, tiered.orElse(true));
+    boolean noEpochs = epochFile.offsets().isEmpty();
+    if (noEpochs
+        && tiered.orElse(false)
+        && directory.logStarts().offset(id).orElse(0L) < localStart) {
+      String why =
+          "the offsets before %d are in tiered storage, and cannot be compared without %s"
+              .formatted(localStart, folder.resolve(DiskLog.EPOCH_FILE));
+      if (last == null) {
+        return Observed.unknown(Reason.FAILED, why);
+      }
+      damage.add(why);
+    }
+    if (start >= end || (last == null && start >= localStart)) {
+      return Observed.known(new ReplicaLog(end, end, List.of(), end, OptionalLong.empty()));
+    }
+    return Observed.known(
+        new ReplicaLog(
+                start,
+                end,
+                epochs(first, last, start, end),
+                // Without a checkpoint, everything may be committed.
+                Math.min(directory.highWatermarks().offset(id).orElse(end), end),
+                last == null || last.maxTimestamp() < 0
+                    ? OptionalLong.empty()
+                    : OptionalLong.of(last.maxTimestamp()))
+            .offloadedBefore(localStart)
+            .sparseIf(
+                (last != null && last.isTransactional())
+                    || (first != null && first.isTransactional())));
+  }
+
+  private interface SegmentRead {
+    @Nullable ValidBatch from(Segment segment) throws IOException;
+  }
+
+  /** Visits segments until one gives a batch. */
+  private @Nullable RecordBatch search(Map<Long, DiskFile> files, SegmentRead read)
+      throws IOException {
+    for (Map.Entry<Long, DiskFile> file : files.entrySet()) {
+      try (Segment segment = new Segment(file.getKey(), file.getValue())) {
+        ValidBatch found = read.from(segment);
+        if (segment.damaged()) {
+          damage.add("damaged: " + file.getValue());
+          plain.damaged(
+              segment, file.getValue(), file.getKey().equals(segments.present().lastKey()));
+        }
+        if (found != null) {
+          plain.sample(found.batch());
+          return found.batch();
+        }
+      }
+    }
+    return null;
+  }
+
+  private @Nullable RecordBatch lastBatch() throws IOException {
+    return search(segments.present().descendingMap(), Segment::last);
+  }
+
+  private @Nullable RecordBatch firstBatch() {
+    try {
+      return search(segments.present(), Segment::first);
+    } catch (IOException e) {
+      // An unreadable old segment must not hide the newer ones.
+      damage.add(BrokerDisk.reason(e));
+      plain.damage(segments.present().firstKey(), BrokerDisk.reason(e));
+      return null;
+    }
+  }
+
+  /** Looks for signs that the log was longer, as after a power failure. */
+  private void checkEnd(long end) throws IOException {
+    DiskFile active = segments.present().lastEntry().getValue();
+    long reached = directory.recoveryPoints().offset(id).orElse(0L);
+    // A high watermark from before the last truncation can be beyond the end of a sound log.
+    if (directory.highWatermarks().writtenAfter(active.stat().modified().plusSeconds(1))) {
+      reached = Math.max(reached, directory.highWatermarks().offset(id).orElse(0L));
+    }
+    if (end < reached) {
+      damage.add(
+          "damaged: %s ends at offset %d, but the log had reached %d"
+              .formatted(active, end, reached));
+    }
+  }
+
+  /**
+   * Kafka moves the first entry of the epoch checkpoint with the log start at once, and writes the
+   * log start checkpoint up to a minute later.
+   */
+  private long start(@Nullable RecordBatch first, long end, boolean mayBeTiered) {
+    long localStart = segments.present().firstKey();
+    long start = directory.logStarts().offset(id).filter(offset -> offset <= end).orElse(0L);
+    if (epochFile.offsets().isEmpty()) {
+      return Math.max(start, localStart);
+    }
+    long byEpochs = epochFile.epochStarts().firstEntry().getValue();
+    Instant epochsWritten = epochFile.written().orElseThrow();
+    if (byEpochs <= start) {
+      // A truncation can lower the log start.
+      start =
+          directory.logStarts().written().filter(epochsWritten::isAfter).isPresent()
+              ? byEpochs
+              : start;
+    } else if (byEpochs <= localStart
+        || (byEpochs <= end && deletedBefore(byEpochs, first, epochsWritten))) {
+      start = byEpochs;
+    }
+    return mayBeTiered && byEpochs < localStart ? start : Math.max(start, localStart);
+  }
+
+  /**
+   * Whether batches before the first epoch entry were deleted. They were not if they predate leader
+   * epochs, or if a later log start checkpoint keeps them, as after the epoch file was rebuilt.
+   */
+  private boolean deletedBefore(long offset, @Nullable RecordBatch first, Instant epochsWritten) {
+    return first != null
+        && first.baseOffset() < offset
+        && first.partitionLeaderEpoch() >= 0
+        && !directory.logStarts().writtenAfter(epochsWritten.plus(LOG_START_INTERVAL));
+  }
+
+  /** All leader epochs with their ends, newest first; none for message format v0 or v1. */
+  private List<EpochEnd> epochs(
+      @Nullable RecordBatch first, @Nullable RecordBatch last, long start, long end)
+      throws IOException {
+    if (last != null && last.partitionLeaderEpoch() < 0) {
+      return List.of();
+    }
+    NavigableMap<Integer, Long> starts = epochFile.epochStarts();
+    // A leader records its epoch before it writes anything.
+    starts.values().removeIf(offset -> offset >= end);
+    if (last != null
+        && (starts.isEmpty()
+            || starts.lastKey() != last.partitionLeaderEpoch()
+            || starts.lastEntry().getValue() > last.lastOffset()
+            || (first != null
+                && first.partitionLeaderEpoch() >= 0
+                && starts.firstEntry().getValue() > Math.max(start, first.baseOffset())))) {
+      scanEpochs(starts);
+    }
+    List<EpochEnd> epochs = new ArrayList<>();
+    long until = end;
+    for (Map.Entry<Integer, Long> entry : starts.descendingMap().entrySet()) {
+      epochs.add(new EpochEnd(entry.getKey(), until));
+      until = entry.getValue();
+    }
+    return epochs;
+  }
+
+  /** Replaces the checkpoint's entries for the local segments by what the batches say. */
+  private void scanEpochs(NavigableMap<Integer, Long> starts) throws IOException {
+    starts.values().removeIf(offset -> offset >= segments.present().firstKey());
+    var unused =
+        search(
+            segments.present(),
+            segment -> {
+              for (ValidBatch next = segment.first(); next != null; next = segment.after(next)) {
+                int epoch = next.batch().partitionLeaderEpoch();
+                if (epoch >= 0) {
+                  // Epochs never fall, and the checksum does not cover them.
+                  starts.tailMap(epoch, /* inclusive= */ false).clear();
+                  starts.putIfAbsent(epoch, next.batch().baseOffset());
+                }
+              }
+              return null;
+            });
+  }
+}

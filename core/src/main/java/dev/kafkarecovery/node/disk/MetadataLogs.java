@@ -1,0 +1,90 @@
+package dev.kafkarecovery.node.disk;
+
+import dev.kafkarecovery.cluster.MetadataLog;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.DebugLog;
+import dev.kafkarecovery.host.HostException;
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Ranks the metadata logs of the supplied directories. A log is scanned again when it changes. */
+final class MetadataLogs {
+  /** The content of a log while its files had these names, sizes and times. */
+  private record Scan(List<String> files, Observed<MetadataLog.Content> content) {}
+
+  private final Map<DiskFile, CompletableFuture<Scan>> scans = new HashMap<>();
+
+  /** Newest first. A disk that hangs delays no other. */
+  synchronized List<MetadataLog> rank(List<BrokerDisk> disks, Duration timeLimit)
+      throws InterruptedException {
+    Deadline end = Deadline.after(timeLimit);
+    List<CompletableFuture<Scan>> started =
+        disks.stream()
+            .map(disk -> start(disk.directory().resolve(MetadataLogScan.FOLDER)))
+            .toList();
+    List<MetadataLog> logs = new ArrayList<>();
+    for (int i = 0; i < disks.size(); i++) {
+      logs.add(
+          new MetadataLog(
+              disks.get(i).broker(),
+              disks.get(i).directory().toString(),
+              await(started.get(i), end)));
+    }
+    logs.sort(MetadataLog.NEWEST_FIRST);
+    return logs;
+  }
+
+  private CompletableFuture<Scan> start(DiskFile folder) {
+    Optional<CompletableFuture<Scan>> last = Optional.ofNullable(scans.get(folder));
+    if (last.isPresent() && !last.get().isDone()) {
+      return last.get();
+    }
+    Optional<Scan> before =
+        last.filter(scan -> !scan.isCompletedExceptionally())
+            .map(CompletableFuture::join)
+            .filter(scan -> scan.content().isKnown());
+    CompletableFuture<Scan> next =
+        CompletableFuture.supplyAsync(() -> scan(folder, before), BrokerDisks::startInBackground);
+    scans.put(folder, next);
+    return next;
+  }
+
+  private static Scan scan(DiskFile folder, Optional<Scan> before) {
+    try {
+      List<String> files =
+          folder.list().entrySet().stream()
+              .filter(file -> !file.getKey().startsWith("quorum-state"))
+              .map(file -> file.getKey() + " " + file.getValue())
+              .toList();
+      return before
+          .filter(scan -> scan.files().equals(files))
+          .orElseGet(() -> new Scan(files, MetadataLogScan.read(folder)));
+    } catch (IOException | HostException e) {
+      return new Scan(List.of(), Observed.unknown(Reason.FAILED, BrokerDisk.reason(e)));
+    }
+  }
+
+  private static Observed<MetadataLog.Content> await(CompletableFuture<Scan> scan, Deadline end)
+      throws InterruptedException {
+    try {
+      return scan.get(end.remainingMs(), TimeUnit.MILLISECONDS).content();
+    } catch (TimeoutException e) {
+      return Observed.unknown(
+          Reason.NOT_RESPONDING, "the scan did not finish within --recovery-duration-ms");
+    } catch (ExecutionException e) {
+      DebugLog.failure("reading a metadata log", e);
+      return Observed.unknown(Reason.FAILED, String.valueOf(e.getMessage()));
+    }
+  }
+}

@@ -1,0 +1,182 @@
+package dev.kafkarecovery.node.disk;
+
+import dev.kafkarecovery.host.Host;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+
+/**
+ * The directories that a node uses, and how that is known. Links are resolved, so that no directory
+ * counts twice.
+ *
+ * @param missing directories that are named or configured, and do not exist
+ * @param doubt why the node may use other directories than these; empty if it is known not to
+ * @param complete its configuration or its log shows that it has no other log directory
+ * @param configured and that it uses each of these
+ * @param named the operator named them
+ */
+public record NodeLayout(
+    List<Path> directories,
+    List<Path> missing,
+    String doubt,
+    boolean complete,
+    boolean configured,
+    boolean named,
+    Optional<NodeConfig> config) {
+  private static final List<String> BESIDE =
+      List.of("server.properties", "config/server.properties");
+
+  /**
+   * Reads the node's configuration, if it can be found. Blocks.
+   *
+   * @param logged the log directories that the node's log last named; may be empty
+   */
+  public static NodeLayout of(BrokerSite site, int node, List<Path> logged) throws IOException {
+    Located given = Located.of(site.host(), site.directories());
+    Located loaded = Located.of(site.host(), logged);
+    Optional<NodeConfig> config = config(site, node, given);
+    if (config.isPresent()) {
+      Located used = Located.of(site.host(), config.get().directories());
+      String doubt = "";
+      if (site.named() && !used.missing().containsAll(given.missing())) {
+        doubt = "%s was named, and does not exist".formatted(given.missing().get(0));
+      } else if (site.named() && !used.covers(given)) {
+        doubt = "%s does not list every directory that was named".formatted(config.get().file());
+      } else if (!site.named() && !used.covers(loaded)) {
+        doubt = "its log names other directories than " + config.get().file();
+      }
+      return new NodeLayout(
+          used.paths(),
+          used.missing(),
+          doubt,
+          doubt.isEmpty(),
+          doubt.isEmpty(),
+          site.named(),
+          config);
+    }
+    boolean confirmed = !loaded.paths().isEmpty() && loaded.missing().isEmpty();
+    if (!site.named() && confirmed) {
+      // A log does not name a separate metadata.log.dir, which therefore stays unread.
+      return new NodeLayout(
+          loaded.paths(),
+          List.of(),
+          "",
+          /* complete= */ true,
+          /* configured= */ true,
+          /* named= */ false,
+          Optional.empty());
+    }
+    String doubt = "";
+    if (!site.named()) {
+      doubt = "they were found by their node ID alone, which a copy has too";
+    } else if (confirmed && !given.covers(loaded) && !given.disjoint(loaded)) {
+      doubt = "its log names more directories than were given";
+    }
+    return new NodeLayout(
+        given.paths(),
+        given.missing(),
+        doubt,
+        confirmed && given.covers(loaded),
+        /* configured= */ false,
+        site.named(),
+        Optional.empty());
+  }
+
+  /** The log directories that the node's configuration has beside those that were named. Blocks. */
+  public static List<Path> unnamedLogDirs(BrokerSite site, int node) throws IOException {
+    List<Path> unnamed = new ArrayList<>();
+    NodeLayout layout = of(site, node, List.of());
+    if (site.named() && layout.configured()) {
+      List<Path> named = Located.of(site.host(), site.directories()).paths();
+      for (Path directory : layout.directories()) {
+        if (!named.contains(directory)
+            && site.host()
+                .stat(directory.resolve("recovery-point-offset-checkpoint"))
+                .isPresent()) {
+          unnamed.add(directory);
+        }
+      }
+    }
+    return unnamed;
+  }
+
+  /** The directories that this configuration names. Blocks. */
+  public static NodeLayout of(Host host, NodeConfig config) throws IOException {
+    Located used = Located.of(host, config.directories());
+    return new NodeLayout(
+        used.paths(),
+        used.missing(),
+        "",
+        /* complete= */ true,
+        /* configured= */ true,
+        /* named= */ true,
+        Optional.of(config));
+  }
+
+  /** The one configuration that names a directory of the node, or else the node and a directory. */
+  private static Optional<NodeConfig> config(BrokerSite site, int node, Located given)
+      throws IOException {
+    if (site.hints().overridden()) {
+      return Optional.empty();
+    }
+    Set<Path> files = new LinkedHashSet<>(site.hints().configFiles());
+    for (Path directory : site.directories()) {
+      BESIDE.forEach(
+          name -> files.add(directory.toAbsolutePath().normalize().resolveSibling(name)));
+    }
+    Map<Set<String>, NodeConfig> ofNode = new HashMap<>();
+    Map<Set<String>, NodeConfig> ofDirectories = new HashMap<>();
+    for (Path file : files) {
+      Optional<NodeConfig> config = NodeConfig.read(site.host(), file).filter(NodeConfig::complete);
+      if (config.isEmpty()) {
+        continue;
+      }
+      Located used = Located.of(site.host(), config.get().directories());
+      if (config.get().nodeId().equals(Optional.of(node)) && !used.paths().isEmpty()) {
+        ofNode.putIfAbsent(used.byIdentity().keySet(), config.get());
+      } else if (!used.disjoint(given)) {
+        ofDirectories.putIfAbsent(used.byIdentity().keySet(), config.get());
+      }
+    }
+    Map<Set<String>, NodeConfig> candidates = ofNode.isEmpty() ? ofDirectories : ofNode;
+    if (site.named() && candidates.size() > 1) {
+      candidates.keySet().removeIf(used -> !used.containsAll(given.byIdentity().keySet()));
+    }
+    return candidates.size() == 1 ? candidates.values().stream().findFirst() : Optional.empty();
+  }
+
+  private record Located(Map<String, Path> byIdentity, List<Path> missing) {
+    static Located of(Host host, List<Path> directories) throws IOException {
+      Located located = new Located(new LinkedHashMap<>(), new ArrayList<>());
+      for (Path directory : directories) {
+        Optional<Host.Location> found = host.locate(directory);
+        if (found.isPresent()) {
+          located.byIdentity.putIfAbsent(found.get().identity(), found.get().path());
+        } else {
+          located.missing.add(directory);
+        }
+      }
+      return located;
+    }
+
+    List<Path> paths() {
+      return List.copyOf(byIdentity.values());
+    }
+
+    boolean covers(Located other) {
+      return byIdentity.keySet().containsAll(other.byIdentity.keySet());
+    }
+
+    boolean disjoint(Located other) {
+      return Collections.disjoint(byIdentity.keySet(), other.byIdentity.keySet());
+    }
+  }
+}

@@ -1,0 +1,266 @@
+package dev.kafkarecovery.node.disk;
+
+import dev.kafkarecovery.cluster.LogFlaw;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.host.Host;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.ConcurrentSkipListSet;
+import java.util.regex.Pattern;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.record.internal.RecordBatch;
+
+/**
+ * Collects what keeps one folder from being a plain log (docs/reference/disks.md#plain-logs). Each
+ * check may be abandoned and repeated, as {@link dev.kafkarecovery.host.Host#batch} demands.
+ */
+final class PlainLog {
+  /** Of the files that are named after an offset. Remedies leave those that are set aside. */
+  private static final Pattern KNOWN_FILE =
+      Pattern.compile(
+          "\\d{20}\\.(log|index|timeindex|txnindex|snapshot)(\\.(deleted|cleaned|swap|tmp))*|.*\\.set-aside-.*|(?!\\d{20}\\.).*");
+
+  private static final Comparator<LogFlaw> ORDER =
+      Comparator.comparingLong(LogFlaw::from).thenComparing(LogFlaw::description);
+
+  private final TopicPartition id;
+  private final DiskFile folder;
+  private final DirectoryCheckpoints checkpoints;
+  private final Set<LogFlaw> flaws = new ConcurrentSkipListSet<>(ORDER);
+  private final Map<Long, Runnable> unchecked = new ConcurrentHashMap<>();
+  private final NavigableMap<Long, Long> timestamps = new ConcurrentSkipListMap<>();
+  private volatile Optional<LogFlaw> missingStart = Optional.empty();
+  private volatile boolean shutDown;
+
+  PlainLog(TopicPartition id, DiskFile folder, DirectoryCheckpoints checkpoints) {
+    this.id = id;
+    this.folder = folder;
+    this.checkpoints = checkpoints;
+  }
+
+  /** Never blocks. */
+  List<LogFlaw> flaws(boolean mayBeTiered) {
+    List<LogFlaw> all = new ArrayList<>(flaws);
+    if (!unchecked.isEmpty()) {
+      all.add(
+          LogFlaw.onwards(Long.MAX_VALUE, LogFlaw.Kind.DAMAGE, folder + " was not read in time"));
+    }
+    if (!mayBeTiered) {
+      missingStart.ifPresent(flaw -> all.add(0, flaw));
+    }
+    return all;
+  }
+
+  /** Whether a clean shutdown followed its last write, so that its high watermark is current. */
+  boolean shutDown() {
+    return shutDown;
+  }
+
+  /** Keeps the time of a batch that was read. */
+  void sample(RecordBatch batch) {
+    timestamps.put(batch.baseOffset(), batch.maxTimestamp());
+  }
+
+  /** Of the batches that were read between two offsets. */
+  OptionalLong newestTimestamp(long from, long to) {
+    return timestamps.subMap(from, Math.max(from, to)).values().stream()
+        .mapToLong(Long::longValue)
+        .max();
+  }
+
+  /** A check for the end of each closed segment that was not read yet. */
+  Collection<Runnable> uncheckedSegments() {
+    return unchecked.values();
+  }
+
+  /** A kill can tear the last write, and Kafka then removes it during recovery. */
+  void damaged(Segment segment, DiskFile file, boolean active) {
+    boolean leftByKill = active && segment.onlyTorn() && !closedCleanly();
+    if (!leftByKill) {
+      damage(segment.firstDamage(), file + " is damaged");
+    }
+  }
+
+  void damage(long from, String description) {
+    flaws.add(LogFlaw.onwards(from, LogFlaw.Kind.DAMAGE, description));
+  }
+
+  /** Checks what the listing and the checkpoints show. */
+  void check(ReplicaLog log, SegmentFiles segments, Checkpoint epochs) throws IOException {
+    checkFiles(log, segments);
+    if (epochs.offsets().isEmpty() && !log.epochs().isEmpty()) {
+      checkWithoutEpochs(log, segments);
+    }
+    if (closedCleanly()) {
+      Map.Entry<Long, DiskFile> active = segments.present().lastEntry();
+      checkActiveIndex(active.getKey(), active.getValue());
+      if (active.getKey() < log.endOffset()) {
+        checkTimeIndex(active.getKey(), log.endOffset(), log.lastTimestampMs().orElse(0));
+      }
+      // A start that fails after a crash writes the marker too, but no high watermarks.
+      shutDown = checkpoints.highWatermarks().writtenAfter(active.getValue().stat().modified());
+    }
+    checkCheckpoints(log, segments.present().firstKey(), epochs.epochStarts());
+    for (Map.Entry<Long, DiskFile> gone : segments.missing().entrySet()) {
+      long next =
+          Objects.requireNonNullElse(segments.present().higherKey(gone.getKey()), Long.MAX_VALUE);
+      flaws.add(
+          new LogFlaw(LogFlaw.Kind.HOLE, gone.getKey(), next, gone.getValue() + " is missing"));
+    }
+    for (Map.Entry<Long, DiskFile> file : segments.present().entrySet()) {
+      long base = file.getKey();
+      Long next = segments.present().higherKey(base);
+      if (next != null && next > log.startOffset()) {
+        unchecked.put(base, () -> checkEnd(base, file.getValue(), next));
+      }
+    }
+  }
+
+  /** A kill during compaction leaves at most one swap file, which replaces closed segments. */
+  private void checkFiles(ReplicaLog log, SegmentFiles segments) throws IOException {
+    List<Long> swaps = new ArrayList<>();
+    long firstCleaned = Long.MAX_VALUE;
+    for (String name : folder.names()) {
+      if (!KNOWN_FILE.matcher(name).matches()) {
+        damage(log.endOffset(), folder.resolve(name) + " is no file of Apache Kafka");
+      } else if (name.endsWith(".log.swap") && KafkaFiles.segment(name)) {
+        swaps.add(KafkaFiles.offset(name));
+      } else if (name.endsWith(".cleaned") && KafkaFiles.beginsWithOffset(name)) {
+        firstCleaned = Math.min(firstCleaned, KafkaFiles.offset(name));
+      }
+    }
+    for (long base : swaps) {
+      DiskFile swap = SegmentFiles.file(folder, base, "log.swap");
+      boolean isRead = swap.equals(segments.present().get(base));
+      // Kafka deletes the swap files from the first unfinished one on, and adopts the others.
+      boolean deleted = base >= firstCleaned;
+      boolean expected =
+          swaps.size() == 1
+              && base < segments.present().lastKey()
+              && (isRead || checkpoints.cleaned().offset(id).isPresent());
+      if (deleted ? isRead : !expected) {
+        damage(base, swap + " may replace records, or be deleted");
+      }
+    }
+  }
+
+  private void checkCheckpoints(
+      ReplicaLog log, long firstSegment, NavigableMap<Integer, Long> epochStarts) {
+    long end = log.endOffset();
+    long reached =
+        Math.max(
+            checkpoints.recoveryPoints().offset(id).orElse(0L),
+            checkpoints.highWatermarks().offset(id).orElse(0L));
+    long start = checkpoints.logStarts().offset(id).orElse(0L);
+    if (start > log.startOffset()) {
+      damage(
+          log.startOffset(),
+          "%s would begin at offset %d, by a checkpoint that its files contradict"
+              .formatted(folder, start));
+    }
+    if (!epochStarts.isEmpty()) {
+      reached = Math.max(reached, epochStarts.lastEntry().getValue());
+      // Kafka moves the first entry along whenever it deletes segments.
+      start = Math.max(start, epochStarts.firstEntry().getValue());
+    }
+    boolean hadEpochs = !epochStarts.isEmpty() || !log.epochs().isEmpty();
+    if (hadEpochs && start < firstSegment) {
+      missingStart =
+          Optional.of(
+              new LogFlaw(LogFlaw.Kind.HOLE, start, firstSegment, lacks(start, firstSegment)));
+    }
+    if (reached > end) {
+      damage(end, "%s ends at offset %d, and a checkpoint has %d".formatted(folder, end, reached));
+    }
+  }
+
+  /** A closed segment ends where the next begins, unless the cleaner has been there. */
+  private void checkEnd(long base, DiskFile file, long next) {
+    try (Segment segment = new Segment(base, file)) {
+      Segment.ValidBatch last = segment.atEnd();
+      last = last == null ? segment.last() : last;
+      long end = last == null ? base : last.batch().nextOffset();
+      Optional<Long> cleaned = checkpoints.cleaned().offset(id);
+      boolean compacted =
+          cleaned.isPresent() && (cleaned.get() >= next || file.name().endsWith(".swap"));
+      boolean zeroed = end < next && (last == null ? 0 : last.end()) < file.stat().size();
+      if (segment.damaged() || zeroed) {
+        damage(Math.min(end, segment.firstDamage()), file + " is damaged");
+      } else if (end > next && !file.name().endsWith(".swap")) {
+        damage(next, file + " overlaps the next segment");
+      } else if (end < next && !compacted) {
+        flaws.add(new LogFlaw(LogFlaw.Kind.GAP, end, next, lacks(end, next)));
+      }
+      if (last != null) {
+        sample(last.batch());
+        checkTimeIndex(base, next, last.batch().maxTimestamp());
+      }
+    } catch (IOException | UncheckedIOException | KafkaException e) {
+      damage(base, BrokerDisk.reason(e));
+    }
+    unchecked.remove(base);
+  }
+
+  /** Kafka rebuilds epochs only from the segments that it recovers, and truncates by them. */
+  private void checkWithoutEpochs(ReplicaLog log, SegmentFiles segments) {
+    boolean unindexed = !SegmentFiles.file(folder, segments.present().firstKey(), "index").exists();
+    boolean activeHasAll = log.epochs().size() == 1 || segments.present().size() == 1;
+    if (!unindexed && (closedCleanly() || !activeHasAll)) {
+      damage(log.startOffset(), folder.resolve(DiskLog.EPOCH_FILE) + " has no epochs");
+    }
+  }
+
+  /** Without a recovery, Kafka looks for the log end from the last entry of this index on. */
+  private void checkActiveIndex(long base, DiskFile segment) throws IOException {
+    DiskFile index = SegmentFiles.file(folder, base, "index");
+    int position = lastEntry(index, 8).map(entry -> entry.getInt(4)).orElse(0);
+    if (position < 0 || position >= Math.max(1, segment.stat().size())) {
+      damage(base, index + " points beyond its segment");
+    }
+  }
+
+  /**
+   * Retention takes the age of a segment that is not recovered from the last entry of this index.
+   */
+  private void checkTimeIndex(long base, long next, long lastTimestampMs) throws IOException {
+    DiskFile index = SegmentFiles.file(folder, base, "timeindex");
+    boolean flushed = closedCleanly() || checkpoints.recoveryPoints().offset(id).orElse(0L) >= next;
+    if (flushed
+        && lastTimestampMs > 0
+        && lastEntry(index, 12).filter(entry -> entry.getLong(0) == 0).isPresent()) {
+      damage(base, index + " ends in zeros");
+    }
+  }
+
+  private static Optional<ByteBuffer> lastEntry(DiskFile index, int bytes) throws IOException {
+    if (!index.exists()) {
+      return Optional.empty();
+    }
+    try (Host.Reader file = index.open()) {
+      long entries = file.size() / bytes;
+      return entries == 0 ? Optional.empty() : Optional.of(file.read((entries - 1) * bytes, bytes));
+    }
+  }
+
+  private boolean closedCleanly() {
+    return folder.sibling(StorageDirectory.CLEAN_SHUTDOWN).exists();
+  }
+
+  private String lacks(long from, long to) {
+    return "%s lacks offsets %d to %d".formatted(folder, from, to - 1);
+  }
+}

@@ -1,0 +1,317 @@
+package dev.kafkarecovery.node.disk;
+
+import dev.kafkarecovery.host.Host;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.zip.CRC32;
+import java.util.zip.CRC32C;
+import java.util.zip.Checksum;
+import org.apache.kafka.common.KafkaException;
+import org.apache.kafka.common.record.internal.MemoryRecords;
+import org.apache.kafka.common.record.internal.RecordBatch;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A segment file of a log. Damaged bytes are skipped, and every sound batch behind them is found.
+ * The offset index is only a hint: a crash can leave anything in it.
+ */
+final class Segment implements AutoCloseable {
+  private static final int INDEX_ENTRY_BYTES = 8;
+
+  // Positions in a batch header. The first three are the same in all message formats.
+  private static final int LENGTH = 8;
+  private static final int BODY = 12;
+  private static final int MAGIC = 16;
+  private static final int V2_ATTRIBUTES = 21;
+  private static final int SMALLEST_BATCH = 26;
+
+  private static final int WINDOW = 64 * 1024;
+  private static final int[] TAILS = {16 << 10, 128 << 10, 1 << 20, 4 << 20};
+
+  /** A longer batch is checked before it is loaded, in case its length is corrupt. */
+  private static final int LARGE_BATCH = 2 * 1024 * 1024;
+
+  /** So many zeros behind the last indexed batch are the unused part of a preallocated file. */
+  private static final int PREALLOCATED = 4 * 1024 * 1024;
+
+  /** A batch whose checksum is right, and where it is in the file. */
+  record ValidBatch(int position, RecordBatch batch) {
+    int end() {
+      return position + batch.sizeInBytes();
+    }
+  }
+
+  private final long baseOffset;
+  private final DiskFile file;
+  private final Host.Reader channel;
+  private final int size;
+  private boolean damaged;
+  private long firstDamage = Long.MAX_VALUE;
+  private boolean onlyTorn = true;
+
+  Segment(long baseOffset, DiskFile file) throws IOException {
+    this.baseOffset = baseOffset;
+    this.file = file;
+    channel = file.open();
+    size = (int) Math.min(Integer.MAX_VALUE, channel.size());
+  }
+
+  /** Whether damaged bytes were skipped so far. */
+  boolean damaged() {
+    return damaged;
+  }
+
+  /** The offset that was expected where damaged bytes were first met. */
+  long firstDamage() {
+    return firstDamage;
+  }
+
+  /** Whether the only damage is a last batch that was not written to its end. */
+  boolean onlyTorn() {
+    return onlyTorn;
+  }
+
+  /** The batch with which the file ends. Reads less than {@link #last} where there is one. */
+  @Nullable ValidBatch atEnd() throws IOException {
+    for (int length : TAILS) {
+      int start = Math.max(0, size - length);
+      ValidBatch last = endingAt(bytes(start, length), start, size);
+      if (last != null || start == 0) {
+        return last;
+      }
+    }
+    return null;
+  }
+
+  @Nullable ValidBatch first() throws IOException {
+    return from(0, baseOffset);
+  }
+
+  @Nullable ValidBatch after(ValidBatch batch) throws IOException {
+    return from(batch.end(), batch.batch().nextOffset());
+  }
+
+  /** The first sound batch that holds this offset or follows it. */
+  @Nullable ValidBatch find(long offset) throws IOException {
+    ValidBatch found = near(offset);
+    while (found != null && found.batch().lastOffset() < offset) {
+      // Damage before the offset is of no concern to the caller.
+      damaged = false;
+      found = after(found);
+    }
+    return found;
+  }
+
+  @Nullable ValidBatch last() throws IOException {
+    ValidBatch last = file.host().remote() ? lastByTail() : null;
+    if (last != null) {
+      return last;
+    }
+    for (ValidBatch next = near(Long.MAX_VALUE); next != null; next = after(next)) {
+      last = next;
+    }
+    return last;
+  }
+
+  /**
+   * The last batch of a file that ends in two sound, consecutive batches. It saves the search in
+   * the index, of which each step is a round trip.
+   */
+  private @Nullable ValidBatch lastByTail() throws IOException {
+    for (int length : TAILS) {
+      int start = Math.max(0, size - length);
+      ByteBuffer tail = bytes(start, length);
+      ValidBatch last = endingAt(tail, start, size);
+      ValidBatch before = last == null ? null : endingAt(tail, start, last.position());
+      if (last != null && (before != null || last.position() == 0)) {
+        return last.batch().baseOffset()
+                == (before == null ? baseOffset : before.batch().nextOffset())
+            ? last
+            : null;
+      }
+      if (start == 0 || (last == null && zero(tail))) {
+        break;
+      }
+    }
+    return null;
+  }
+
+  private @Nullable ValidBatch endingAt(ByteBuffer tail, int start, int end) {
+    for (int i = end - start - SMALLEST_BATCH; i >= 0; i--) {
+      if (start + i + BODY + tail.getInt(i + LENGTH) == end && plausible(tail, i, start + i)) {
+        RecordBatch batch = parse(tail.slice(i, end - start - i));
+        if (batch != null) {
+          return new ValidBatch(start + i, batch);
+        }
+      }
+    }
+    return null;
+  }
+
+  /** Whole, sound batches from this one on: at least one, and else at most so many bytes. */
+  ByteBuffer read(ValidBatch first, int maxBytes) throws IOException {
+    ByteBuffer bytes = bytes(first.position(), Math.max(maxBytes, first.batch().sizeInBytes()));
+    int end = first.batch().sizeInBytes();
+    long expected = first.batch().nextOffset();
+    while (true) {
+      RecordBatch batch = parse(bytes.slice(end, bytes.limit() - end));
+      if (batch == null || !inOrder(new ValidBatch(first.position() + end, batch), expected)) {
+        return bytes.limit(end);
+      }
+      end += batch.sizeInBytes();
+      expected = batch.nextOffset();
+    }
+  }
+
+  /** The first sound batch at or behind a position that begins at or after the expected offset. */
+  private @Nullable ValidBatch from(int position, long expected) throws IOException {
+    if (position >= size) {
+      return null;
+    }
+    ValidBatch found = at(position);
+    if (found != null && inOrder(found, expected)) {
+      return found;
+    }
+    int indexed = indexed(Long.MAX_VALUE).position();
+    long zeros = 0;
+    for (long start = position; start < size; start += WINDOW) {
+      ByteBuffer window = bytes((int) start, WINDOW + SMALLEST_BATCH);
+      if (zero(window)) {
+        zeros += WINDOW;
+        if (zeros >= PREALLOCATED && start > indexed && zero(bytes(size - WINDOW, WINDOW))) {
+          break;
+        }
+        continue;
+      }
+      zeros = 0;
+      damaged = true;
+      firstDamage = Math.min(firstDamage, expected);
+      onlyTorn &= endsWithinBatch(position, expected);
+      for (int i = 0; i < WINDOW && i + SMALLEST_BATCH <= window.limit(); i++) {
+        found = plausible(window, i, (int) start + i) ? at((int) start + i) : null;
+        if (found != null && inOrder(found, expected)) {
+          onlyTorn = false;
+          return found;
+        }
+      }
+    }
+    return null;
+  }
+
+  private boolean endsWithinBatch(int position, long expected) throws IOException {
+    ByteBuffer header = bytes(position, BODY);
+    return header.limit() < BODY
+        || (header.getLong(0) == expected && header.getInt(LENGTH) > size - position - BODY);
+  }
+
+  /**
+   * The checksum does not cover the base offset. A gap before a batch is normal after compaction,
+   * unless the next batch belongs into that gap or overlaps this one.
+   */
+  private boolean inOrder(ValidBatch candidate, long expected) throws IOException {
+    RecordBatch batch = candidate.batch();
+    if (batch.baseOffset() <= expected) {
+      return batch.baseOffset() == expected;
+    }
+    ValidBatch next = at(candidate.end());
+    return inRange(batch.baseOffset())
+        && (next == null
+            || next.batch().baseOffset() > batch.lastOffset()
+            || next.batch().baseOffset() <= expected);
+  }
+
+  private boolean inRange(long offset) {
+    return offset >= baseOffset && offset - baseOffset <= Integer.MAX_VALUE;
+  }
+
+  private boolean plausible(ByteBuffer bytes, int index, int position) {
+    int length = bytes.getInt(index + LENGTH);
+    return inRange(bytes.getLong(index))
+        && length >= SMALLEST_BATCH - BODY
+        && length <= size - position - BODY
+        && Byte.toUnsignedInt(bytes.get(index + MAGIC)) <= RecordBatch.CURRENT_MAGIC_VALUE;
+  }
+
+  /** The batch that begins exactly here, if its checksum is right. */
+  private @Nullable ValidBatch at(int position) throws IOException {
+    if (position < 0 || position > size - SMALLEST_BATCH) {
+      return null;
+    }
+    ByteBuffer header = bytes(position, SMALLEST_BATCH);
+    int length = BODY + header.getInt(LENGTH);
+    if (!plausible(header, 0, position)
+        || (length > LARGE_BATCH && !soundLargeBatch(header, position, length))) {
+      return null;
+    }
+    RecordBatch batch = parse(bytes(position, length));
+    return batch == null ? null : new ValidBatch(position, batch);
+  }
+
+  private boolean soundLargeBatch(ByteBuffer header, int position, int length) throws IOException {
+    boolean legacy = header.get(MAGIC) < RecordBatch.MAGIC_VALUE_V2;
+    Checksum checksum = legacy ? new CRC32() : new CRC32C();
+    int covered = legacy ? MAGIC : V2_ATTRIBUTES;
+    for (long done = covered; done < length; done += WINDOW) {
+      checksum.update(bytes(position + (int) done, (int) Math.min(WINDOW, length - done)));
+    }
+    return (int) checksum.getValue() == header.getInt(covered - Integer.BYTES);
+  }
+
+  private static @Nullable RecordBatch parse(ByteBuffer bytes) {
+    try {
+      RecordBatch batch = MemoryRecords.readableRecords(bytes).firstBatch();
+      return batch != null && batch.isValid() && batch.baseOffset() >= 0 ? batch : null;
+    } catch (KafkaException e) {
+      return null;
+    }
+  }
+
+  private static boolean zero(ByteBuffer bytes) {
+    return bytes.equals(ByteBuffer.allocate(bytes.remaining()));
+  }
+
+  private ByteBuffer bytes(int position, int most) throws IOException {
+    return channel.read(position, Math.min(most, size - position));
+  }
+
+  /** A batch from which reading on reaches this offset. */
+  private @Nullable ValidBatch near(long offset) throws IOException {
+    if (offset <= baseOffset || (file.host().remote() && size <= WINDOW)) {
+      return first();
+    }
+    IndexEntry entry = indexed(offset);
+    ValidBatch batch = at(entry.position());
+    return batch != null && batch.batch().lastOffset() <= entry.offset() ? batch : first();
+  }
+
+  private record IndexEntry(long offset, int position) {}
+
+  /** The last index entry up to an offset. */
+  private IndexEntry indexed(long offset) {
+    DiskFile index = file.sibling(file.name().replace(".log", ".index"));
+    IndexEntry found = new IndexEntry(baseOffset, 0);
+    try (Host.Reader entries = index.open()) {
+      long low = 0;
+      long high = entries.size() / INDEX_ENTRY_BYTES;
+      while (low < high) {
+        long middle = (low + high) / 2;
+        ByteBuffer entry = entries.read(middle * INDEX_ENTRY_BYTES, INDEX_ENTRY_BYTES);
+        // Unused entries are all zero.
+        if (entry.getInt(0) > 0 && baseOffset + entry.getInt(0) <= offset) {
+          found = new IndexEntry(baseOffset + entry.getInt(0), entry.getInt(Integer.BYTES));
+          low = middle + 1;
+        } else {
+          high = middle;
+        }
+      }
+    } catch (IOException e) {
+      // Without an index the segment is read from its start.
+    }
+    return found;
+  }
+
+  @Override
+  public void close() throws IOException {
+    channel.close();
+  }
+}

@@ -1,0 +1,190 @@
+package dev.kafkarecovery.node.disk;
+
+import dev.kafkarecovery.cluster.LogFlaw;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.host.Host;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** The supplied log directories of one broker, and what they hold together. */
+record StoppedBroker(List<BrokerDisk> disks) {
+  StoppedBroker {
+    disks = List.copyOf(disks);
+  }
+
+  /** With one more directory; one that is given twice counts once. */
+  StoppedBroker with(BrokerDisk disk) {
+    return new StoppedBroker(
+        Stream.concat(disks.stream().filter(one -> !one.key().equals(disk.key())), Stream.of(disk))
+            .toList());
+  }
+
+  StoppedBroker reopened() {
+    return new StoppedBroker(disks.stream().map(BrokerDisk::reopened).toList());
+  }
+
+  /** Scans a partition's folders. Blocks while a disk hangs. */
+  void scan(TopicPartition id, String topicId, DiskHints hints) {
+    folders(id)
+        .forEach(log -> log.scan(topicId, Optional.ofNullable(hints.tiered().get(id.topic()))));
+  }
+
+  /** The current folders first. */
+  private List<DiskLog> folders(TopicPartition id) {
+    List<DiskLog> all = new ArrayList<>(1);
+    for (BrokerDisk disk : disks) {
+      all.addAll(disk.logs().getOrDefault(id, List.of()));
+    }
+    all.sort(Comparator.comparing(DiskLog::role));
+    return all;
+  }
+
+  /** The newest log: a directory that failed can have more than the one that took its place. */
+  Optional<DiskLog> newest(TopicPartition id, String topicId) {
+    return folders(id).stream()
+        .max(
+            Comparator.comparing(
+                (DiskLog log) -> log.log(topicId).asOptional(),
+                Comparator.comparingInt(
+                        (Optional<ReplicaLog> log) -> log.map(ReplicaLog::lastEpoch).orElse(-2))
+                    .thenComparingLong(log -> log.map(ReplicaLog::endOffset).orElse(0L))));
+  }
+
+  /** The replica with what the disks hold of it; unchanged while a folder is not scanned. */
+  Replica describe(Replica replica, PartitionState partition, DiskHints hints) {
+    if (!folders(partition.id()).stream().allMatch(DiskLog::scanned)) {
+      return replica;
+    }
+    for (DiskLog folder : folders(partition.id())) {
+      if (folder.role() == DiskLog.Role.CURRENT
+          && folder.log(partition.topicId()).isUnknown(Reason.FAILED)) {
+        // Another folder must not stand in for the one that Kafka loads.
+        return replica.withLog(folder.log(partition.topicId()));
+      }
+    }
+    Optional<DiskLog> newest = newest(partition.id(), partition.topicId());
+    boolean mayBeElsewhere = partition.offline() && disks.size() < hints.logDirsPerBroker();
+    if (newest.isEmpty() || (newest.get().role() != DiskLog.Role.CURRENT && mayBeElsewhere)) {
+      return replica.withLog(absent(partition.id(), hints));
+    }
+    DiskLog folder = newest.get();
+    Observed<ReplicaLog> log = folder.log(partition.topicId());
+    if (!(log instanceof Observed.Known<ReplicaLog> known)) {
+      return replica.withLog(log);
+    }
+    List<LogFlaw> flaws = folderFlaws(folder, known.value(), partition);
+    flaws.addAll(folder.plain().flaws(hints.tiered().getOrDefault(partition.id().topic(), true)));
+    // A log that Kafka would not load says so in its storage, and lacks no record for that.
+    boolean mayLackRecords = flaws.size() > (folder.storage().notLoadable().isPresent() ? 1 : 0);
+    boolean intact = folder.damage().isEmpty() && !(mayLackRecords && partition.offline());
+    long liveStart = 0;
+    for (int broker : partition.brokers(Replica::online)) {
+      liveStart =
+          Math.max(liveStart, partition.log(broker).map(ReplicaLog::startOffset).orElse(0L));
+    }
+    OptionalLong deleted = folder.plain().newestTimestamp(known.value().startOffset(), liveStart);
+    Replica described =
+        replica
+            .withLog(intact ? Replica.State.ON_DISK : Replica.State.ON_DISK_DAMAGED, log)
+            .withStorage(Optional.of(folder.storage().onDisk(deleted, folder.plain().shutDown())));
+    for (LogFlaw flaw : flaws) {
+      described = described.withFlaw(flaw);
+    }
+    return described;
+  }
+
+  /** A plain log is the one current folder. Kafka never loads a stray one beside it. */
+  private List<LogFlaw> folderFlaws(DiskLog read, ReplicaLog log, PartitionState partition) {
+    List<LogFlaw> flaws = new ArrayList<>();
+    Optional<String> notLoaded =
+        read.role() == DiskLog.Role.FUTURE
+            ? Optional.of(read.folder() + " is an unfinished copy")
+            : read.storage().notLoadable();
+    notLoaded.ifPresent(
+        why -> flaws.add(LogFlaw.onwards(log.startOffset(), LogFlaw.Kind.FOLDER, why)));
+    for (DiskLog other : folders(partition.id())) {
+      if (!other.equals(read) && other.role() != DiskLog.Role.STRAY) {
+        long end =
+            other.log(partition.topicId()).asOptional().map(ReplicaLog::endOffset).orElse(0L);
+        flaws.add(
+            LogFlaw.onwards(
+                end, LogFlaw.Kind.FOLDER, other.folder() + " is a second folder of this log"));
+      }
+    }
+    return flaws;
+  }
+
+  /** A log without a folder is gone, or it is in a directory that was not supplied. */
+  private Observed<ReplicaLog> absent(TopicPartition id, DiskHints hints) {
+    for (BrokerDisk disk : disks) {
+      // Kafka stops rewriting the high watermarks of a directory that was drained.
+      if (disk.logs().isEmpty()
+          ? disk.checkpoints().recoveryPoints().offset(id).isPresent()
+          : disk.checkpoints().list(id)) {
+        return Observed.unknown(
+            Reason.NO_REPLICA, "its partition directory was deleted from " + disk.directory());
+      }
+    }
+    if (disks.size() < hints.logDirsPerBroker()) {
+      return Observed.unknown(
+          Reason.NOT_SUPPLIED,
+          "%d supplied; live brokers have %d".formatted(disks.size(), hints.logDirsPerBroker()));
+    }
+    return disks.stream().anyMatch(disk -> disk.checkpoints().blank())
+        ? Observed.unknown(
+            Reason.NO_REPLICA,
+            "no supplied log directory contains this partition; if the broker has"
+                + " others, supply them too")
+        : Observed.unknown(Reason.NOT_SUPPLIED, "");
+  }
+
+  Stream<String> damage() {
+    return logs().flatMap(log -> log.damage().stream());
+  }
+
+  Stream<String> ignored() {
+    return Stream.concat(
+        disks.stream().flatMap(disk -> disk.ignored().stream()),
+        logs().flatMap(log -> log.ignored().stream()));
+  }
+
+  Stream<DiskLog> logs() {
+    return disks.stream().flatMap(disk -> disk.logs().values().stream()).flatMap(List::stream);
+  }
+
+  /** Scans the folders of many partitions, those of each directory together. */
+  void scan(List<PartitionState> partitions, DiskHints hints) {
+    Map<Host, List<Runnable>> scans = new HashMap<>();
+    List<DiskLog> logs = new ArrayList<>();
+    for (PartitionState partition : partitions) {
+      Optional<Boolean> tiered = Optional.ofNullable(hints.tiered().get(partition.id().topic()));
+      for (DiskLog log : folders(partition.id())) {
+        logs.add(log);
+        if (!log.scanned()) {
+          scans
+              .computeIfAbsent(log.folder().host(), host -> new ArrayList<>())
+              .add(() -> log.scan(partition.topicId(), tiered));
+        }
+      }
+    }
+    scans.forEach((host, work) -> host.batch(work, Runnable::run));
+    Map<Host, List<Runnable>> segments = new HashMap<>();
+    for (DiskLog log : logs) {
+      segments
+          .computeIfAbsent(log.folder().host(), host -> new ArrayList<>())
+          .addAll(log.plain().uncheckedSegments());
+    }
+    segments.forEach((host, work) -> host.batch(work, Runnable::run));
+  }
+}

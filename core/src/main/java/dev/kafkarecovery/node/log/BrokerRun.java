@@ -1,0 +1,412 @@
+package dev.kafkarecovery.node.log;
+
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.node.causes.Cause;
+import dev.kafkarecovery.node.causes.Cause.Trait;
+import dev.kafkarecovery.node.causes.Causes;
+import dev.kafkarecovery.node.causes.HostCauses;
+import dev.kafkarecovery.node.causes.LoggedFault;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.EnumSet;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+
+/** What one process of a broker has written to its log. Times are seconds of the log's clock. */
+public final class BrokerRun {
+  /** An error that a broker has outlived for so long did not end it. */
+  private static final double HEALED = 300;
+
+  /** The same for a warning. */
+  private static final double WARNING_HEALED = 60;
+
+  /** Every start tries again for some seconds, until the controllers have a leader. */
+  private static final double USUAL_RETRIES = 10;
+
+  private static final int MOST_SIGNS = 200;
+  private static final int MOST_SEGMENTS = 200_000;
+
+  /** How far it has come. */
+  enum Stage {
+    LAUNCHED,
+    STARTING,
+    LOADING,
+    LOADED,
+    STARTED
+  }
+
+  /** The logs of one log directory. */
+  static final class Directory {
+    private int total;
+    private int done;
+    private final List<TopicPartition> loaded = new ArrayList<>();
+    private final List<Double> loadedAt = new ArrayList<>();
+    private final LoadPace pace;
+
+    private Directory(double second) {
+      pace = new LoadPace(second);
+    }
+
+    int total() {
+      return total;
+    }
+
+    int left() {
+      return total - done;
+    }
+
+    /** Empty unless the log was read from the first of them on. */
+    Optional<List<TopicPartition>> loaded() {
+      return Optional.of(loaded).filter(all -> all.size() == done);
+    }
+
+    /** When each of {@link #loaded} was finished. */
+    List<Double> loadedAt() {
+      return loadedAt;
+    }
+
+    Observed<Duration> timeLeft(double second) {
+      return left() == 0 ? Observed.known(Duration.ZERO) : pace.timeLeft(left(), second);
+    }
+  }
+
+  /**
+   * @param warning it was only warned of, and is no reason to keep the node down
+   */
+  private record Sighting(
+      LoggedFault fault, long message, boolean warning, double first, double second) {}
+
+  private final Map<String, Directory> directories = new LinkedHashMap<>();
+  private final Map<TopicPartition, Long> ends = new HashMap<>();
+  private final Map<TopicPartition, Long> segments = new HashMap<>();
+  private final Map<String, Sighting> signs = new LinkedHashMap<>();
+  private final Set<OrdinaryEvent> events = EnumSet.noneOf(OrdinaryEvent.class);
+  private Stage stage = Stage.LAUNCHED;
+  private double began;
+  private double loadingBegan;
+  private double last;
+  private int threads;
+  private int announced;
+  private boolean terminated;
+  private boolean shutDown;
+  private boolean overlapped;
+  private final RunErrors errors = new RunErrors();
+  private boolean launched;
+  private boolean controller;
+  private boolean dead;
+  private double died;
+  private String failedDirectory = "";
+
+  BrokerRun(double second) {
+    began = second;
+    loadingBegan = second;
+    last = second;
+  }
+
+  Stage stage() {
+    return stage;
+  }
+
+  void reach(Stage next, double second) {
+    if (next.compareTo(stage) > 0) {
+      loadingBegan = next == Stage.LOADING ? second : loadingBegan;
+      stage = next;
+      carryOn();
+      if (!dead) {
+        signs.values().removeIf(one -> one.fault().weight() != Cause.Weight.LASTING);
+      }
+      if (next == Stage.STARTED) {
+        errors.clear();
+        signs.values().removeIf(sighting -> !dead && !outlastsStart(sighting.fault().cause()));
+      }
+    }
+  }
+
+  /** A broker can finish its start with a failed log directory, or in the wrong quorum. */
+  private static boolean outlastsStart(Cause cause) {
+    return cause.probe().isPresent()
+        || Stream.of(
+                Trait.OF_DIRECTORY, Trait.BLAMES_FILE, Trait.BREAKS_READING, Trait.HARMFUL_START)
+            .anyMatch(cause::is);
+  }
+
+  /** It has gone on with its start, so nothing that it only warned of has stopped it. */
+  void carryOn() {
+    if (!dead) {
+      signs.values().removeIf(Sighting::warning);
+      errors.carryOn();
+    }
+  }
+
+  Set<OrdinaryEvent> events() {
+    return events;
+  }
+
+  void markController() {
+    controller = true;
+  }
+
+  /** Kafka has logged its first line. */
+  void launch() {
+    launched = true;
+  }
+
+  /** Whether all that it has written may come from a start script or the JVM. */
+  boolean beforeKafka() {
+    return !launched && stage == Stage.LAUNCHED;
+  }
+
+  /** Its lines so far had no time, and came before the first that has one. */
+  void date(double second) {
+    began = second;
+    loadingBegan = second;
+    last = second;
+    died = second;
+  }
+
+  void seen(double second) {
+    last = Math.max(last, second);
+  }
+
+  double last() {
+    return last;
+  }
+
+  double lifetime() {
+    return last - began;
+  }
+
+  double loadingBegan() {
+    return loadingBegan;
+  }
+
+  /** 0 if the log does not say. */
+  int threads() {
+    return threads;
+  }
+
+  void threads(int count) {
+    threads = count;
+  }
+
+  /** Before Kafka 3.5 a directory's total is known only once a log in it is loaded. */
+  void announce(int count) {
+    announced = count;
+  }
+
+  boolean allCounted() {
+    return directories.size() >= announced;
+  }
+
+  void count(String path, int done, int total, Optional<TopicPartition> id, double second) {
+    reach(Stage.LOADING, second);
+    boolean known = directories.containsKey(path);
+    Directory directory = directories.computeIfAbsent(path, any -> new Directory(second));
+    if (known && done > 0) {
+      directory.pace.log(second);
+    }
+    directory.total = total;
+    directory.done = Math.min(total, Math.max(directory.done, done));
+    id.ifPresent(directory.loaded::add);
+    id.ifPresent(any -> directory.loadedAt.add(second));
+    id.ifPresent(segments::remove);
+  }
+
+  Collection<Directory> directories() {
+    return directories.values();
+  }
+
+  /** The paths of all its log directories; none unless it has named every one. */
+  List<String> paths() {
+    boolean secret = directories.keySet().stream().anyMatch(LogSecrets::inPath);
+    return announced > 0 && allCounted() && !secret ? List.copyOf(directories.keySet()) : List.of();
+  }
+
+  int logsLeft() {
+    return directories().stream().mapToInt(Directory::left).sum();
+  }
+
+  Map<TopicPartition, Long> ends() {
+    return ends;
+  }
+
+  void recovering(String path, TopicPartition id, long baseOffset, double second) {
+    Optional.ofNullable(directories.get(path)).ifPresent(one -> one.pace.segment(second));
+    if (segments.size() < MOST_SEGMENTS) {
+      segments.put(id, baseOffset);
+    }
+  }
+
+  /** The base offset of the segment that is being recovered in each unfinished log. */
+  Map<TopicPartition, Long> segments() {
+    return segments;
+  }
+
+  /** It got SIGTERM. */
+  void terminate() {
+    terminated = true;
+  }
+
+  boolean terminated() {
+    return terminated;
+  }
+
+  void shutDown() {
+    shutDown = true;
+  }
+
+  boolean isShutDown() {
+    return shutDown;
+  }
+
+  void sign(LoggedFault fault, long message, boolean warning, double second) {
+    // What fails while a broker shuts down is not why it does.
+    if (dead() && second - died > 5 && !signs.isEmpty()) {
+      return;
+    }
+    signs.values().removeIf(one -> !dead() && second - one.second() > HEALED);
+    String key = fault.cause() + " " + fault.weight() + " " + fault.path();
+    if (signs.size() < MOST_SIGNS || signs.containsKey(key)) {
+      boolean mild = warning && !fault.retried() && !fault.cause().is(Trait.HARMFUL_START);
+      Sighting first = signs.getOrDefault(key, new Sighting(fault, message, mild, second, second));
+      // The message that ended the process keeps its place.
+      long number = dead && errors.explains(first.message()) ? first.message() : message;
+      signs.put(
+          key, new Sighting(first.fault(), number, mild && first.warning(), first.first(), second));
+    }
+  }
+
+  void failedDirectory(String path) {
+    failedDirectory = LogSecrets.inPath(path) ? "" : path;
+  }
+
+  RunErrors errors() {
+    return errors;
+  }
+
+  void die(long message, String line, double second) {
+    if (!dead) {
+      dead = true;
+      died = second;
+      errors.giveUp(message, line, second);
+    }
+  }
+
+  /** It has said that it gives up. */
+  boolean dead() {
+    return dead;
+  }
+
+  /** Why it gave up; nothing if it has not. */
+  List<StartFault> faults() {
+    // A JVM that runs out of memory often ends without another word. An excerpt may be of one that
+    // serves.
+    boolean outOfMemory =
+        stage != Stage.STARTED
+            && recent()
+                .filter(one -> one.fault().cause().is(Trait.ENDS_SILENTLY))
+                .anyMatch(one -> !beforeKafka() || last - one.second() < 1);
+    if (!dead() && !outOfMemory) {
+      return List.of();
+    }
+    List<LoggedFault> causes = StartSigns.fatal(recent().map(Sighting::fault).toList());
+    if (!causes.isEmpty()) {
+      return shown(causes);
+    }
+    StartFault unknown = Causes.UNKNOWN.fault("").withLogLine(errors.shown());
+    return List.of(
+        errors.hasRootCause()
+            ? unknown
+            : unknown.withFinding(
+                "No exception is in these lines. Give the log unfiltered, from the last start on."));
+  }
+
+  /** What its last errors point to, although it has not said that it gives up. */
+  List<StartFault> suspects() {
+    return shown(
+        StartSigns.causes(
+            recent()
+                .filter(one -> !one.fault().retried() || stuck(one))
+                .map(Sighting::fault)
+                .toList()));
+  }
+
+  private boolean stuck(Sighting retry) {
+    boolean excerpt = beforeKafka() && !shutDown;
+    return excerpt || (stage != Stage.STARTED && retry.second() - retry.first() >= USUAL_RETRIES);
+  }
+
+  private Stream<Sighting> recent() {
+    double end = dead ? died : last;
+    return signs.values().stream()
+        .filter(sighting -> controller || !sighting.fault().cause().is(Trait.OF_CONTROLLER))
+        .filter(one -> end - one.second() <= (one.warning() ? WARNING_HEALED : HEALED))
+        .filter(
+            one ->
+                one.fault().weight() != Cause.Weight.INCIDENTAL || errors.explains(one.message()));
+  }
+
+  /** Whether it has logged a cause that needs no fatal message to count. */
+  boolean hasLastingSign() {
+    return recent().anyMatch(one -> one.fault().weight() == Cause.Weight.LASTING);
+  }
+
+  private List<StartFault> shown(List<LoggedFault> causes) {
+    List<StartFault> faults = new ArrayList<>();
+    for (LoggedFault sign : causes) {
+      boolean ofDirectory = sign.path().isEmpty() && sign.cause().is(Trait.OF_DIRECTORY);
+      StartFault fault = (ofDirectory ? sign.withPath(failedDirectory) : sign).shown();
+      // A symptom says less than the root cause of the last error.
+      boolean symptom = sign.cause().is(Trait.SIDE_EFFECT) && dead && errors.hasRootCause();
+      faults.add(symptom ? fault.withLogLine(errors.shown()) : fault);
+    }
+    return faults;
+  }
+
+  /** The causes that it has logged without giving up, if it has not begun to load logs. */
+  public Set<Cause> stuckOn() {
+    Set<Cause> causes = new HashSet<>();
+    if (stage.compareTo(Stage.LOADING) < 0 && !ending()) {
+      signs.values().forEach(one -> causes.add(one.fault().cause()));
+    }
+    return causes;
+  }
+
+  /** It has said that it gives up, has shut down, or was told to. */
+  boolean ending() {
+    return dead() || shutDown || terminated;
+  }
+
+  /** Whether its last words are over, so that a line at this time is another process's. */
+  boolean goneBy(double second) {
+    return dead() && second - died > 5;
+  }
+
+  /** An earlier process has written to the log since this one was launched. */
+  void overlap() {
+    overlapped = true;
+  }
+
+  /** Whether another process of the broker is known to have run at the same time. */
+  boolean besideAnother() {
+    return overlapped || failedOn(Causes.LOCK);
+  }
+
+  boolean failedOn(Cause cause) {
+    return dead() && signs.values().stream().anyMatch(one -> one.fault().cause().equals(cause));
+  }
+
+  /** It began to load its logs, and neither finished nor gave a reason. */
+  boolean interrupted() {
+    return stage == Stage.LOADING && (!dead || failedOn(HostCauses.SIGKILL));
+  }
+}

@@ -1,0 +1,68 @@
+package dev.kafkarecovery.node.log;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ErrorLog;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.common.Ahead;
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.DebugLog;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
+
+/** Reads the errors of a live broker from the same sources as the log of a stopped one. */
+public final class LiveBrokerLogs implements ErrorLog {
+  private static final Duration TIME_LIMIT = Duration.ofSeconds(10);
+
+  /** The console checks every few seconds, and a reading can be megabytes over SSH. */
+  private static final Duration KEPT_FOR = Duration.ofSeconds(30);
+
+  private record Reading(Observed<List<Entry>> errors, Deadline kept) {}
+
+  private final LogSources sources;
+  private final BrokerDisks disks;
+  private final Map<Integer, Reading> readings = new ConcurrentHashMap<>();
+
+  public LiveBrokerLogs(LogSources sources, BrokerDisks disks) {
+    this.sources = sources;
+    this.disks = disks;
+  }
+
+  @Override
+  public Observed<List<Entry>> of(Broker broker) throws InterruptedException {
+    Reading last = readings.get(broker.id());
+    if (last == null || last.kept().passed()) {
+      last = new Reading(readInTime(broker), Deadline.after(KEPT_FOR));
+      readings.put(broker.id(), last);
+    }
+    return last.errors();
+  }
+
+  /** On a thread of its own, since a file or a shell can hang. */
+  private Observed<List<Entry>> readInTime(Broker broker) throws InterruptedException {
+    try {
+      return new Ahead<>("live-broker-log", () -> read(broker))
+          .get(TIME_LIMIT)
+          .orElse(Observed.unknown(Reason.NOT_RESPONDING, "its log could not be read in time"));
+    } catch (RuntimeException e) {
+      DebugLog.failure("reading a live broker's log", e);
+      return Observed.unknown(Reason.FAILED, "its log could not be evaluated");
+    }
+  }
+
+  private Observed<List<Entry>> read(Broker broker) throws InterruptedException {
+    return sources
+        .readOnce(
+            broker,
+            disks,
+            log ->
+                log.namesOnly(broker.id())
+                    ? Observed.known(log.errors())
+                    : Observed.<List<Entry>>unknown(
+                        Reason.FAILED, "its log has lines of other nodes"))
+        .flatMap(errors -> errors);
+  }
+}

@@ -1,0 +1,114 @@
+package dev.kafkarecovery.node.log;
+
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.Ticker;
+import dev.kafkarecovery.host.FollowedCommand;
+import dev.kafkarecovery.host.ShellCommand;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.function.Supplier;
+
+/** A command that prints a broker's log. It is run again when it ends, as after a pod's restart. */
+final class LogCommand implements LogFeed {
+  private static final Duration AGAIN = Duration.ofSeconds(3);
+
+  /** What is printed until the first pause is the past. */
+  private static final Duration PAUSE = Duration.ofMillis(700);
+
+  private static final Duration LONGEST_PAST = Duration.ofSeconds(8);
+
+  private final Supplier<ShellCommand> command;
+  private Output output;
+  private Optional<Output> previous = Optional.empty();
+
+  /** Of one run of the command. */
+  private final class Output {
+    private final NodeLogs log = new NodeLogs();
+    private final Deadline past = Deadline.after(LONGEST_PAST);
+    private final Deadline again = Deadline.after(AGAIN);
+    private Optional<Long> lastNanos = Optional.empty();
+    private boolean current;
+    private boolean grew;
+    private final FollowedCommand process = new FollowedCommand(command.get(), this::add);
+
+    private void add(ByteBuffer bytes) {
+      synchronized (LogCommand.this) {
+        log.add(bytes, System.nanoTime() / 1e9);
+        lastNanos = Optional.of(System.nanoTime());
+        grew |= current;
+      }
+    }
+
+    /** Whether it printed a log, and not just the command's own messages. */
+    boolean hasLog() {
+      return log.logged() || (log.recognized() && process.failure().isEmpty());
+    }
+
+    boolean caughtUp() {
+      boolean paused =
+          lastNanos
+              .map(Ticker.SYSTEM::since)
+              .filter(pause -> pause.compareTo(PAUSE) > 0)
+              .isPresent();
+      if (paused || !process.running()) {
+        log.flush();
+      }
+      current |=
+          !process.running()
+              || past.passed()
+              || (paused && hasLog())
+              || log.lastTime()
+                  .filter(
+                      time ->
+                          time.zoned()
+                              || past.remaining().compareTo(LONGEST_PAST.minusSeconds(2)) < 0)
+                  .filter(time -> time.age(Instant.now()).toSeconds() < 2)
+                  .isPresent();
+      return current;
+    }
+
+    Reading reading() {
+      Duration waited = lastNanos.map(Ticker.SYSTEM::since).orElse(Duration.ZERO);
+      Duration age =
+          grew
+              ? waited
+              : log.lastTime().map(time -> time.age(Instant.now())).orElse(Duration.ofDays(1));
+      return new Reading(log, age.compareTo(waited) > 0 ? age : waited);
+    }
+  }
+
+  LogCommand(Supplier<ShellCommand> command) {
+    this.command = command;
+    output = new Output();
+  }
+
+  @Override
+  public synchronized Optional<Reading> read() throws IOException {
+    if (!output.process.running() && output.again.passed()) {
+      output.process.close();
+      previous =
+          !output.hasLog() && previous.filter(Output::hasLog).isPresent()
+              ? previous
+              : Optional.of(output);
+      output = new Output();
+    }
+    Optional<Output> shown =
+        output.caughtUp() && (output.hasLog() || previous.isEmpty())
+            ? Optional.of(output)
+            : previous;
+    Optional<String> failure =
+        shown.filter(one -> !one.hasLog()).flatMap(one -> one.process.failure());
+    if (failure.isPresent()) {
+      throw new IOException("its log command " + failure.get());
+    }
+    return shown.map(Output::reading);
+  }
+
+  @Override
+  public synchronized void close() {
+    output.process.close();
+  }
+}

@@ -1,0 +1,150 @@
+package dev.kafkarecovery.node.log;
+
+import dev.kafkarecovery.common.DebugLog;
+import dev.kafkarecovery.common.Ticker;
+import java.io.EOFException;
+import java.io.FileInputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.PushbackInputStream;
+import java.nio.ByteBuffer;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.zip.GZIPInputStream;
+import java.util.zip.ZipException;
+
+/** A log that can only be read from its beginning: a pipe, standard input, or gzip. */
+final class LogStream implements LogFeed {
+  /** In bytes, after unpacking. All of it has to be read, since gzip cannot seek. */
+  static final long GZIP_LIMIT = 256L << 20;
+
+  /** A pipe that is silent for so long is following a log, and has given the past. */
+  private static final Duration PAUSE = Duration.ofSeconds(2);
+
+  /** So is one that gives less than {@link #BURST} bytes in this time. */
+  private static final Duration TRICKLE = Duration.ofSeconds(5);
+
+  private static final int BURST = 256 << 10;
+
+  /** A pipe gives its bytes only once, so all who read it in this process share them. */
+  private static final Map<Path, LogStream> PIPES = new ConcurrentHashMap<>();
+
+  private final NodeLogs logs = new NodeLogs();
+  private Optional<Long> lastNanos = Optional.empty();
+  private Optional<IOException> failure = Optional.empty();
+  private final long beganNanos = System.nanoTime();
+  private long burstNanos;
+  private long sinceBurst;
+  private boolean ended;
+  private boolean current;
+
+  private LogStream() {}
+
+  /** Whether this file of this machine is read as a pipe. */
+  static boolean isPipe(Path file) {
+    try {
+      return file.equals(LogSources.STANDARD_INPUT)
+          || Files.readAttributes(file, BasicFileAttributes.class).isOther();
+    } catch (IOException e) {
+      return false;
+    }
+  }
+
+  static LogStream ofPipe(Path file) {
+    return PIPES.computeIfAbsent(
+        file,
+        any -> {
+          LogStream stream = new LogStream();
+          Thread reader = new Thread(() -> stream.follow(file), "piped-log");
+          reader.setDaemon(true);
+          reader.start();
+          return stream;
+        });
+  }
+
+  private void follow(Path file) {
+    Optional<IOException> failed = Optional.empty();
+    try (InputStream in =
+        file.equals(LogSources.STANDARD_INPUT) ? System.in : new FileInputStream(file.toFile())) {
+      copy(in, this::add);
+    } catch (IOException e) {
+      failed = Optional.of(e);
+    } catch (RuntimeException e) {
+      DebugLog.failure("evaluating a piped log", e);
+      failed = Optional.of(new IOException("it could not be evaluated", e));
+    }
+    synchronized (this) {
+      failure = failed;
+      ended = true;
+    }
+  }
+
+  private synchronized void add(ByteBuffer bytes) {
+    sinceBurst += bytes.remaining();
+    if (lastNanos.isEmpty() || sinceBurst > BURST) {
+      sinceBurst = 0;
+      burstNanos = System.nanoTime();
+    }
+    logs.add(bytes, System.nanoTime() / 1e9);
+    lastNanos = Optional.of(System.nanoTime());
+  }
+
+  static boolean isGzip(byte[] head) {
+    return head.length >= 2 && head[0] == 0x1f && head[1] == (byte) 0x8b;
+  }
+
+  /** Passes on all bytes, unpacked if they are gzip. */
+  static void copy(InputStream source, Consumer<ByteBuffer> listener) throws IOException {
+    PushbackInputStream peeked =
+        new PushbackInputStream(source, 2) {
+          /** GZIPInputStream looks for a further member only if bytes are available. */
+          @Override
+          public int available() {
+            return 1;
+          }
+        };
+    byte[] head = peeked.readNBytes(2);
+    peeked.unread(head);
+    byte[] bytes = new byte[64 * 1024];
+    long left = isGzip(head) ? GZIP_LIMIT : Long.MAX_VALUE;
+    try (InputStream in = isGzip(head) ? new GZIPInputStream(peeked, bytes.length) : peeked) {
+      for (int count = in.read(bytes); count >= 0; count = in.read(bytes)) {
+        left -= count;
+        if (left < 0) {
+          throw new IOException(
+              "it unpacks to more than %d MiB; unpack it with gunzip first"
+                  .formatted(GZIP_LIMIT >> 20));
+        }
+        listener.accept(ByteBuffer.wrap(bytes, 0, count));
+      }
+    } catch (EOFException | ZipException e) {
+      throw new IOException("its gzip data is damaged or cut off; copy it again", e);
+    }
+  }
+
+  @Override
+  public synchronized Optional<Reading> read() throws IOException {
+    if (failure.isPresent()) {
+      throw new IOException("the log cannot be read: " + failure.get().getMessage(), failure.get());
+    }
+    Duration waited = lastNanos.map(Ticker.SYSTEM::since).orElse(Duration.ZERO);
+    Optional<Duration> age = logs.lastTime().map(time -> time.age(Instant.now()));
+    if (ended || waited.compareTo(PAUSE) > 0) {
+      logs.flush();
+      current = true;
+    }
+    // A broker that logs without a pause has reached the present by its timestamps, or by its pace.
+    boolean followed = Ticker.SYSTEM.since(beganNanos).compareTo(PAUSE) > 0;
+    current |= followed && age.filter(one -> one.compareTo(PAUSE) < 0).isPresent();
+    current |= lastNanos.isPresent() && Ticker.SYSTEM.since(burstNanos).compareTo(TRICKLE) > 0;
+    Duration silence = age.filter(older -> older.compareTo(waited) > 0).orElse(waited);
+    return current ? Optional.of(new Reading(logs, silence)) : Optional.empty();
+  }
+}

@@ -1,0 +1,81 @@
+package dev.kafkarecovery.node.log;
+
+import java.util.List;
+import java.util.Optional;
+
+/** What running nodes log in an incident. None keeps a node from starting; each has a next step. */
+enum OrdinaryEvent {
+  OFFLINE(
+      "partitions without a leader",
+      "Its log tells of partitions that had no leader. Run kafka-recovery check with --bootstrap-server: it shows which are still offline, and which broker to bring back.",
+      "Failed to elect leader for partition",
+      "from OfflinePartition to OnlinePartition",
+      "NoReplicaOnlineException",
+      "No broker in ISR",
+      "LeaderNotAvailableException",
+      "LeadersNotAvailableException",
+      "LEADER_NOT_AVAILABLE",
+      "new leader -1",
+      "-> -1, leaderEpoch"),
+  TOO_FEW_IN_SYNC(
+      "too few replicas in sync",
+      "Its log tells of replicas that were out of sync. Run kafka-recovery check with --bootstrap-server: it shows which partitions refuse writes, and why.",
+      "NotEnoughReplicas",
+      "NOT_ENOUGH_REPLICAS",
+      "Shrinking ISR"),
+  TRUNCATION(
+      "a truncation",
+      "Its log tells of a truncation, which is usual after a change of leader, but removes acknowledged records after an unclean election. Before you start a stopped broker, run kafka-recovery check with --bootstrap-server and this log: it looks for such elections.",
+      "Truncating to ",
+      "Truncating partition",
+      "Truncating log",
+      "below high watermark",
+      "Truncate and start at offset"),
+  OTHER_BROKER(
+      "the connection to a leader",
+      "Its log tells of a leader that it could not fetch from. Run kafka-recovery check with --bootstrap-server: it shows which brokers are down.",
+      "Error in response for fetch request",
+      "Error sending fetch request",
+      "NotLeaderOrFollowerException",
+      "NotLeaderForPartitionException"),
+  SHUTDOWN(
+      "a shutdown",
+      "Its log tells of a shutdown. The lines before it, or its service manager, say why. Before you start it, run kafka-recovery check with --bootstrap-server and its disk.",
+      "controlled shutdown",
+      "Controlled shutdown",
+      "] shutting down",
+      "], shutting down",
+      "to SHUTTING_DOWN",
+      "shut down completed");
+
+  private static final List<OrdinaryEvent> ALL = List.of(values());
+
+  private final String subject;
+  private final String step;
+
+  @SuppressWarnings("ImmutableEnumChecker") // It is made by List.of.
+  private final List<String> keywords;
+
+  OrdinaryEvent(String subject, String step, String... keywords) {
+    this.subject = subject;
+    this.step = step;
+    this.keywords = List.of(keywords);
+  }
+
+  static Optional<OrdinaryEvent> in(LogLine line) {
+    for (OrdinaryEvent event : ALL) {
+      if (line.containsAny(event.keywords)) {
+        return Optional.of(event);
+      }
+    }
+    return Optional.empty();
+  }
+
+  String subject() {
+    return subject;
+  }
+
+  String step() {
+    return step;
+  }
+}

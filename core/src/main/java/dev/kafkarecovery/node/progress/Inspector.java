@@ -1,0 +1,19 @@
+package dev.kafkarecovery.node.progress;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import java.util.Set;
+
+/** Knows more of brokers than their gauges tell. */
+public interface Inspector extends AutoCloseable {
+  Inspector NONE = (broker, byGauges) -> byGauges;
+
+  /** What is known of a broker in all. Does not block. */
+  BrokerRecovery refine(Broker broker, BrokerRecovery byGauges);
+
+  /** Stops looking at all other brokers. */
+  default void retain(Set<Integer> brokers) {}
+
+  @Override
+  default void close() {}
+}

@@ -1,0 +1,121 @@
+package dev.kafkarecovery.node.progress;
+
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.node.progress.RecoveryGauges.LogDir;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * How long one log directory still takes to load: what is left, at the recent rate. All times are
+ * seconds of a clock that never goes back.
+ */
+public final class LoadingRate {
+  /** Too little was seen yet for an estimate. */
+  public static final Observed<Duration> ESTIMATING =
+      Observed.unknown(Reason.RECOVERING, "estimating");
+
+  /** Without any change for so long there is no progress. */
+  private static final double STUCK = 300;
+
+  /** Older readings are forgotten. */
+  private static final double MEMORY = 1200;
+
+  // The last third of the time gives the rate: the first logs can be smaller than those that wait.
+  // With twelve logs its error is about a third.
+  private static final double SHORTEST_WINDOW = 5;
+  private static final double LONGEST_WINDOW = 300;
+  private static final int LOGS_IN_WINDOW = 12;
+
+  /** What a log costs beside its bytes, in bytes: opening its files and indexes takes time too. */
+  private static final double BYTES_PER_LOG = 4 << 20;
+
+  private final List<Reading> readings = new ArrayList<>();
+  private double changed;
+  private double logLoaded;
+
+  private record Reading(double second, LogDir dir) {
+    int logs() {
+      return dir.logsLeft().orElse(0);
+    }
+
+    boolean countsBytes() {
+      return dir.bytesLeft().isPresent();
+    }
+
+    double workLeft() {
+      return countsBytes() ? dir.bytesLeft().orElse(0) + BYTES_PER_LOG * logs() : logs();
+    }
+  }
+
+  public void add(double second, LogDir dir) {
+    Reading last = readings.isEmpty() ? null : readings.get(readings.size() - 1);
+    if (last == null || !last.dir().equals(dir)) {
+      changed = second;
+    }
+    if (last == null || last.logs() != dir.logsLeft().orElse(0)) {
+      logLoaded = second;
+    }
+    readings.add(new Reading(second, dir));
+    readings.removeIf(reading -> reading.second() < second - MEMORY);
+  }
+
+  /** Counted from the newest reading, of which there must be one. */
+  public Observed<Duration> timeLeft() {
+    Reading last = readings.get(readings.size() - 1);
+    double unchanged = last.second() - changed;
+    if (last.logs() == 0) {
+      return Observed.known(Duration.ZERO);
+    }
+    String stuck = stuck(unchanged);
+    if (!stuck.isEmpty()) {
+      return Observed.unknown(Reason.RECOVERING, stuck);
+    }
+    List<Reading> comparable =
+        readings.stream().filter(one -> one.countsBytes() == last.countsBytes()).toList();
+    Reading first = comparable.get(0);
+    int loaded = first.logs() - last.logs();
+    double seconds = last.second() - first.second();
+    double rate = rate(comparable, last);
+    if (loaded < (seconds < 60 ? 3 : 1) || !(rate > 0)) {
+      return ESTIMATING;
+    }
+    // A log counts when it is complete. While the last, large ones are loaded, the rate alone would
+    // promise an end soon, again and again: what has taken this long can take as long again.
+    double left = Math.max(last.workLeft() / rate, last.second() - logLoaded);
+    return unlessGuess(left, seconds);
+  }
+
+  /**
+   * An estimate counts once a fifth of its time was watched, or three minutes. A JVM starts slowly,
+   * so an earlier one is far too long, and invites a needless election.
+   */
+  public static Observed<Duration> unlessGuess(double secondsLeft, double secondsWatched) {
+    if (secondsWatched < Math.min(secondsLeft / 5, 180)) {
+      return ESTIMATING;
+    }
+    return Observed.known(Duration.ofMillis(Math.round(secondsLeft * 1000)));
+  }
+
+  /** Such as {@code no progress for 5 min}; empty if it is too early to say so. */
+  public static String stuck(double unchangedSeconds) {
+    return unchangedSeconds < STUCK
+        ? ""
+        : "no progress for %d min".formatted((int) unchangedSeconds / 60);
+  }
+
+  private static double rate(List<Reading> readings, Reading last) {
+    Reading from = readings.get(0);
+    double third = (last.second() - from.second()) / 3;
+    double window = Math.min(LONGEST_WINDOW, Math.max(SHORTEST_WINDOW, third));
+    for (Reading reading : readings) {
+      if (last.second() - reading.second() >= window
+          && reading.logs() - last.logs() >= LOGS_IN_WINDOW) {
+        from = reading;
+      }
+    }
+    double seconds = last.second() - from.second();
+    return seconds > 0 ? (from.workLeft() - last.workLeft()) / seconds : 0;
+  }
+}

@@ -1,0 +1,2 @@
+/** Reads the progress of log recovery from JMX or an exporter. */
+package dev.kafkarecovery.node.progress;

@@ -1,0 +1,426 @@
+package dev.kafkarecovery.operation;
+
+import dev.kafkarecovery.cluster.ClusterHealth;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.ElectionSources;
+import dev.kafkarecovery.cluster.ElectionTraces;
+import dev.kafkarecovery.cluster.ElectionTraces.Elected;
+import dev.kafkarecovery.cluster.ElectionTraces.Searched;
+import dev.kafkarecovery.cluster.ElectionTraces.Source;
+import dev.kafkarecovery.cluster.ElectionTraces.Time;
+import dev.kafkarecovery.cluster.ElectionTraces.Truncated;
+import dev.kafkarecovery.cluster.EpochEnd;
+import dev.kafkarecovery.cluster.GroupCommit;
+import dev.kafkarecovery.cluster.LeaderLog;
+import dev.kafkarecovery.cluster.PartitionHealth;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.journal.SavedRanges;
+import dev.kafkarecovery.journal.repairs.RepairEvent;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.plan.ForeignElection.Tail;
+import dev.kafkarecovery.plan.ForeignElections;
+import dev.kafkarecovery.plan.Truncation;
+import dev.kafkarecovery.salvage.SavedRange;
+import dev.kafkarecovery.store.FileException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+
+/**
+ * Finds the elections that others made, and journals them unless the context is read-only. It never
+ * changes the cluster. Thread-safe.
+ */
+public final class ElectionSearch {
+
+  private static final Duration COMPARISON = Duration.ofSeconds(30);
+
+  /**
+   * A day less than the journalled elections are kept, so that none of those is taken for
+   * another's.
+   */
+  private static final Duration RECENT = RepairHistory.EVIDENCE.minusDays(1);
+
+  /**
+   * What a search has found.
+   *
+   * @param history with the elections in it
+   * @param unanswered partitions with a trace whose leaders could not be asked about it
+   */
+  public record Result(
+      IncidentHistory history, List<Searched> searched, List<TopicPartition> unanswered) {}
+
+  /** A disk's log, and where it leaves the leader's. */
+  private record Compared(int broker, ReplicaLog log, long from, boolean intact) {}
+
+  /** The disks of one partition, as compared in this leader epoch. */
+  private record Comparison(int leaderEpoch, Set<Integer> brokers, List<Compared> logs) {}
+
+  /** The partitions of which one search has a trace. */
+  private record Traced(
+      ClusterHealth health,
+      IncidentHistory history,
+      Map<TopicPartition, ForeignElections> partitions) {
+
+    /** For a partition that exists. */
+    ForeignElections of(TopicPartition id) {
+      return partitions.computeIfAbsent(id, this::journalled);
+    }
+
+    private ForeignElections journalled(TopicPartition id) {
+      PartitionHealth partition = health.partition(id).orElseThrow();
+      List<ForeignElection> known =
+          history.repairs().foreign().of(id).stream()
+              .filter(one -> one.topicId().equals(partition.topicId()))
+              .toList();
+      return new ForeignElections(partition, history.ownElections(partition), known);
+    }
+  }
+
+  private final RecoveryContext context;
+  private final ElectionSources sources;
+  private final Map<TopicPartition, Comparison> comparisons = new HashMap<>();
+
+  ElectionSearch(RecoveryContext context, ElectionSources sources) {
+    this.context = context;
+    this.sources = sources;
+  }
+
+  /**
+   * Comes before the journals are read, so that these have every election of ours that it shows.
+   */
+  public ElectionTraces traces(ClusterHealth health) throws InterruptedException {
+    return sources.read(health);
+  }
+
+  /**
+   * Takes a snapshot that has the logs of the supplied disks, so that they are not compared again.
+   */
+  public synchronized void take(ClusterSnapshot snapshot) {
+    Set<Integer> supplied = sources.onDisks().keySet();
+    for (PartitionState partition : snapshot.partitions()) {
+      Optional<ReplicaLog> leader = partition.log(partition.leader().orElse(-1));
+      if (leader.isEmpty()) {
+        continue;
+      }
+      Set<Integer> brokers = new HashSet<>(supplied);
+      List<Compared> logs = new ArrayList<>();
+      for (Replica replica : partition.replicas()) {
+        if (replica.silent()) {
+          brokers.remove(replica.broker());
+        }
+        Optional<ReplicaLog> log = replica.log().asOptional().filter(any -> replica.onDisk());
+        if (log.isPresent() && log.get().lastEpoch() < partition.leaderEpoch()) {
+          Truncation.divergence(leader.get(), log.get())
+              .ifPresent(
+                  from ->
+                      logs.add(
+                          new Compared(
+                              replica.broker(),
+                              log.get(),
+                              Math.max(from, log.get().startOffset()),
+                              replica.state() == Replica.State.ON_DISK)));
+        }
+      }
+      comparisons.put(partition.id(), new Comparison(partition.leaderEpoch(), brokers, logs));
+    }
+  }
+
+  /**
+   * Joins the traces, the disks and the journals.
+   *
+   * @param differing for brokers whose disks were compared already, the partitions with a tail
+   * @param notJournalled takes the failure, if the journal cannot be written
+   */
+  public synchronized Result run(
+      ClusterHealth health,
+      ElectionTraces traces,
+      IncidentHistory history,
+      ConsumerGroups groups,
+      Map<Integer, Set<TopicPartition>> differing,
+      Consumer<FileException> notJournalled)
+      throws InterruptedException {
+    Instant now = context.log().now();
+    Traced traced = new Traced(health, history, new TreeMap<>());
+    Set<TopicPartition> recorded = takeRecords(traced, traces.elections(), now);
+
+    List<Searched> searched = new ArrayList<>(traces.searched());
+    searched.addAll(compareDisks(health, recorded, differing));
+    Map<TopicPartition, List<Compared>> disks = disks(health, recorded);
+    List<Truncated> truncations =
+        traces.truncations().stream().filter(one -> recent(one.at(), now)).toList();
+
+    Map<TopicPartition, Set<Integer>> epochs = lookups(traced, disks, truncations);
+    Map<TopicPartition, LeaderLog> leaders =
+        epochs.isEmpty()
+            ? Map.of()
+            : context.cluster().repairs().logs(health, epochs, context.settings().checkTimeout());
+
+    for (Truncated one : truncations) {
+      LeaderLog leader = leaders.get(one.id());
+      if (leader != null) {
+        traced.of(one.id()).add(one, leader);
+      }
+    }
+    disks.forEach(
+        (id, logs) -> {
+          LeaderLog leader = leaders.get(id);
+          if (leader != null) {
+            logs.forEach(
+                disk ->
+                    traced
+                        .of(id)
+                        .add(tail(id, disk, logs, leader), sources.lastUsed(disk.broker())));
+          }
+        });
+    addSalvaged(traced, recorded);
+
+    List<RepairEvent> news = news(traced, leaders, groups, now);
+    epochs.keySet().removeAll(leaders.keySet());
+    return new Result(
+        record(history, news, searched, notJournalled), searched, List.copyOf(epochs.keySet()));
+  }
+
+  /**
+   * Takes the journalled elections and the controllers' records; gives the partitions that have a
+   * record.
+   */
+  private static Set<TopicPartition> takeRecords(
+      Traced traced, List<Elected> records, Instant now) {
+    for (ForeignElection known : traced.history().repairs().foreign().all()) {
+      if (traced
+          .health()
+          .partition(known.id())
+          .filter(one -> one.topicId().equals(known.topicId()))
+          .isPresent()) {
+        var unused = traced.of(known.id());
+      }
+    }
+    for (Elected election :
+        records.stream().sorted(Comparator.comparingInt(Elected::epoch)).toList()) {
+      if (recent(election.at(), now) && traced.health().partition(election.id()).isPresent()) {
+        traced.of(election.id()).add(election);
+      }
+    }
+    Set<TopicPartition> recorded = new HashSet<>(traced.partitions().keySet());
+    recorded.removeIf(id -> !traced.of(id).anyRecorded());
+    return recorded;
+  }
+
+  /** The epochs whose ends the leaders have to tell. An offline partition has to wait. */
+  private static Map<TopicPartition, Set<Integer>> lookups(
+      Traced traced, Map<TopicPartition, List<Compared>> disks, List<Truncated> truncations) {
+    Map<TopicPartition, Set<Integer>> epochs = new TreeMap<>();
+    traced
+        .partitions()
+        .forEach((id, elections) -> elections.epochs().forEach(epoch -> want(epochs, id, epoch)));
+    disks.forEach((id, logs) -> logs.forEach(disk -> want(epochs, id, disk.log().lastEpoch())));
+    truncations.forEach(one -> want(epochs, one.id(), one.epoch()));
+    epochs
+        .keySet()
+        .removeIf(id -> traced.health().partition(id).filter(one -> !one.offline()).isEmpty());
+    return epochs;
+  }
+
+  /** The partitions whose elections differ from the journalled ones. */
+  private static List<RepairEvent> news(
+      Traced traced, Map<TopicPartition, LeaderLog> leaders, ConsumerGroups groups, Instant now) {
+    List<RepairEvent> news = new ArrayList<>();
+    Map<TopicPartition, List<GroupCommit>> commits = commits(groups, traced.partitions().keySet());
+    traced
+        .partitions()
+        .forEach(
+            (id, elections) -> {
+              List<ForeignElection> found =
+                  elections.result(
+                      Optional.ofNullable(leaders.get(id)),
+                      commits.getOrDefault(id, List.of()),
+                      now);
+              if (!found.isEmpty() && !found.equals(traced.history().repairs().foreign().of(id))) {
+                news.add(new RepairEvent.Foreign(id, found));
+              }
+            });
+    return news;
+  }
+
+  private static boolean recent(Optional<Time> at, Instant now) {
+    return at.isEmpty() || at.get().instant().isAfter(now.minus(RECENT));
+  }
+
+  private static void want(Map<TopicPartition, Set<Integer>> epochs, TopicPartition id, int epoch) {
+    Set<Integer> wanted = epochs.computeIfAbsent(id, any -> new TreeSet<>());
+    if (epoch >= 0) {
+      wanted.add(epoch);
+    }
+  }
+
+  /** Compares the logs that may tell something and were not compared under their present leader. */
+  private List<Searched> compareDisks(
+      ClusterHealth health,
+      Set<TopicPartition> recorded,
+      Map<Integer, Set<TopicPartition>> differing)
+      throws InterruptedException {
+    List<Searched> searched = new ArrayList<>();
+    Set<TopicPartition> wanted = new HashSet<>();
+    for (Map.Entry<Integer, Set<TopicPartition>> disk : sources.onDisks().entrySet()) {
+      int broker = disk.getKey();
+      if (health.liveBrokers().contains(broker)) {
+        continue;
+      }
+      searched.add(new Searched(Source.DISK, broker, Optional.empty(), Optional.empty(), ""));
+      Set<TopicPartition> tails = differing.getOrDefault(broker, disk.getValue());
+      for (TopicPartition id : disk.getValue()) {
+        Optional<PartitionHealth> partition =
+            health
+                .partition(id)
+                .filter(one -> !one.offline() && (recorded.contains(id) || tails.contains(id)));
+        if (partition.isPresent() && !compared(partition.get(), broker)) {
+          wanted.add(id);
+        }
+      }
+    }
+    if (!wanted.isEmpty()) {
+      take(context.cluster().snapshot(Targets.of(wanted), COMPARISON));
+    }
+    return searched;
+  }
+
+  private boolean compared(PartitionHealth partition, int broker) {
+    Comparison last = comparisons.get(partition.id());
+    return last != null
+        && last.leaderEpoch() == partition.leaderEpoch()
+        && last.brokers().contains(broker);
+  }
+
+  /** A log without a tail matters only where an election is known. */
+  private Map<TopicPartition, List<Compared>> disks(
+      ClusterHealth health, Set<TopicPartition> recorded) {
+    Map<TopicPartition, List<Compared>> disks = new HashMap<>();
+    comparisons.forEach(
+        (id, comparison) -> {
+          boolean current =
+              health
+                  .partition(id)
+                  .filter(one -> one.leaderEpoch() == comparison.leaderEpoch())
+                  .isPresent();
+          boolean anyTail =
+              comparison.logs().stream().anyMatch(disk -> disk.from() < disk.log().endOffset());
+          if (current && (anyTail || recorded.contains(id))) {
+            disks.put(id, comparison.logs());
+          }
+        });
+    return disks;
+  }
+
+  private Tail tail(TopicPartition id, Compared disk, List<Compared> others, LeaderLog leader) {
+    ReplicaLog log = disk.log();
+    long from = Math.min(disk.from(), log.endOffset());
+    long leaderEnd = leader.endOf(log.lastEpoch()).map(EpochEnd::endOffset).orElse(from);
+    OptionalInt droppedBefore = OptionalInt.empty();
+    for (Compared other : others) {
+      long shared = Truncation.divergence(other.log(), log).orElse(log.endOffset());
+      boolean bothHaveTails = from < log.endOffset() && other.from() < other.log().endOffset();
+      // What it shares with a newer disk is a part of that one's tail.
+      if (bothHaveTails && other.log().lastEpoch() > log.lastEpoch() && shared < log.endOffset()) {
+        from = Math.max(from, shared);
+        droppedBefore =
+            OptionalInt.of(
+                Math.min(other.log().lastEpoch(), droppedBefore.orElse(Integer.MAX_VALUE)));
+      }
+    }
+    long committed =
+        Math.min(log.endOffset(), sources.checkpointedHighWatermark(disk.broker(), id).orElse(0));
+    return new Tail(
+        disk.broker(),
+        Source.DISK,
+        log.lastEpoch(),
+        leaderEnd,
+        from,
+        log.endOffset(),
+        Math.max(from, committed),
+        disk.intact(),
+        log.sparse().isPresent(),
+        droppedBefore);
+  }
+
+  private static void addSalvaged(Traced traced, Set<TopicPartition> recorded) {
+    if (recorded.isEmpty()) {
+      return;
+    }
+    IncidentHistory history = traced.history();
+    SavedRanges saved = new SavedRanges(history);
+    for (TopicPartition id : recorded) {
+      List<SavedRange.Offsets> remote =
+          history.salvage().segments(id).map(IncidentEvent.Segments::lost).orElse(List.of());
+      for (SavedRange one : saved.of(id)) {
+        // The newest records are never in remote storage, so a range that ends there is no whole
+        // log.
+        boolean onlySegments =
+            remote.stream().anyMatch(offsets -> offsets.to() >= one.range().to());
+        if (!onlySegments
+            && one.range()
+                .topicId()
+                .equals(traced.health().partition(id).orElseThrow().topicId())) {
+          traced.of(id).addSalvaged(one.range().broker(), one.range().from(), one.range().to());
+        }
+      }
+    }
+  }
+
+  private static Map<TopicPartition, List<GroupCommit>> commits(
+      ConsumerGroups groups, Set<TopicPartition> wanted) {
+    Map<TopicPartition, List<GroupCommit>> commits = new HashMap<>();
+    for (ConsumerGroups.Group group :
+        wanted.isEmpty() ? List.<ConsumerGroups.Group>of() : groups.groups()) {
+      group
+          .commits()
+          .forEach(
+              (id, commit) -> {
+                if (wanted.contains(id)) {
+                  commits.computeIfAbsent(id, any -> new ArrayList<>()).add(commit);
+                }
+              });
+    }
+    return commits;
+  }
+
+  private IncidentHistory record(
+      IncidentHistory history,
+      List<RepairEvent> news,
+      List<Searched> searched,
+      Consumer<FileException> notJournalled) {
+    if (news.isEmpty()) {
+      return history;
+    }
+    List<IncidentEvent> events = new ArrayList<>(IncidentEvent.Repairs.of(news));
+    events.add(new IncidentEvent.Repairs(new RepairEvent.SourcesSearched(searched)));
+    if (context.readOnly().isEmpty()) {
+      try {
+        context.log().record(events);
+        return context.history();
+      } catch (FileException e) {
+        notJournalled.accept(e);
+      }
+    }
+    history.addUnjournalled(context.log().now(), events);
+    return history;
+  }
+}

@@ -1,0 +1,209 @@
+package dev.kafkarecovery.operation;
+
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Remedy;
+import dev.kafkarecovery.cluster.StartVerdict;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.DebugLog;
+import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.journal.IncidentLog;
+import dev.kafkarecovery.journal.Outage;
+import dev.kafkarecovery.journal.SavedRanges;
+import dev.kafkarecovery.journal.UnsavedLedger;
+import dev.kafkarecovery.journal.file.JournalFolder;
+import dev.kafkarecovery.plan.ForeignElection;
+import dev.kafkarecovery.plan.UnsavedRecords;
+import dev.kafkarecovery.salvage.Salvager;
+import dev.kafkarecovery.store.FileException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Finds out which of the records that stopped brokers would remove are still unsaved. It journals
+ * them if it may, so that they stay a finding when no disk is given.
+ *
+ * @param folder the salvage directory to suggest; empty for one beside the journals
+ */
+public record UnsavedCheck(
+    IncidentLog log, boolean journalled, Optional<Path> folder, Optional<Cluster> cluster) {
+  private static final Duration LIMIT = Duration.ofSeconds(5);
+
+  /** Nothing records that a broker has served since an election, so an older one is left out. */
+  private static final Duration RECENT = Duration.ofDays(3);
+
+  public UnsavedCheck(RecoveryContext context) {
+    this(
+        context.log(),
+        context.readOnly().isEmpty(),
+        context.collectFolder(),
+        Optional.of(context.cluster()));
+  }
+
+  /** Without a cluster. */
+  public UnsavedCheck(IncidentLog log, boolean journalled, Optional<Path> folder) {
+    this(log, journalled, folder, Optional.empty());
+  }
+
+  /**
+   * Compares what the disks show with the journals and the salvage directories.
+   *
+   * @param recovery what the brokers' disks show now
+   * @param notJournalled takes the failure, if the journal cannot be written
+   */
+  public UnsavedRecords run(
+      IncidentHistory history,
+      Map<Integer, BrokerRecovery> recovery,
+      Consumer<FileException> notJournalled) {
+    return compare(history, atRisk(recovery), notJournalled);
+  }
+
+  /** What the start of each broker would remove, for those whose disks were compared. */
+  public static Map<Integer, List<LogTail>> atRisk(Map<Integer, BrokerRecovery> recovery) {
+    Map<Integer, List<LogTail>> removed = new TreeMap<>();
+    for (BrokerRecovery broker : recovery.values()) {
+      Optional<StartVerdict> outcome =
+          broker.start().remedy().map(Remedy::after).or(broker.start()::verdict);
+      outcome.ifPresent(verdict -> removed.put(broker.broker(), verdict.unsaved()));
+    }
+    return removed;
+  }
+
+  /** The same for what the start of each broker would remove. */
+  public UnsavedRecords compare(
+      IncidentHistory history,
+      Map<Integer, List<LogTail>> removed,
+      Consumer<FileException> notJournalled) {
+    UnsavedLedger ledger = history.unsaved();
+    Set<LogTail> tails = new LinkedHashSet<>(ledger.open());
+    tails.removeAll(keptByLeaders(tails));
+    // Another broker's log is at risk only if this one starts, so that is no finding.
+    Set<LogTail> ofFollowers = new HashSet<>();
+    removed.forEach(
+        (broker, seen) ->
+            seen.forEach(tail -> (tail.broker() == broker ? tails : ofFollowers).add(tail)));
+    if (ledger.open().isEmpty() && tails.isEmpty() && ofFollowers.isEmpty()) {
+      return UnsavedRecords.NONE.withUnread(unread(history));
+    }
+    SavedRanges ranges = new SavedRanges(history);
+    List<LogTail> unsettled = new ArrayList<>();
+    Set<LogTail> settled = new HashSet<>();
+    Set<LogTail> dismissed = new HashSet<>();
+    for (LogTail tail : Stream.concat(tails.stream(), ofFollowers.stream()).toList()) {
+      if (ranges.hold(tail)) {
+        settled.add(tail.range());
+      } else if (ledger.isDismissed(tail)) {
+        settled.add(tail.range());
+        dismissed.add(tail.range());
+      } else {
+        unsettled.add(tail);
+      }
+    }
+    unsettled.forEach(tail -> settled.remove(tail.range()));
+    Set<LogTail> open = LogTail.longest(unsettled.stream().filter(tails::contains).toList());
+    List<LogTail> found = open.stream().filter(tail -> !ledger.open().contains(tail)).toList();
+    List<LogTail> closed = ledger.open().stream().filter(tail -> !open.contains(tail)).toList();
+    if (journalled && !(found.isEmpty() && closed.isEmpty())) {
+      try {
+        log.record(List.of(new IncidentEvent.Unsaved(found, closed)));
+      } catch (FileException e) {
+        notJournalled.accept(e);
+      }
+    }
+    if (!found.isEmpty() && !history.outages().isEmpty()) {
+      // Or this run's own sum would count them as lost.
+      history.addUnjournalled(log.now(), List.of(new IncidentEvent.Unsaved(found, List.of())));
+    }
+    Path directory = folder.orElseGet(this::inStateFolder);
+    long bytes =
+        LogTail.longest(unsettled).stream().mapToLong(tail -> tail.bytes().orElse(0)).sum();
+    return new UnsavedRecords(
+        List.copyOf(open),
+        settled,
+        dismissed,
+        Optional.of(directory),
+        unread(history),
+        Salvager.cannotTake(directory, bytes));
+  }
+
+  /** Those of the tails that the present leader has after all. */
+  private Set<LogTail> keptByLeaders(Set<LogTail> open) {
+    Map<TopicPartition, List<LogTail>> undecided =
+        open.stream()
+            .filter(tail -> tail.epoch().isPresent())
+            .collect(Collectors.groupingBy(LogTail::id));
+    Set<LogTail> kept = new HashSet<>();
+    if (undecided.isEmpty() || cluster.isEmpty()) {
+      return kept;
+    }
+    try {
+      Set<TopicPartition> led = new HashSet<>(undecided.keySet());
+      led.removeAll(cluster.get().offline(LIMIT).keySet());
+      if (led.isEmpty()) {
+        return kept;
+      }
+      for (PartitionState partition : cluster.get().snapshot(Targets.of(led), LIMIT).partitions()) {
+        undecided.getOrDefault(partition.id(), List.of()).stream()
+            .filter(tail -> tail.keptByLeaderOf(partition))
+            .forEach(kept::add);
+      }
+    } catch (ClusterException e) {
+      DebugLog.failure("looking for unsaved records on the leaders", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    return kept;
+  }
+
+  private Set<Integer> unread(IncidentHistory history) {
+    Instant since = log.now().minus(RECENT);
+    Set<Integer> brokers = new TreeSet<>();
+    for (Map.Entry<TopicPartition, Outage> one : history.outages().entrySet()) {
+      Outage outage = one.getValue();
+      if (outage.impact().isPresent() && outage.backOnlineAt().orElse(Instant.MAX).isAfter(since)) {
+        brokers.addAll(
+            notCollected(history, one.getKey(), outage.impact().get().loss().unreadBrokers()));
+      }
+    }
+    for (ForeignElection one : history.foreignElections()) {
+      if (one.foundAt().isAfter(since)) {
+        List<Integer> unread = one.unread();
+        one.elected().ifPresent(elected -> unread.removeAll(elected.rejoined()));
+        brokers.addAll(notCollected(history, one.id(), unread));
+      }
+    }
+    return brokers;
+  }
+
+  private static List<Integer> notCollected(
+      IncidentHistory history, TopicPartition id, List<Integer> brokers) {
+    return brokers.stream().filter(broker -> !history.salvage().collected(id, broker)).toList();
+  }
+
+  /** A new salvage directory beside the journals. */
+  public Path inStateFolder() {
+    return log.journals()
+        .folder()
+        .resolve("salvage")
+        .resolve(log.clusterId())
+        .resolve(JournalFolder.stamp(log.now()) + "-0");
+  }
+}

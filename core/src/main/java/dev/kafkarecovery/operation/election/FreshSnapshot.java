@@ -1,0 +1,102 @@
+package dev.kafkarecovery.operation.election;
+
+import dev.kafkarecovery.cluster.Cluster;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Deadline;
+import java.time.Clock;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+
+/** The partitions of a plan as they are now: read again when the last snapshot is too old. */
+final class FreshSnapshot {
+  /** A snapshot may be this old when an election rests on it. */
+  private static final Duration MAX_AGE = Duration.ofSeconds(4);
+
+  /** One snapshot covers what comes next, too: it costs as much as an election. */
+  private static final int AHEAD = 10_000;
+
+  private final Cluster cluster;
+  private final Clock clock;
+  private final Duration readTimeout;
+  private UnaryOperator<ClusterSnapshot> recall = UnaryOperator.identity();
+  private Map<TopicPartition, PartitionState> partitions = Map.of();
+
+  /** Partitions as they were seen first without a leader. */
+  private final Map<TopicPartition, PartitionState> offline = new HashMap<>();
+
+  private Set<TopicPartition> covered = Set.of();
+  private String clusterId = "";
+  private Deadline freshUntil;
+
+  FreshSnapshot(Cluster cluster, Clock clock, Duration readTimeout) {
+    this.cluster = cluster;
+    this.clock = clock;
+    this.readTimeout = readTimeout;
+    freshUntil = cluster.ticker().after(Duration.ZERO);
+  }
+
+  void remembering(UnaryOperator<ClusterSnapshot> memory) {
+    recall = memory;
+  }
+
+  /** Takes one that was read before. */
+  void take(ClusterSnapshot snapshot) {
+    clusterId = snapshot.clusterId();
+    partitions =
+        snapshot.partitions().stream()
+            .collect(Collectors.toMap(PartitionState::id, partition -> partition));
+    partitions.values().stream()
+        .filter(PartitionState::offline)
+        .forEach(partition -> offline.putIfAbsent(partition.id(), partition));
+    covered = partitions.keySet();
+    Duration age = Duration.between(snapshot.takenAt(), clock.instant());
+    freshUntil = cluster.ticker().after(age.isNegative() ? Duration.ZERO : MAX_AGE.minus(age));
+  }
+
+  /**
+   * Makes sure that these partitions were seen a moment ago.
+   *
+   * @param coming these and what is needed next
+   */
+  void refresh(List<TopicPartition> ids, List<TopicPartition> coming) throws InterruptedException {
+    if (fresh() && covered.containsAll(ids)) {
+      return;
+    }
+    Set<TopicPartition> next = Set.copyOf(coming.subList(0, Math.min(AHEAD, coming.size())));
+    take(recall.apply(cluster.snapshot(Targets.of(next), readTimeout)));
+    covered = next;
+    // A broker that is not responding takes all the time: that must not make it too old at once.
+    freshUntil = cluster.ticker().after(MAX_AGE);
+  }
+
+  boolean fresh() {
+    return !freshUntil.passed();
+  }
+
+  /** From now on it is too old. */
+  void outdate() {
+    freshUntil = cluster.ticker().after(Duration.ZERO);
+  }
+
+  String clusterId() {
+    return clusterId;
+  }
+
+  Optional<PartitionState> partition(TopicPartition id) {
+    return Optional.ofNullable(partitions.get(id));
+  }
+
+  /** The partition when it had no leader; empty if it was not seen then. */
+  Optional<PartitionState> whenOffline(TopicPartition id) {
+    return Optional.ofNullable(offline.get(id));
+  }
+}

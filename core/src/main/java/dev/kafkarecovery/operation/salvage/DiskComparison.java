@@ -1,0 +1,305 @@
+package dev.kafkarecovery.operation.salvage;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterSnapshot;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.cluster.Observed;
+import dev.kafkarecovery.cluster.Observed.Reason;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.cluster.Replica;
+import dev.kafkarecovery.cluster.ReplicaLog;
+import dev.kafkarecovery.cluster.Targets;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.host.HostException;
+import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.journal.SavedRanges;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.NodeLayout;
+import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.operation.salvage.CollectProposal.Tail;
+import dev.kafkarecovery.operation.salvage.CollectProposal.Unreadable;
+import dev.kafkarecovery.plan.PlannedElection;
+import dev.kafkarecovery.plan.RecordSaver.Removal;
+import dev.kafkarecovery.plan.RecoveryPlanner;
+import dev.kafkarecovery.plan.StartRisks;
+import dev.kafkarecovery.plan.Truncation;
+import dev.kafkarecovery.salvage.DamageSearch;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ExecutionException;
+import org.jspecify.annotations.Nullable;
+
+/** Proposes what to collect from the disks of stopped brokers, for the tool and the console. */
+public final class DiskComparison {
+  /** How long brokers and disks may take to describe their logs. */
+  public static final Duration LOOK = Duration.ofSeconds(30);
+
+  private record Reading(TopicPartition id, int leaderEpoch, Replica replica) {}
+
+  private final RecoveryContext context;
+
+  /** The console proposes every minute, and must not read an unchanged log in full each time. */
+  private final Map<Reading, Observed<OptionalLong>> searched = new HashMap<>();
+
+  public DiskComparison(RecoveryContext context) {
+    this.context = context;
+  }
+
+  public RecoveryContext context() {
+    return context;
+  }
+
+  /**
+   * What the leaders lack of these brokers' logs, and all that their start verdicts ask to save.
+   * Adds their other configured directories to the disks.
+   */
+  public synchronized CollectProposal propose(BrokerDisks disks, Set<Integer> brokers)
+      throws InterruptedException {
+    Map<Integer, String> unlisted = addConfiguredDirectories(disks, brokers);
+    Set<TopicPartition> partitions = new HashSet<>();
+    disks
+        .contents()
+        .forEach(
+            (broker, disk) -> {
+              if (brokers.contains(broker)) {
+                partitions.addAll(disk.folders().keySet());
+              }
+            });
+    ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(partitions), LOOK);
+    return withDifferences(compare(verify(snapshot), brokers, unlisted));
+  }
+
+  /**
+   * A verdict reads every directory in a broker's configuration, also if only some were named.
+   *
+   * @return why that failed, by broker
+   */
+  private Map<Integer, String> addConfiguredDirectories(BrokerDisks disks, Set<Integer> brokers)
+      throws InterruptedException {
+    ClusterSnapshot snapshot = context.cluster().snapshot(Targets.of(Set.of()), LOOK);
+    Map<Integer, String> failures = new TreeMap<>();
+    for (Broker broker : snapshot.down()) {
+      if (!brokers.contains(broker.id())) {
+        continue;
+      }
+      try {
+        for (Path directory : NodeLayout.unnamedLogDirs(disks.site(broker).get(), broker.id())) {
+          disks.add(broker.id() + "=" + directory, snapshot.clusterId());
+        }
+      } catch (IOException | ExecutionException | HostException | ClusterException e) {
+        failures.put(broker.id(), String.valueOf(e.getMessage()));
+      }
+    }
+    disks.locate(snapshot.brokers(), LOOK);
+    return failures;
+  }
+
+  /** Compares the disks in a snapshot with the present or recommended leaders. */
+  CollectProposal compare(
+      ClusterSnapshot snapshot, Set<Integer> brokers, Map<Integer, String> unlisted) {
+    SavedRanges saved = new SavedRanges(context.log().history());
+    List<Removal> removals = new ArrayList<>();
+    List<Tail> unsaved = new ArrayList<>();
+    List<Unreadable> unreadable = new ArrayList<>();
+    List<TopicPartition> undecided = new ArrayList<>();
+    Set<Integer> withHoles = new TreeSet<>();
+    int truncated = 0;
+    int alone = 0;
+    boolean offloaded = false;
+    for (PartitionState partition : snapshot.partitions()) {
+      TopicPartition id = partition.id();
+      partition.replicas().stream()
+          .filter(
+              one ->
+                  brokers.contains(one.broker())
+                      && !one.readable()
+                      && !one.log().isUnknown(Reason.NO_REPLICA))
+          .forEach(one -> unreadable.add(new Unreadable(id, one)));
+      OptionalInt next =
+          partition.offline()
+              ? RecoveryPlanner.SNAPSHOT_ONLY.decide(partition).leader()
+              : partition.leader();
+      if (partition.offline() && Collections.disjoint(brokers, partition.assignment())) {
+        // The log of a former replica is compared only with a leader.
+        undecided.add(id);
+      } else if (next.isPresent()) {
+        int leader = next.getAsInt();
+        // Other live replicas follow the leader, and may be behind for a moment.
+        List<Replica> compared =
+            partition.replicas().stream()
+                .filter(one -> one.broker() == leader || one.onDisk())
+                .toList();
+        removals.add(
+            new Removal(
+                partition.withReplicas(compared),
+                new PlannedElection(id, leader, Optional.empty(), "")));
+        for (int broker : partition.brokers(Replica::onDisk)) {
+          Optional<Tail> tail = truncated(partition, leader, broker);
+          if (tail.isPresent()) {
+            truncated++;
+            OptionalLong from = tail.get().from();
+            if (from.isEmpty()
+                || !saved.hold(
+                    LogTail.of(
+                        partition, partition.replica(broker).orElseThrow(), from.getAsLong()))) {
+              unsaved.add(tail.get());
+            }
+          }
+          long localStart =
+              partition.log(broker).map(log -> log.localStartOffset().orElse(0)).orElse(0L);
+          if (saved.of(id).stream()
+              .anyMatch(
+                  one ->
+                      one.range().broker() == broker
+                          && one.deleted().stream().anyMatch(hole -> hole.to() > localStart))) {
+            withHoles.add(broker);
+          }
+          offloaded |= Truncation.offloaded(partition, leader, broker) > 0;
+        }
+      } else if (partition.replicas().stream().anyMatch(Replica::online)) {
+        undecided.add(id);
+      } else {
+        alone++;
+      }
+    }
+    return new CollectProposal(
+        snapshot,
+        brokers,
+        removals,
+        unsaved,
+        truncated - unsaved.size(),
+        unreadable,
+        unlisted,
+        withHoles,
+        undecided,
+        alone,
+        offloaded);
+  }
+
+  private static Optional<Tail> truncated(PartitionState partition, int leader, int broker) {
+    Optional<ReplicaLog> log = partition.log(broker);
+    long end = log.map(ReplicaLog::endOffset).orElse(0L);
+    OptionalLong from =
+        log.flatMap(disk -> partition.log(leader).map(kept -> Truncation.offset(kept, disk)))
+            .orElse(OptionalLong.empty());
+    return from.equals(OptionalLong.of(end))
+        ? Optional.empty()
+        : Optional.of(new Tail(partition.id(), broker, from, end, !partition.offline()));
+  }
+
+  /** Adds what the start verdicts ask for, now or by the journals. */
+  private CollectProposal withDifferences(CollectProposal proposal) {
+    Map<TopicPartition, PartitionState> partitions = new TreeMap<>();
+    for (PartitionState partition : proposal.snapshot().partitions()) {
+      partitions.put(partition.id(), partition);
+    }
+    IncidentHistory history = context.log().history();
+    List<LogTail> tails = new ArrayList<>(history.unsaved().open());
+    tails.removeIf(tail -> !stillOnDisk(tail, partitions.get(tail.id())));
+    for (int broker : proposal.brokers()) {
+      tails.addAll(
+          StartRisks.toSave(broker, proposal.snapshot(), context.cluster().topicPolicies()));
+    }
+
+    Map<TopicPartition, Removal> removals = new LinkedHashMap<>();
+    proposal.removals().forEach(removal -> removals.put(removal.partition().id(), removal));
+    record Log(TopicPartition id, int broker) {}
+    Map<Log, Tail> unsaved = new LinkedHashMap<>();
+    proposal.unsaved().forEach(tail -> unsaved.put(new Log(tail.id(), tail.broker()), tail));
+    SavedRanges saved = new SavedRanges(history);
+    for (LogTail tail : LogTail.longest(tails)) {
+      PartitionState partition = Objects.requireNonNull(partitions.get(tail.id()));
+      removals.put(tail.id(), including(removals.get(tail.id()), partition, tail));
+      if (!saved.hold(tail)) {
+        Log log = new Log(tail.id(), tail.broker());
+        Tail planned = unsaved.get(log);
+        long from =
+            planned == null ? tail.from() : Math.min(tail.from(), planned.from().orElse(tail.to()));
+        unsaved.put(
+            log,
+            new Tail(
+                tail.id(), tail.broker(), OptionalLong.of(from), tail.to(), /* atStart= */ true));
+      }
+    }
+    return proposal.with(List.copyOf(removals.values()), List.copyOf(unsaved.values()));
+  }
+
+  private static boolean stillOnDisk(LogTail tail, @Nullable PartitionState partition) {
+    return partition != null
+        && partition.topicId().equals(tail.topicId())
+        && partition.replica(tail.broker()).filter(Replica::onDisk).isPresent()
+        && partition.log(tail.broker()).orElseThrow().endOffset() == tail.to()
+        && tail.mayEndIn(OptionalInt.of(partition.log(tail.broker()).orElseThrow().lastEpoch()));
+  }
+
+  /** The removal that saves this tail too. Without a next leader, the tail's broker stands in. */
+  private static Removal including(
+      @Nullable Removal planned, PartitionState partition, LogTail tail) {
+    Set<Replica> replicas = new LinkedHashSet<>();
+    Map<Integer, Long> differences = new HashMap<>();
+    PlannedElection election = new PlannedElection(tail.id(), tail.broker(), Optional.empty(), "");
+    if (planned != null) {
+      replicas.addAll(planned.partition().replicas());
+      differences.putAll(planned.differences());
+      election = planned.election();
+    }
+    replicas.add(partition.replica(tail.broker()).orElseThrow());
+    differences.put(tail.broker(), tail.from());
+    return new Removal(partition.withReplicas(List.copyOf(replicas)), election, differences);
+  }
+
+  /**
+   * The snapshot with the damage in the logs that have no live replica: their brokers may truncate
+   * them there. Reads those logs in full.
+   */
+  private ClusterSnapshot verify(ClusterSnapshot snapshot) throws InterruptedException {
+    List<PartitionState> verified = new ArrayList<>();
+    for (PartitionState partition : snapshot.partitions()) {
+      if (partition.offline() && partition.brokers(Replica::online).isEmpty()) {
+        for (int broker : partition.brokers(Replica::onDisk)) {
+          partition = verify(partition, broker);
+        }
+      }
+      verified.add(partition);
+    }
+    return snapshot.with(verified);
+  }
+
+  private PartitionState verify(PartitionState partition, int broker) throws InterruptedException {
+    Reading reading =
+        new Reading(
+            partition.id(), partition.leaderEpoch(), partition.replica(broker).orElseThrow());
+    Observed<OptionalLong> damage = searched.get(reading);
+    if (damage == null || !damage.isKnown()) {
+      damage = DamageSearch.first(context.cluster()::readLog, partition, broker);
+      searched.put(reading, damage);
+    }
+    if (damage instanceof Observed.Unknown<OptionalLong> why) {
+      return partition.mapReplicas(
+          replica ->
+              replica.broker() == broker
+                  ? replica.withLog(
+                      Replica.State.NOT_LIVE, Observed.unknown(why.reason(), why.detail()))
+                  : replica);
+    }
+    OptionalLong offset = damage.asOptional().orElseThrow();
+    return offset.isPresent() ? partition.damagedAt(broker, offset.getAsLong()) : partition;
+  }
+}

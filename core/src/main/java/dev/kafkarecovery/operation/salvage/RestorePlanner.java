@@ -1,0 +1,331 @@
+package dev.kafkarecovery.operation.salvage;
+
+import dev.kafkarecovery.cluster.ClusterException;
+import dev.kafkarecovery.cluster.ClusterRepairs;
+import dev.kafkarecovery.cluster.ConsumerGroups;
+import dev.kafkarecovery.cluster.TopicClient;
+import dev.kafkarecovery.cluster.TopicClient.TopicInfo;
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Chunks;
+import dev.kafkarecovery.journal.IncidentHistory;
+import dev.kafkarecovery.journal.file.JournalStore;
+import dev.kafkarecovery.journal.repairs.RepairHistory;
+import dev.kafkarecovery.operation.RecoveryContext;
+import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.salvage.SavedRange;
+import dev.kafkarecovery.salvage.TruncatedRange;
+import dev.kafkarecovery.salvage.restore.Obstacle;
+import dev.kafkarecovery.salvage.restore.Obstacle.Cause;
+import dev.kafkarecovery.salvage.restore.PartitionReview;
+import dev.kafkarecovery.salvage.restore.PartitionReviewer;
+import dev.kafkarecovery.salvage.restore.RestoreLock;
+import dev.kafkarecovery.salvage.restore.RestoreOptions;
+import dev.kafkarecovery.salvage.restore.RestoreTask;
+import dev.kafkarecovery.salvage.restore.RestoreWorkers;
+import dev.kafkarecovery.salvage.restore.RetryingClient;
+import dev.kafkarecovery.salvage.topics.Recognition;
+import dev.kafkarecovery.salvage.topics.TopicKind;
+import dev.kafkarecovery.salvage.topics.TopicSigns;
+import dev.kafkarecovery.store.TextFile;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Queue;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+
+/** Finds out what a restore would write. */
+public record RestorePlanner(RecoveryContext context) {
+  static final int THREADS = 4;
+
+  /**
+   * Reads the files and the target partitions, and writes nothing.
+   *
+   * @throws SalvageException if the records are of another cluster, or are being restored
+   * @throws ClusterException if the topics cannot be described
+   */
+  public RestoreProposal propose(Salvage salvage, RestoreOptions options, BooleanSupplier stop)
+      throws InterruptedException {
+    Salvage wanted =
+        salvage.with(
+            salvage.ranges().stream()
+                .filter(
+                    saved -> options.topic().isPresent() || !saved.range().partition().internal())
+                .toList());
+    IncidentHistory history = context.log().history();
+    List<RestoreTask> tasks = tasks(wanted, options, history, stop);
+    RestoreLock.check(directories(tasks), spareLockFolder());
+    Queue<PartitionReview> reviews = new ConcurrentLinkedQueue<>();
+    new RestoreWorkers(context.cluster(), THREADS, stop)
+        .run(
+            tasks,
+            task -> task,
+            (client, task) -> {
+              PartitionReview review =
+                  PartitionReviewer.review(client, task, context.log().journals().clock());
+              reviews.add(review);
+              return review.obstacle();
+            },
+            (task, obstacle) -> reviews.add(PartitionReview.closed(task, obstacle)));
+    return new RestoreProposal(
+        options,
+        reviews.stream()
+            .sorted(Comparator.comparing(review -> review.task().sources().get(0).id()))
+            .toList(),
+        salvage.ranges().size() - wanted.ranges().size(),
+        history.repairs().affectedGroups(),
+        uncheckedGroups(reviews, history.repairs()));
+  }
+
+  /** Our own elections journal the commits. After another's, only a check does. */
+  private Set<String> uncheckedGroups(Collection<PartitionReview> reviews, RepairHistory history)
+      throws InterruptedException {
+    Map<TopicPartition, List<RepairHistory.Election>> unchecked = new HashMap<>();
+    for (PartitionReview review : reviews) {
+      TopicPartition id = review.task().target();
+      for (RepairHistory.Election election : history.elections(id)) {
+        boolean byOthers = election.origin() != RepairHistory.Origin.JOURNALLED;
+        if (byOthers && !election.fullyExamined() && review.records() > 0) {
+          unchecked.computeIfAbsent(id, any -> new ArrayList<>()).add(election);
+        }
+      }
+    }
+    Set<String> names = new TreeSet<>();
+    if (unchecked.isEmpty()) {
+      return names;
+    }
+    for (ConsumerGroups.Group group : groups().groups()) {
+      group
+          .commits()
+          .forEach(
+              (id, commit) -> {
+                for (RepairHistory.Election election : unchecked.getOrDefault(id, List.of())) {
+                  if (!election.examined(group.name())
+                      && commit.offset() > election.divergence().lowest()) {
+                    names.add(group.name());
+                  }
+                }
+              });
+    }
+    return names;
+  }
+
+  private ConsumerGroups groups() throws InterruptedException {
+    ClusterRepairs cluster = context.cluster().repairs();
+    Duration limit = context.settings().checkTimeout();
+    return cluster.groups(cluster.health(limit), limit);
+  }
+
+  private List<RestoreTask> tasks(
+      Salvage salvage, RestoreOptions options, IncidentHistory history, BooleanSupplier stop)
+      throws InterruptedException {
+    Map<TopicPartition, List<SavedRange>> ranges =
+        salvage.ranges().stream()
+            .collect(
+                Collectors.groupingBy(
+                    saved -> saved.range().partition(), TreeMap::new, Collectors.toList()));
+    options
+        .broker()
+        .ifPresent(
+            broker ->
+                ranges
+                    .values()
+                    .removeIf(
+                        own -> own.stream().noneMatch(saved -> saved.range().broker() == broker)));
+    Set<String> names =
+        ranges.keySet().stream()
+            .map(id -> options.topic().orElse(id.topic()))
+            .collect(Collectors.toSet());
+    Map<String, TopicInfo> topics =
+        ask("the target topics cannot be described", client -> client.describe(names), stop);
+    Optional<String> codec;
+    try (TopicClient client = context.cluster().topicClient()) {
+      codec = client.property("compression.type").filter(name -> !name.equals("none"));
+    }
+    if (options.topic().isEmpty()) {
+      checkCluster(salvage, topics);
+      checkOrder(ranges, history);
+    }
+    Map<String, Recognition> purposes =
+        options.topic().isPresent()
+            ? Map.of()
+            : recognize(salvage, names, topics, options, history);
+    boolean ownCluster = ofThisCluster(salvage);
+    Map<TopicPartition, List<RestoreTask.Source>> byTarget = new TreeMap<>();
+    ranges.forEach(
+        (id, own) -> {
+          String name = options.topic().orElse(id.topic());
+          TopicInfo topic = topics.get(name);
+          // A source partition that no longer exists is an obstacle, and never another partition.
+          int partition =
+              topic == null || options.topic().isEmpty()
+                  ? id.partition()
+                  : id.partition() % topic.partitions().size();
+          byTarget
+              .computeIfAbsent(new TopicPartition(name, partition), any -> new ArrayList<>())
+              .add(
+                  new RestoreTask.Source(
+                      id,
+                      salvage.with(own),
+                      ownCluster ? history.offlineEpochs(id) : Set.of(),
+                      history.salvage().restored(id, name)));
+        });
+    List<RestoreTask> tasks = new ArrayList<>();
+    // Without headers a run resumes by position, so it must go source by source.
+    byTarget.forEach(
+        (target, sources) ->
+            Chunks.of(sources, options.plain() ? 1 : sources.size())
+                .forEach(
+                    some ->
+                        tasks.add(
+                            new RestoreTask(
+                                target,
+                                Optional.ofNullable(topics.get(target.topic())),
+                                some,
+                                options,
+                                codec,
+                                purposes.getOrDefault(
+                                    target.topic(), Recognition.ordinary(target.topic()))))));
+    return tasks;
+  }
+
+  private Map<String, Recognition> recognize(
+      Salvage salvage,
+      Set<String> names,
+      Map<String, TopicInfo> topics,
+      RestoreOptions options,
+      IncidentHistory history)
+      throws InterruptedException {
+    Map<String, TopicKind> corrections =
+        new HashMap<>(history.salvage().applications().corrections());
+    corrections.putAll(options.choices().corrections());
+    ConsumerGroups groups =
+        names.stream().anyMatch(TopicSigns::needsGroups) ? groups() : ConsumerGroups.NONE;
+    Map<String, Recognition> purposes = new HashMap<>();
+    try (TopicClient client = context.cluster().topicClient()) {
+      TopicRecognizer recognizer = new TopicRecognizer(client, List.of(salvage), corrections);
+      for (String name : names) {
+        purposes.put(
+            name, recognizer.recognize(name, Optional.ofNullable(topics.get(name)), groups));
+      }
+    }
+    return purposes;
+  }
+
+  /** The target topics that no longer have the ID that the review saw. */
+  Set<String> recreatedSince(RestoreProposal proposal, BooleanSupplier stop) {
+    Map<String, String> reviewed = new HashMap<>();
+    proposal
+        .partitions()
+        .forEach(
+            one ->
+                one.task()
+                    .topic()
+                    .ifPresent(
+                        topic -> reviewed.put(one.task().target().topic(), topic.topicId())));
+    ask(
+            "the target topics cannot be described",
+            client -> client.describe(Set.copyOf(reviewed.keySet())),
+            stop)
+        .forEach((name, now) -> reviewed.remove(name, now.topicId()));
+    return reviewed.keySet();
+  }
+
+  /** A disk's tail must not be appended before the segments that it continues. */
+  private static void checkOrder(
+      Map<TopicPartition, List<SavedRange>> ranges, IncidentHistory history) {
+    ranges.forEach(
+        (id, own) -> {
+          long from =
+              own.stream()
+                  .flatMap(saved -> saved.files().stream())
+                  .mapToLong(SavedRange.SavedFile::firstOffset)
+                  .min()
+                  .orElse(0);
+          Optional<Path> first = history.salvage().segmentsBefore(id, from);
+          if (first.isPresent()) {
+            throw new SalvageException(
+                "older records of %s, from remote segments, are in %s: restore that directory first, or they would come after these"
+                    .formatted(id, first.get()));
+          }
+        });
+  }
+
+  private void checkCluster(Salvage salvage, Map<String, TopicInfo> topics) {
+    String cluster = context.log().clusterId();
+    if (salvage.clusterId().isEmpty()) {
+      for (SavedRange saved : salvage.ranges()) {
+        TruncatedRange range = saved.range();
+        TopicInfo topic = topics.get(range.partition().topic());
+        if (topic != null && !topic.topicId().equals(range.topicId())) {
+          throw new SalvageException(
+              ("the manifest has no cluster ID, and the topic %s here does not have the saved"
+                      + " topic ID %s: check --bootstrap-server, or specify another topic with --to-topic")
+                  .formatted(range.partition().topic(), range.topicId()));
+        }
+      }
+    } else if (!salvage.clusterId().equals(cluster)) {
+      throw new SalvageException(
+          "the records are of the cluster %s, and this is %s: specify another topic with --to-topic"
+              .formatted(salvage.clusterId(), cluster));
+    }
+  }
+
+  /**
+   * Every directory in which this incident's records were saved, as one; empty if none is readable.
+   *
+   * @param unreadable told why a directory is left out
+   */
+  public Optional<Salvage> incidentSalvage(Consumer<String> unreadable) {
+    List<Salvage> parts = new ArrayList<>();
+    for (Path directory : context.log().history().salvage().restorable()) {
+      try {
+        Optional.of(Salvage.read(directory)).filter(this::ofThisCluster).ifPresent(parts::add);
+      } catch (SalvageException e) {
+        unreadable.accept(String.valueOf(e.getMessage()));
+      }
+    }
+    return parts.stream().findFirst().map(first -> Salvage.combine(first.directory(), parts));
+  }
+
+  private boolean ofThisCluster(Salvage salvage) {
+    return salvage.clusterId().isEmpty() || salvage.clusterId().equals(context.log().clusterId());
+  }
+
+  <T> T ask(String failure, RetryingClient.Attempt<T> request, BooleanSupplier stop) {
+    try (TopicClient client = context.cluster().topicClient()) {
+      return new RetryingClient(client, context.ticker(), stop).call(request);
+    } catch (Obstacle.Met met) {
+      throw new ClusterException(
+          met.obstacle().cause() == Cause.PERMISSION
+              ? ClusterException.Kind.AUTHORIZATION
+              : ClusterException.Kind.CONNECTION,
+          failure + ": " + met.getMessage(),
+          met);
+    }
+  }
+
+  static Set<Path> directories(List<RestoreTask> tasks) {
+    return tasks.stream()
+        .flatMap(task -> task.sources().stream())
+        .flatMap(source -> source.directories().stream())
+        .collect(Collectors.toCollection(TreeSet::new));
+  }
+
+  Path spareLockFolder() {
+    JournalStore journals = context.log().journals();
+    return TextFile.canCreateIn(journals.folder()) ? journals.folder() : journals.fallback();
+  }
+}

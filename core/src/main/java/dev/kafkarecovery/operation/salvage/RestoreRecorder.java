@@ -1,0 +1,79 @@
+package dev.kafkarecovery.operation.salvage;
+
+import dev.kafkarecovery.cluster.TopicPartition;
+import dev.kafkarecovery.common.Deadline;
+import dev.kafkarecovery.common.Ticker;
+import dev.kafkarecovery.journal.IncidentEvent;
+import dev.kafkarecovery.salvage.FateRange;
+import dev.kafkarecovery.salvage.SalvagedRecord.Position;
+import dev.kafkarecovery.salvage.restore.Obstacle;
+import dev.kafkarecovery.salvage.restore.PartitionRestorer;
+import dev.kafkarecovery.salvage.restore.RestoreTask;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Journals the restore of one target partition while it runs, so that a kill loses little. */
+final class RestoreRecorder implements PartitionRestorer.Listener {
+  private static final Duration INTERVAL = Duration.ofSeconds(5);
+
+  private final RestoreTask task;
+  private final Consumer<List<IncidentEvent>> journal;
+  private final RestoreTally progress;
+  private final Map<TopicPartition, List<FateRange>> unwritten = new HashMap<>();
+  private Deadline due;
+
+  RestoreRecorder(
+      RestoreTask task,
+      Consumer<List<IncidentEvent>> journal,
+      RestoreTally progress,
+      Ticker ticker) {
+    due = ticker.after(Duration.ZERO);
+    this.task = task;
+    this.journal = journal;
+    this.progress = progress;
+  }
+
+  /** An event for each source partition of a task. */
+  static List<IncidentEvent> events(
+      RestoreTask task,
+      Map<TopicPartition, List<FateRange>> fates,
+      boolean running,
+      Optional<Obstacle> obstacle) {
+    return task.sources().stream()
+        .<IncidentEvent>map(
+            source ->
+                new IncidentEvent.Accounted(
+                    source.id(),
+                    task.target().topic(),
+                    source.directories().stream().map(Path::toString).toList(),
+                    fates.getOrDefault(source.id(), List.of()),
+                    running,
+                    obstacle.map(Obstacle::detail)))
+        .toList();
+  }
+
+  @Override
+  public void settled(TopicPartition source, List<FateRange> fates) {
+    unwritten.put(source, fates);
+  }
+
+  @Override
+  public void acknowledged(int records, Position last, Duration throttle) {
+    progress.add(records, last, throttle);
+    if (due.passed()) {
+      journal.accept(events(task, unwritten, /* running= */ true, Optional.empty()));
+      unwritten.keySet().retainAll(Set.of(last.partition()));
+      due = due.ticker().after(INTERVAL);
+    }
+  }
+
+  void ended(Optional<Obstacle> obstacle) {
+    journal.accept(events(task, unwritten, /* running= */ false, obstacle));
+  }
+}

@@ -1,0 +1,159 @@
+package dev.kafkarecovery.operation.salvage;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.LogTail;
+import dev.kafkarecovery.host.HostException;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.BrokerSite;
+import dev.kafkarecovery.node.disk.NodeDisk;
+import dev.kafkarecovery.node.disk.NodeLayout;
+import dev.kafkarecovery.node.disk.StorageDirectory;
+import dev.kafkarecovery.salvage.Salvage;
+import dev.kafkarecovery.salvage.SalvageException;
+import dev.kafkarecovery.salvage.Salvager;
+import dev.kafkarecovery.salvage.SavedRange;
+import dev.kafkarecovery.salvage.TruncatedRange;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ExecutionException;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Collectors;
+
+/**
+ * Saves whole logs from stopped brokers' disks. It asks no cluster, because it is for topics that
+ * the cluster does not know.
+ */
+public final class WholeLogs {
+  /**
+   * What was saved.
+   *
+   * @param failed why each of the others is not
+   */
+  public record Result(List<LogTail> logs, Map<LogTail, String> failed) {}
+
+  private WholeLogs() {}
+
+  /**
+   * Blocks.
+   *
+   * @param topics empty for all
+   * @param write false to only list the logs, and check the directory
+   * @throws SalvageException if a disk or the directory cannot be used
+   */
+  public static Result save(
+      BrokerDisks disks,
+      Collection<Broker> nodes,
+      Set<String> topics,
+      Path directory,
+      boolean write,
+      BooleanSupplier stop)
+      throws InterruptedException {
+    List<NodeDisk> read = new ArrayList<>();
+    List<LogTail> logs = new ArrayList<>();
+    String clusterId = "";
+    for (Broker node : nodes) {
+      NodeDisk disk = read(disks, node);
+      if (disk.running() || !disk.unread().isEmpty()) {
+        throw unreadable(node, disk.running() ? "a process runs on it" : disk.unread().get(0));
+      }
+      read.add(disk);
+      logs.addAll(disk.wholeLogs(any -> true));
+      for (StorageDirectory one : disk.directories()) {
+        clusterId = clusterId.isEmpty() ? one.meta().clusterId() : clusterId;
+      }
+    }
+    logs.removeIf(log -> !topics.isEmpty() && !topics.contains(log.id().topic()));
+    try (Salvager salvager = new Salvager(directory, clusterId, BrokerDisks.of(read)::readLog)) {
+      return copy(logs, salvager, write, stop);
+    }
+  }
+
+  public static Result copy(
+      List<LogTail> logs, Salvager salvager, boolean write, BooleanSupplier stop)
+      throws InterruptedException {
+    Map<LogTail, String> failed = new LinkedHashMap<>();
+    salvager.check();
+    for (LogTail log : write ? logs : List.<LogTail>of()) {
+      if (log.to() == Long.MAX_VALUE) {
+        failed.put(log, "its end cannot be read");
+      } else {
+        TruncatedRange range =
+            new TruncatedRange(
+                log.id(),
+                log.topicId(),
+                log.broker(),
+                log.broker(),
+                log.from(),
+                log.to(),
+                log.from());
+        salvager.save(range, Optional.empty(), stop).ifPresent(why -> failed.put(log, why));
+      }
+    }
+    return new Result(logs, failed);
+  }
+
+  public static NodeDisk read(BrokerDisks disks, Broker node) throws InterruptedException {
+    try {
+      BrokerSite site = disks.site(node).get();
+      NodeDisk disk =
+          NodeDisk.read(
+              site.host(),
+              node.id(),
+              NodeLayout.of(site, node.id(), List.of()),
+              Optional.empty(),
+              disks);
+      if (disk.directories().isEmpty()) {
+        throw unreadable(
+            node, disk.unread().stream().findFirst().orElse("no directory of it was found"));
+      }
+      return disk;
+    } catch (ExecutionException | IOException | HostException e) {
+      throw unreadable(
+          node, String.valueOf(Objects.requireNonNullElse(e.getCause(), e).getMessage()));
+    }
+  }
+
+  private static SalvageException unreadable(Broker node, String problem) {
+    return new SalvageException(
+        "the disk of broker %d cannot be read: %s".formatted(node.id(), problem));
+  }
+
+  /** For each of these disks, the IDs of the topics of which the directory has all its records. */
+  public static Map<Integer, Set<String>> saved(Path directory, Collection<NodeDisk> disks) {
+    List<TruncatedRange> ranges;
+    try {
+      ranges = Salvage.read(directory).ranges().stream().map(SavedRange::range).toList();
+    } catch (SalvageException e) {
+      // Records in a directory that is missing or damaged count as not saved.
+      return Map.of();
+    }
+    Map<Integer, Set<String>> saved = new HashMap<>();
+    for (NodeDisk disk : disks) {
+      Set<LogTail> held = new HashSet<>();
+      ranges.stream()
+          .filter(one -> one.broker() == disk.node())
+          .forEach(
+              one ->
+                  held.add(
+                      new LogTail(
+                          one.partition(), one.topicId(), one.broker(), one.from(), one.to())));
+      Set<String> topicIds =
+          held.stream().map(LogTail::topicId).collect(Collectors.toCollection(HashSet::new));
+      disk.wholeLogs(Set.copyOf(topicIds)::contains).stream()
+          .filter(log -> !held.contains(log))
+          .forEach(log -> topicIds.remove(log.topicId()));
+      saved.put(disk.node(), topicIds);
+    }
+    return saved;
+  }
+}

@@ -1,2 +1,0 @@
-/** What the journals keep of checks and repairs. Sends nothing. */
-package dev.kafkarecovery.repair;

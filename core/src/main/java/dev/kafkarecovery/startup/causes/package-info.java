@@ -1,2 +1,0 @@
-/** One entry for each reason why a node does not start. */
-package dev.kafkarecovery.startup.causes;

@@ -1,0 +1,2 @@
+/** Converts the files of the first release as they are read. */
+package dev.kafkarecovery.store.v1;

@@ -1,2 +1,0 @@
-/** Operations that give partitions leaders, or put replica orders back. */
-package dev.kafkarecovery.workflow.election;

@@ -1,2 +1,0 @@
-/** Operations that save records from disks, and write them back. */
-package dev.kafkarecovery.workflow.salvage;

@@ -1,0 +1,53 @@
+package dev.kafkarecovery.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.fake.FakeCluster;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.node.causes.Causes;
+import dev.kafkarecovery.node.disk.BrokerDisks;
+import dev.kafkarecovery.node.disk.DiskFolder;
+import dev.kafkarecovery.node.disk.LocalDisks;
+import dev.kafkarecovery.node.disk.NodeDisk;
+import java.nio.file.Path;
+import java.time.Clock;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class DiskInspectionTest {
+  @Test
+  void start_that_found_no_controller_is_a_fault_only_while_none_is_active(@TempDir Path folder)
+      throws Exception {
+    FakeCluster cluster =
+        new FakeCluster(Clock.systemUTC())
+            .put(
+                Partitions.partition("orders", 0)
+                    .alive(2, "0:200")
+                    .dead(3)
+                    .dead(4)
+                    .leader(2)
+                    .isr(2));
+    BrokerDisks disks = new BrokerDisks(List.of());
+    disks.check(FakeCluster.ID);
+    DiskInspection inspection = new DiskInspection(3, disks, supplied -> Optional.of(cluster));
+    NodeDisk disk =
+        LocalDisks.read(
+            3, List.of(new DiskFolder(folder.resolve("disk"), 3, FakeCluster.ID).directory));
+    StartFault own = Causes.PORT.fault("");
+    StartFault effect = Causes.NO_QUORUM.fault("");
+    var log =
+        new DiskInspection.FromLog(List.of(own, effect), Set.of(), List.of(), OptionalLong.empty());
+
+    assertThat(inspection.diagnose(disk, log).faults()).containsExactly(own);
+    assertThat(inspection.diagnoseUnread(log, List.of()).faults()).containsExactly(own);
+
+    cluster.loseQuorumWith(4);
+    assertThat(inspection.diagnose(disk, log).faults()).containsExactly(own, effect);
+    assertThat(inspection.diagnoseUnread(log, List.of()).faults()).containsExactly(own, effect);
+  }
+}

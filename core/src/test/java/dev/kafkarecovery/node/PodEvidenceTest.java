@@ -1,0 +1,94 @@
+package dev.kafkarecovery.node;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.BrokerRecovery;
+import dev.kafkarecovery.cluster.NodePod;
+import dev.kafkarecovery.node.log.Logs;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A log that shows a recovery, beside what Kubernetes knows. */
+final class PodEvidenceTest {
+  @ParameterizedTest
+  @CsvSource({
+    "RUNNING, OOMKilled, '', '', '', true, true",
+    "RESTARTING, Error, '', '', '', false, true",
+    "WAITING, '', '', '', '', false, true",
+    "RESTARTING, OOMKilled, '', '', oom-killed, false, true",
+    "RESTARTING, Error, failed liveness probe, '', probe, false, true",
+    "WAITING, '', '', unbound claim, pod-waiting, false, true",
+    "HELD, OOMKilled, '', '', '', false, false"
+  })
+  void only_a_running_container_recovers(
+      NodePod.State state,
+      String lastReason,
+      String probe,
+      String obstacle,
+      String cause,
+      boolean recovers,
+      boolean worthWaiting) {
+    BrokerRecovery byLog = Logs.verdict(3, Logs.read("INFO Loading logs from log dirs [/d]"));
+    NodePod pod = pod(state, lastReason, probe, obstacle);
+
+    BrokerRecovery found = PodEvidence.add(byLog, pod);
+
+    assertThat(String.join(",", Logs.causes(found))).isEqualTo(cause);
+    assertThat(found.comingBack()).isEqualTo(recovers);
+    assertThat(found.mayComeBack()).isEqualTo(worthWaiting);
+  }
+
+  private static NodePod pod(
+      NodePod.State state, String lastReason, String probe, String obstacle) {
+    NodePod.History history =
+        new NodePod.History(
+            1,
+            OptionalInt.of(137),
+            lastReason,
+            Optional.of(Duration.ofSeconds(5)),
+            Optional.empty(),
+            probe,
+            obstacle);
+    return new NodePod(
+        3,
+        "k-3",
+        List.of(),
+        /* broker= */ true,
+        "kafka",
+        "i",
+        state,
+        history,
+        Map.of(),
+        "",
+        new NodePod.Helper("", "", "", ""),
+        Optional.empty(),
+        /* othersHeld= */ false);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"RESTARTING, 19, oom-killed", "RESTARTING, 21, ''", "HELD, 1, ''"})
+  void a_cause_stands_until_a_start_outlasts_the_failed_one_or_the_pod_was_held(
+      NodePod.State between, int seconds, String cause) {
+    AtomicLong now = new AtomicLong();
+    CrashLoop loop = new CrashLoop(now::get);
+    BrokerRecovery byLog = Logs.verdict(3, Logs.read("INFO Loading logs from log dirs [/d]"));
+    for (NodePod.State state : List.of(NodePod.State.RESTARTING, between)) {
+      NodePod down = pod(state, "OOMKilled", "", "");
+      var unused = loop.steady(PodEvidence.add(byLog, down), down);
+    }
+    now.set(Duration.ofSeconds(seconds).toNanos());
+    NodePod running = pod(NodePod.State.RUNNING, "OOMKilled", "", "");
+
+    BrokerRecovery shown = loop.steady(PodEvidence.add(byLog, running), running);
+
+    assertThat(String.join(",", Logs.causes(shown))).isEqualTo(cause);
+    assertThat(shown.with(shown.start().in(running, /* hasItsFiles= */ true)).mayComeBack())
+        .isTrue();
+  }
+}

@@ -1,0 +1,27 @@
+package dev.kafkarecovery.node.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.host.ShellCommand;
+import dev.kafkarecovery.host.ShellHost;
+import dev.kafkarecovery.host.Shells;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class DiskFinderTest {
+  @Test
+  void configuration_files_name_directories(@TempDir Path folder) throws IOException {
+    Files.writeString(
+        folder.resolve("a.properties"), "log.dir=/unused\nlog.dirs = /d/1, /d/2,relative\n");
+    Files.writeString(folder.resolve("b.properties"), "log.dir=/d/3\n");
+    Files.writeString(folder.resolve("c.properties"), "broken=\\u12\n");
+    try (ShellHost host = new ShellHost(ShellCommand.parse(Shells.PLAIN))) {
+      assertThat(DiskFinder.configured(host, List.of(folder + "/*.properties", folder + "/none")))
+          .containsExactlyInAnyOrder("/d/1", "/d/2", "/d/3");
+    }
+  }
+}

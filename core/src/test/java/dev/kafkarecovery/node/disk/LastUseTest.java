@@ -1,0 +1,130 @@
+package dev.kafkarecovery.node.disk;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.kafkarecovery.cluster.Broker;
+import dev.kafkarecovery.cluster.Gap;
+import dev.kafkarecovery.cluster.PartitionState;
+import dev.kafkarecovery.fake.Partitions;
+import dev.kafkarecovery.host.BrokerShells;
+import dev.kafkarecovery.host.Shells;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.condition.EnabledOnOs;
+import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** A directory that is found where a live broker has its own, and may be an old copy. */
+@EnabledOnOs(OS.LINUX)
+final class LastUseTest {
+  private static final Duration LIMIT = Duration.ofSeconds(30);
+  private static final Broker DOWN = new Broker(903, "", 7, "", Broker.State.FENCED);
+
+  /** Offline since epoch 5, so broker 903 led it in epoch 4. */
+  private static final PartitionState PAY = pay().isr(903).build();
+
+  @TempDir private Path folder;
+  private final BrokerShells shells = Shells.of(Shells.PLAIN);
+  private final List<Gap> gaps = new ArrayList<>();
+
+  @AfterEach
+  void close() {
+    shells.close();
+  }
+
+  private static Partitions pay() {
+    return Partitions.partition("pay", 0).dead(903).alive(902, "4:10");
+  }
+
+  private BrokerDisks disks(int recordedEpoch, boolean clean, String... named)
+      throws IOException, InterruptedException {
+    DiskFolder disk = new DiskFolder(folder.resolve("d903"), 903, "cluster");
+    disk.log(PAY).fill(0, 150).fill(recordedEpoch, 150);
+    if (clean) {
+      Files.createFile(disk.directory.resolve(".kafka_cleanshutdown"));
+    }
+    BrokerDisks disks =
+        new BrokerDisks(List.of(named), BrokerDisks.Running.ACCEPTED, shells, List.of());
+    disks.hint(Map.of(902, List.of(folder.resolve("d902").toString())));
+    disks.locate(List.of(DOWN), LIMIT);
+    return disks;
+  }
+
+  private boolean counts(BrokerDisks disks, PartitionState partition) throws InterruptedException {
+    gaps.clear();
+    return disks
+        .addLogs(List.of(partition), Set.of(902), DiskHints.NONE, gaps, LIMIT)
+        .get(0)
+        .log(903)
+        .isPresent();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "4, true, true,",
+    "4, false, true,",
+    "3, true, false, LOG_DIRS",
+    "3, false, true, GUESSED_LOG_DIRS"
+  })
+  void last_leader_epoch_decides(int epoch, boolean clean, boolean counts, Gap.Kind gap)
+      throws Exception {
+    assertThat(counts(disks(epoch, clean), PAY)).isEqualTo(counts);
+    assertThat(gaps.stream().map(Gap::kind).toList())
+        .isEqualTo(Optional.ofNullable(gap).stream().toList());
+  }
+
+  @Test
+  void eligible_follower_need_not_have_the_epoch_of_the_last_leader() throws Exception {
+    assertThat(counts(disks(3, /* clean= */ true), pay().elr(903).lastKnownElr(902).build()))
+        .isTrue();
+    assertThat(gaps).extracting(Gap::kind).containsExactly(Gap.Kind.GUESSED_LOG_DIRS);
+  }
+
+  @Test
+  void named_directory_counts() throws Exception {
+    assertThat(counts(disks(3, /* clean= */ true, folder + "/d{id}"), PAY)).isTrue();
+    assertThat(gaps).isEmpty();
+  }
+
+  @Test
+  void old_copy_stays_unread_after_an_election_until_it_is_named() throws Exception {
+    BrokerDisks disks = disks(3, /* clean= */ true);
+    assertThat(counts(disks, PAY)).isFalse();
+    assertThat(counts(disks, PAY.ledBy(902))).isFalse();
+
+    disks.add("903=" + folder.resolve("d903"), "cluster");
+    disks.locate(List.of(DOWN), LIMIT);
+    assertThat(counts(disks, PAY)).isTrue();
+  }
+
+  @Test
+  void verdict_learns_of_an_old_copy() throws Exception {
+    BrokerDisks disks = disks(3, /* clean= */ true);
+    BrokerSite site = disks.site(DOWN).join();
+    NodeLayout layout = NodeLayout.of(site, 903, List.of());
+    NodeDisk disk = NodeDisk.read(site.host(), 903, layout, Optional.empty(), disks);
+    assertThat(disk.outdated(disk.describe(List.of(PAY))).orElseThrow()).contains("d903");
+  }
+
+  @ParameterizedTest
+  @CsvSource({"4, false", "3, true"})
+  void replica_is_marked_unless_its_directory_is_confirmed(int epoch, boolean guessed)
+      throws Exception {
+    List<PartitionState> read =
+        disks(epoch, /* clean= */ false)
+            .addLogs(List.of(PAY), Set.of(902), DiskHints.NONE, gaps, LIMIT);
+
+    assertThat(read.get(0).replica(903).orElseThrow().guessed()).isEqualTo(guessed);
+  }
+}

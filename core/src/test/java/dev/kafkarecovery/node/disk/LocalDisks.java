@@ -1,0 +1,28 @@
+package dev.kafkarecovery.node.disk;
+
+import dev.kafkarecovery.cluster.StartFault;
+import dev.kafkarecovery.host.Host;
+import dev.kafkarecovery.node.Diagnosis;
+import dev.kafkarecovery.node.causes.Evidence;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/** Reads directories of this machine as those of a stopped node, without a cluster. */
+public final class LocalDisks {
+  private LocalDisks() {}
+
+  public static NodeDisk read(int node, List<Path> directories) throws IOException {
+    NodeLayout layout = NodeLayout.of(BrokerSite.named(Host.local(), directories), node, List.of());
+    return NodeDisk.read(Host.local(), node, layout, Optional.empty(), new BrokerDisks(List.of()));
+  }
+
+  public static List<StartFault> faults(NodeDisk disk) throws IOException {
+    Evidence evidence =
+        new Evidence(disk, Optional.empty(), Set.of(), OptionalLong.empty(), "aside");
+    return Diagnosis.of(evidence, List.of()).faults();
+  }
+}
